@@ -88,7 +88,7 @@ public final class TestNetwork
   private final int size;
   private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
   private final List<Integer> ports = new ArrayList<>();
-  private final Cabling cabling = new Cabling();
+  private volatile Cabling cabling = new Cabling();
   private final Map<TxId, TestNode> submissions = new LinkedHashMap<>();
   private final Map<Integer, Thread> dying = new ConcurrentHashMap<>();
   private BiConsumer<Integer, NodeSettings.Changes> settings = (number, changes) -> {};
@@ -129,6 +129,9 @@ public final class TestNetwork
 
   /** Starts the nodes and waits until all are linked. JUnit does this by itself. */
   public TestNetwork start() {
+    // A build that repeats a failed test starts the network of a static field again.
+    cabling = new Cabling();
+    forgetSubmissions();
     try {
       folder = Optional.of(Files.createTempDirectory("sorcha-peer-test-"));
       reservePorts(size);
@@ -389,6 +392,10 @@ public final class TestNetwork
     }
     heal();
     Set.copyOf(dying.keySet()).forEach(this::restart);
+    forgetSubmissions();
+  }
+
+  private void forgetSubmissions() {
     synchronized (submissions) {
       submissions.clear();
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,9 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
  * member's key. Every test removes or changes a member of its own.
  */
 @Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PrivateNetworkIT {
 
   private static final int MEMBERS = 20;
+
+  /** Deliveries that are compared across a change of the key. */
+  private static final int COMPARED = 20;
 
   /** Promise for a removal on connected nodes. */
   private static final Duration REMOVED_WITHIN = Duration.ofSeconds(10);
@@ -37,36 +42,36 @@ final class PrivateNetworkIT {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   @TempDir private Path stolen;
-  private static final Members ACME = new Members(Duration.ofDays(90));
-  private static final TestNetwork NETWORK = ACME.network;
-  private static final SteadyLoad LOAD = new SteadyLoad();
+  private final Members acme = new Members(Duration.ofDays(90));
+  private final TestNetwork network = acme.network;
+  private final SteadyLoad load = new SteadyLoad();
 
   /** All nodes but removed members. */
-  private static final List<TestNode> NODES = new ArrayList<>();
+  private final List<TestNode> nodes = new ArrayList<>();
 
   @BeforeAll
-  static void startMembers() {
-    NETWORK.with((number, changes) -> changes.localListeners = number < 2 || number == MEMBERS);
-    NETWORK.start();
-    while (NETWORK.nodes().size() < MEMBERS) {
-      NETWORK.join();
+  void startMembers() {
+    network.with((number, changes) -> changes.localListeners = number < 2 || number == MEMBERS);
+    network.start();
+    while (network.nodes().size() < MEMBERS) {
+      network.join();
     }
-    NODES.addAll(NETWORK.nodes());
-    ACME.awaitMesh(NODES);
+    nodes.addAll(network.nodes());
+    acme.awaitMesh(nodes);
     for (int i = 1; i < MEMBERS; i += 6) {
-      LOAD.at(NETWORK.node(i));
+      load.at(network.node(i));
     }
   }
 
   @AfterEach
   void reconnect() {
-    NETWORK.heal();
+    network.heal();
   }
 
   @AfterAll
-  static void stopMembers() {
-    LOAD.close();
-    NETWORK.close();
+  void stopMembers() {
+    load.close();
+    network.close();
   }
 
   /**
@@ -83,25 +88,25 @@ final class PrivateNetworkIT {
     return System.nanoTime() - began < 150_000_000;
   }
 
-  private static void remove(TestNode node, String reason) {
-    ACME.post(
+  private void remove(TestNode node, String reason) {
+    acme.post(
         "/network/members/" + Members.nameOf(node.number()) + "/remove",
         "{\"reason\":\"" + reason + "\"}");
   }
 
-  private static void stop(TestNode removed) {
-    NETWORK.kill(removed.number());
-    NODES.remove(removed);
+  private void stop(TestNode removed) {
+    network.kill(removed.number());
+    nodes.remove(removed);
   }
 
   /** Nodes that have a link to this one. */
-  private static List<TestNode> linkedTo(TestNode node, List<TestNode> among) {
-    return among.stream().filter(other -> ACME.linked(other).contains(node)).toList();
+  private List<TestNode> linkedTo(TestNode node, List<TestNode> among) {
+    return among.stream().filter(other -> acme.linked(other).contains(node)).toList();
   }
 
   @Test
   void removedMemberHasNoLinkAfterTenSeconds() {
-    TestNode removed = NETWORK.node(2);
+    TestNode removed = network.node(2);
 
     remove(removed, "laptop stolen");
 
@@ -109,57 +114,60 @@ final class PrivateNetworkIT {
         .atMost(REMOVED_WITHIN)
         .untilAsserted(
             () -> {
-              assertThat(linkedTo(removed, NODES)).isEmpty();
-              assertThat(ACME.linked(removed)).isEmpty();
+              assertThat(linkedTo(removed, nodes)).isEmpty();
+              assertThat(acme.linked(removed)).isEmpty();
             });
     stop(removed);
-    int kept = LOAD.awaitHeld(NETWORK, NODES);
-    System.out.printf("removal: %d transactions on all %d others%n", kept, NODES.size());
+    int kept = load.awaitHeld(network, nodes);
+    System.out.printf("removal: %d transactions on all %d others%n", kept, nodes.size());
   }
 
   @Test
   void cutOffHalfEnforcesARemovalASecondAfterReconnecting() {
-    TestNode removed = NETWORK.node(4);
-    List<TestNode> right = NODES.stream().filter(node -> node.number() % 2 == 0).skip(1).toList();
-    List<TestNode> left = NODES.stream().filter(node -> !right.contains(node)).toList();
-    NETWORK.cut(right.stream().mapToInt(TestNode::number).toArray());
-    NETWORK.await(() -> !isLinked(right, left));
+    TestNode removed = network.node(4);
+    List<TestNode> right = nodes.stream().filter(node -> node.number() % 2 == 0).skip(1).toList();
+    List<TestNode> left = nodes.stream().filter(node -> !right.contains(node)).toList();
+    network.cut(right.stream().mapToInt(TestNode::number).toArray());
+    network.await(() -> !isLinked(right, left));
     remove(removed, "left the company");
     // The right half has not heard of it.
     assertThat(linkedTo(removed, right)).hasSize(right.size() - 1);
 
     boolean free = isMachineFree();
-    NETWORK.heal();
-    NETWORK.await(() -> isLinked(right, left));
+    network.heal();
+    network.await(() -> isLinked(right, left));
     long met = System.nanoTime();
-    NETWORK.await(() -> linkedTo(removed, right).isEmpty());
+    network.await(() -> linkedTo(removed, right).isEmpty());
     Duration enforced = Duration.ofNanos(System.nanoTime() - met);
 
     System.out.printf("removal after a cut: %d ms%n", enforced.toMillis());
     stop(removed);
-    LOAD.awaitHeld(NETWORK, NODES);
+    load.awaitHeld(network, nodes);
     if (free) {
       assertThat(enforced).isLessThanOrEqualTo(SECOND);
     }
   }
 
-  private static boolean isLinked(List<TestNode> some, List<TestNode> others) {
-    return some.stream().anyMatch(node -> ACME.linked(node).stream().anyMatch(others::contains));
+  private boolean isLinked(List<TestNode> some, List<TestNode> others) {
+    return some.stream().anyMatch(node -> acme.linked(node).stream().anyMatch(others::contains));
   }
 
   @Test
   void memberWithAnotherKeyKeepsTransactionsAndSubscribers() throws Exception {
-    TestNode changing = NETWORK.node(1);
+    TestNode changing = network.node(1);
     String before = changing.id();
-    List<Long> delivered = firstDeliveries(changing);
+    List<Long> delivered =
+        await()
+            .atMost(TestNode.PATIENCE)
+            .until(() -> firstDeliveries(changing), first -> first.size() == COMPARED);
     assertThat(readAsSubscriber(changing, "--after", "0")).isEqualTo(delivered.getFirst());
     copyKeys(changing.dataFolder(), stolen);
 
     boolean free = isMachineFree();
-    try (LinkWatch links = new LinkWatch(ACME, NODES)) {
-      ACME.changeKey(changing);
-      ACME.awaitMesh(NODES);
-      NETWORK.await(links::isWhole);
+    try (LinkWatch links = new LinkWatch(acme, nodes)) {
+      acme.changeKey(changing);
+      acme.awaitMesh(nodes);
+      network.await(links::isWhole);
 
       Duration longest = links.longestGap();
       System.out.printf(
@@ -168,7 +176,7 @@ final class PrivateNetworkIT {
       assertThat(changing.id()).isNotEqualTo(before);
       assertThat(firstDeliveries(changing)).isEqualTo(delivered);
       assertThat(readAsSubscriber(changing)).isEqualTo(delivered.get(1));
-      LOAD.awaitHeld(NETWORK, NODES);
+      load.awaitHeld(network, nodes);
       if (free) {
         assertThat(longest).isLessThanOrEqualTo(SECOND);
       }
@@ -177,7 +185,7 @@ final class PrivateNetworkIT {
   }
 
   private static List<Long> firstDeliveries(TestNode node) throws Exception {
-    return node.peer().deliveriesAfter(0, 20, TestNode.PATIENCE).stream()
+    return node.peer().deliveriesAfter(0, COMPARED, TestNode.PATIENCE).stream()
         .map(Delivery::sequence)
         .toList();
   }
@@ -205,15 +213,15 @@ final class PrivateNetworkIT {
   }
 
   private void refuseOldKey(String old) throws Exception {
-    TestNode thief = NETWORK.join();
+    TestNode thief = network.join();
     thief.peer().close();
     copyKeys(stolen, thief.dataFolder());
-    NETWORK.restart(thief.number());
+    network.restart(thief.number());
 
     assertThat(thief.id()).isEqualTo(old);
-    NETWORK.await(() -> Members.get(thief, "/health").contains("replaced by"));
-    assertThat(ACME.linked(thief)).isEmpty();
-    assertThat(NETWORK.node(3).status().peers())
+    network.await(() -> Members.get(thief, "/health").contains("replaced by"));
+    assertThat(acme.linked(thief)).isEmpty();
+    assertThat(network.node(3).status().peers())
         .noneMatch(peer -> peer.info().id().hex().equals(old));
     stop(thief);
   }

@@ -76,4 +76,17 @@ final class TestNetworkIT {
     } while (Collections.min(starts).compareTo(Duration.ofSeconds(1)) >= 0 && starts.size() < 10);
     assertThat(Collections.min(starts)).as("of %s", starts).isLessThan(Duration.ofSeconds(1));
   }
+
+  @Test
+  void secondStartForgetsPartitionsAndSubmissions() {
+    TestNetwork twice = TestNetwork.of(2);
+    try (TestNetwork first = twice.start()) {
+      first.partition(0);
+      first.node(0).submit(order("first"));
+    }
+    try (TestNetwork second = twice.start()) {
+      second.awaitEverywhere(second.node(0).submit(order("second")));
+      assertThat(second.report()).contains("0 of 1 transactions");
+    }
+  }
 }

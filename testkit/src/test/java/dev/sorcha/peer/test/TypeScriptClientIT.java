@@ -25,10 +25,10 @@ final class TypeScriptClientIT {
   void ordersArriveOnceWhileTheNodeRestarts() throws Exception {
     assumeTrue(isInstalled("node") && isInstalled("npm"), "Node.js or npm is not installed");
     if (Files.notExists(PACKAGE.resolve("node_modules"))) {
-      int fetched = run("npm", "ci", "--no-audit", "--no-fund").waitFor();
+      int fetched = exitCode(run("npm", "ci", "--no-audit", "--no-fund"));
       assumeTrue(fetched == 0, "npm could not fetch the compiler");
     }
-    assertThat(run("npm", "test").waitFor()).as("npm test").isZero();
+    assertThat(exitCode(run("npm", "test"))).as("npm test").isZero();
 
     Process orders = run("node", "test/real-node.js", network.node(0).dataFolder().toString());
     List<String> said = new ArrayList<>();
@@ -46,14 +46,16 @@ final class TypeScriptClientIT {
   }
 
   private static Process run(String... command) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(PACKAGE.toFile())
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
-    if (!command[0].equals("node")) {
-      builder.redirectOutput(ProcessBuilder.Redirect.INHERIT);
-    }
-    return builder.start();
+    return new ProcessBuilder(command)
+        .directory(PACKAGE.toFile())
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
+  }
+
+  /** Copies the output, because Maven reads its own messages from the inherited one. */
+  private static int exitCode(Process process) throws IOException, InterruptedException {
+    process.getInputStream().transferTo(System.out);
+    return process.waitFor();
   }
 
   private static boolean isInstalled(String program) throws InterruptedException {
