@@ -20,8 +20,8 @@ import java.util.function.Predicate;
  * The archive node's end of transfers: reads pages of its delivery log for peers, and sends the
  * bodies that they lack.
  *
- * <p>A page stays in memory until its reader is {@link HistoryConfig#ahead} pages further. Bodies
- * go to a link a few frames at a time, and the link sends all other messages first.
+ * <p>A reader has at most {@link HistoryConfig#ahead} pages in memory, requested or not. Bodies go
+ * to a link a few frames at a time, and the link sends all other messages first.
  */
 public final class HistoryServer {
 
@@ -37,7 +37,9 @@ public final class HistoryServer {
     /** Bodies of the last pages, by the position after which each page begins. */
     final LinkedHashMap<Long, LinkedHashMap<TxId, Transaction>> pages = new LinkedHashMap<>();
 
-    final ArrayDeque<Frame.History.Bodies> waiting = new ArrayDeque<>();
+    /** Requested frames that the link has not taken, by page. */
+    final ArrayDeque<ArrayDeque<Frame.History.Bodies>> waiting = new ArrayDeque<>();
+
     final LinkedHashSet<TxId> large = new LinkedHashSet<>();
     boolean loading;
     int inLink;
@@ -56,7 +58,8 @@ public final class HistoryServer {
   public void onAsk(PeerId from, long after, Instant now, Effects out) {
     Reader reader = readers.get(from);
     boolean isFull = reader == null && readers.size() >= config.readers();
-    if (!config.serves() || isFull || (reader != null && reader.loading)) {
+    boolean isAhead = reader != null && (reader.loading || reader.waiting.size() >= config.ahead());
+    if (!config.serves() || isFull || isAhead) {
       out.send(from, new Frame.History.Refused());
       return;
     }
@@ -101,7 +104,7 @@ public final class HistoryServer {
     }
     if (!ready.isEmpty()) {
       reader.pages.put(page.after(), ready);
-      if (reader.pages.size() > config.ahead()) {
+      if (reader.pages.size() + reader.waiting.size() > config.ahead()) {
         reader.pages.pollFirstEntry();
       }
     }
@@ -126,6 +129,7 @@ public final class HistoryServer {
       return;
     }
     reader.heard = now;
+    ArrayDeque<Frame.History.Bodies> frames = new ArrayDeque<>();
     List<Transaction> together = new ArrayList<>();
     long bytes = 0;
     for (TxId id : ids) {
@@ -136,7 +140,7 @@ public final class HistoryServer {
       boolean fits =
           together.size() < Frame.MAX_PUSHED && bytes + body.size() <= Frame.MAX_PUSHED_BYTES;
       if (!together.isEmpty() && !fits) {
-        reader.waiting.add(new Frame.History.Bodies(together));
+        frames.add(new Frame.History.Bodies(together));
         together = new ArrayList<>();
         bytes = 0;
       }
@@ -144,7 +148,8 @@ public final class HistoryServer {
       bytes += body.size();
     }
     if (!together.isEmpty()) {
-      reader.waiting.add(new Frame.History.Bodies(together));
+      frames.add(new Frame.History.Bodies(together));
+      reader.waiting.add(frames);
     }
     send(from, reader, out);
   }
@@ -152,7 +157,10 @@ public final class HistoryServer {
   private void send(PeerId to, Reader reader, Effects out) {
     while (reader.inLink < config.inLink() && !reader.waiting.isEmpty()) {
       reader.inLink++;
-      out.send(to, reader.waiting.remove());
+      out.send(to, reader.waiting.getFirst().remove());
+      if (reader.waiting.getFirst().isEmpty()) {
+        reader.waiting.remove();
+      }
     }
   }
 

@@ -48,6 +48,10 @@ final class HistoryServerTest {
   /** The page after a position is read, and the peer asks for all of its bodies. */
   private List<Frame> gets(PeerId from, long after, List<Transaction> bodies) {
     asks(from, after);
+    return loadsAndGets(from, after, bodies);
+  }
+
+  private List<Frame> loadsAndGets(PeerId from, long after, List<Transaction> bodies) {
     HistoryPage page = new HistoryPage(after, bodies, List.of(), after + bodies.size(), 1_000);
     then(out -> server.onLoaded(from, page, tx -> false, out));
     List<TxId> ids = bodies.stream().map(Transaction::id).toList();
@@ -143,5 +147,20 @@ final class HistoryServerTest {
 
     assertThat(then(out -> server.onGet(A, 0, ids, START, out)))
         .containsExactly(new History.Refused());
+  }
+
+  @Test
+  void peerThatNeverReadsGetsFourPages() {
+    for (int page = 0; page < 3 * ARCHIVE.ahead(); page++) {
+      if (asks(A, page).isEmpty()) {
+        loadsAndGets(A, page, bodies(640, 1_024));
+      }
+    }
+    assertThat(loads).hasSize(ARCHIVE.ahead());
+
+    for (int frame = 0; frame < 640 / 64; frame++) {
+      then(out -> server.onLeft(A, START, out));
+    }
+    assertThat(asks(A, 99)).isEmpty();
   }
 }
