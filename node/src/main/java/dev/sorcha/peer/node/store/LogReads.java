@@ -311,6 +311,7 @@ final class LogReads implements AutoCloseable {
   List<Delivery> deliveriesAfter(long cursor, long goneThrough, int most) throws IOException {
     return locked(
         () -> {
+          List<LogRecord> found = new ArrayList<>();
           List<SegmentEntry> wanted = new ArrayList<>();
           each(
               cursor,
@@ -321,9 +322,15 @@ final class LogReads implements AutoCloseable {
                 if (counts && !entry.is(LogRecord.RETURNED)) {
                   wanted.add(entry);
                 }
-                return wanted.size() < most;
+                if (found.size() + wanted.size() == most) {
+                  // Further entries take the places of damaged heads.
+                  found.addAll(heads(wanted));
+                  wanted.clear();
+                }
+                return found.size() < most;
               });
-          return heads(wanted).stream().map(LogRecord::delivery).toList();
+          found.addAll(heads(wanted));
+          return found.stream().map(LogRecord::delivery).toList();
         });
   }
 

@@ -111,13 +111,24 @@ record LogRecord(
     return head.putInt(0, checksum(head.array(), Integer.BYTES, HEAD - Integer.BYTES)).flip();
   }
 
-  /** Reads a head without its content; empty if its checksum is wrong. */
-  static Optional<LogRecord> head(byte[] bytes, int offset) {
+  /** The bytes of the record that begins with this head; 0 if the head is not valid. */
+  static int length(byte[] bytes, int offset) {
     ByteBuffer head = ByteBuffer.wrap(bytes, offset, HEAD);
     if (head.getInt() != checksum(bytes, offset + Integer.BYTES, HEAD - Integer.BYTES)) {
-      return Optional.empty();
+      return 0;
     }
     head.getInt();
+    int flags = head.get();
+    int sizeBytes = head.getInt();
+    return sizeBytes >>> OpenIndex.SIZE_BITS == 0 ? HEAD + contentBytes(sizeBytes, flags) : 0;
+  }
+
+  /** Reads a head without its content; empty if its checksum is wrong. */
+  static Optional<LogRecord> head(byte[] bytes, int offset) {
+    if (length(bytes, offset) == 0) {
+      return Optional.empty();
+    }
+    ByteBuffer head = ByteBuffer.wrap(bytes).position(offset + 2 * Integer.BYTES);
     int flags = head.get();
     int sizeBytes = head.getInt();
     long place = head.getLong();

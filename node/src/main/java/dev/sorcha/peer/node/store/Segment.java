@@ -93,7 +93,7 @@ final class Segment implements LogPart {
       Files.deleteIfExists(draft);
     }
     DataDirectory.forceToDisk(DataDirectory.folderOf(file));
-    return open(file, first, Disk.REAL);
+    return open(file, first, Disk.REAL, false);
   }
 
   /** Creates an empty segment in a new file, whose name survives a power cut. */
@@ -104,11 +104,16 @@ final class Segment implements LogPart {
     return new Segment(file, first, disk, open(file), new OpenIndex(first), 0);
   }
 
-  /** Opens a segment, and scans it if it has no index. */
-  static Segment open(Path file, long first, Disk disk) throws IOException {
+  /**
+   * Opens a segment, and scans it if it has no index.
+   *
+   * @param isLast whether the file may end with a body, which can look like an index
+   */
+  static Segment open(Path file, long first, Disk disk, boolean isLast) throws IOException {
     FileChannel channel = open(file);
     Optional<SealedIndex> sealed = SealedIndex.open(channel, first);
-    if (sealed.isPresent()) {
+    if (sealed.isPresent()
+        && !(isLast && new SegmentScan(channel, file).passes(sealed.get().end()))) {
       return new Segment(file, first, disk, channel, sealed.get(), sealed.get().end());
     }
     OpenIndex index = new OpenIndex(first);

@@ -10,8 +10,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the records of a segment without an index, as after a crash. A damaged record costs only
- * itself: the scan continues at the next head with a right checksum. A torn record at the end was
- * promised to nobody.
+ * itself. A torn record at the end was promised to nobody.
+ *
+ * <p>Strangers choose the bodies, and a body may look like records. So the scan skips a damaged
+ * record by its length. It searches for the next head only if several bytes of a head are damaged.
  */
 final class SegmentScan {
 
@@ -25,7 +27,7 @@ final class SegmentScan {
   private final FileChannel channel;
   private final Path file;
   private final long size;
-  private byte[] window = new byte[0];
+  private final byte[] window;
 
   /** Offset of the window in the file, and its bytes. */
   private long at;
@@ -36,6 +38,7 @@ final class SegmentScan {
     this.channel = channel;
     this.file = file;
     this.size = channel.size();
+    this.window = new byte[(int) Math.min(WINDOW, size)];
   }
 
   /** Adds all intact records to an index; returns where the last one ends. */
@@ -44,11 +47,14 @@ final class SegmentScan {
     long place = 0;
     long damagedFrom = -1;
     long offset = 0;
+    boolean isAtHead = true;
     while (offset + LogRecord.HEAD <= size) {
       Optional<LogRecord> record = record(offset, place);
       if (record.isEmpty()) {
         damagedFrom = damagedFrom < 0 ? offset : damagedFrom;
-        offset++;
+        int skipped = isAtHead ? repairedLength(offset) : 0;
+        isAtHead = skipped > 0;
+        offset += Math.max(1, skipped);
         continue;
       }
       if (damagedFrom >= 0) {
@@ -60,6 +66,7 @@ final class SegmentScan {
             damagedFrom);
         damagedFrom = -1;
       }
+      isAtHead = true;
       place = record.get().place();
       index.add(SegmentEntry.of(record.get(), offset));
       offset += LogRecord.HEAD + record.get().content().length;
@@ -68,36 +75,52 @@ final class SegmentScan {
     return end;
   }
 
-  /** The record at this offset, if it is intact and follows the last place. */
-  private Optional<LogRecord> record(long offset, long last) throws IOException {
-    if (offset + LogRecord.HEAD > at + length || offset < at) {
-      fill(offset);
+  /** Whether a record extends beyond an offset. Checks only heads. */
+  boolean passes(long end) throws IOException {
+    long offset = 0;
+    while (offset <= end && offset + LogRecord.HEAD <= size) {
+      int bytes = repairedLength(offset);
+      if (bytes == 0) {
+        break;
+      }
+      offset += bytes;
     }
-    int from = (int) (offset - at);
-    Optional<LogRecord> head = LogRecord.head(window, from).filter(it -> it.place() >= last);
-    if (head.isEmpty()) {
-      return head;
-    }
-    int whole = LogRecord.HEAD + LogRecord.contentBytes(head.get().sizeBytes(), head.get().flags());
-    if (offset + whole > size) {
-      return Optional.empty();
-    }
-    if (from + whole > length) {
-      fill(offset);
-      from = 0;
-    }
-    return whole > length ? Optional.empty() : LogRecord.whole(window, from, whole);
+    return offset > end;
   }
 
-  private void fill(long from) throws IOException {
-    if (window.length == 0) {
-      window = new byte[(int) Math.min(WINDOW, size)];
+  /** The length of a record whose head has at most one wrong byte; otherwise 0. */
+  private int repairedLength(long offset) throws IOException {
+    int from = show(offset, LogRecord.HEAD);
+    int bytes = LogRecord.length(window, from);
+    for (int i = from; bytes == 0 && i < from + LogRecord.HEAD; i++) {
+      byte found = window[i];
+      for (int value = 0; bytes == 0 && value < 256; value++) {
+        window[i] = (byte) value;
+        bytes = LogRecord.length(window, from);
+      }
+      window[i] = found;
     }
-    ByteBuffer bytes = ByteBuffer.wrap(window);
-    while (bytes.hasRemaining() && channel.read(bytes, from + bytes.position()) >= 0) {
-      // Until the window is full or the file ends.
+    return bytes;
+  }
+
+  /** The record at this offset, if it is intact and follows the last place. */
+  private Optional<LogRecord> record(long offset, long last) throws IOException {
+    int bytes = LogRecord.length(window, show(offset, LogRecord.HEAD));
+    return bytes == 0 || bytes > window.length || offset + bytes > size
+        ? Optional.empty()
+        : LogRecord.whole(window, show(offset, bytes), bytes).filter(it -> it.place() >= last);
+  }
+
+  /** Moves the window over some bytes of the file; returns where they begin in the window. */
+  private int show(long offset, int count) throws IOException {
+    if (offset < at || offset + count > at + length) {
+      ByteBuffer bytes = ByteBuffer.wrap(window);
+      while (bytes.hasRemaining() && channel.read(bytes, offset + bytes.position()) >= 0) {
+        // Until the window is full or the file ends.
+      }
+      at = offset;
+      length = bytes.position();
     }
-    at = from;
-    length = bytes.position();
+    return (int) (offset - at);
   }
 }

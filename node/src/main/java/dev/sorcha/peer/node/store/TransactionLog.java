@@ -94,14 +94,18 @@ final class TransactionLog implements AutoCloseable {
     }
     List<Segment> segments = new ArrayList<>();
     for (Map.Entry<Long, Path> file : files.entrySet()) {
-      Segment segment = Segment.open(file.getValue(), file.getKey(), disk);
+      boolean isLast = file.getKey().equals(files.lastKey());
+      Segment segment = Segment.open(file.getValue(), file.getKey(), disk, isLast);
       segments.add(segment);
       reads.add(segment);
       last = Math.max(last, segment.last());
     }
     for (Segment segment : segments) {
-      if (segment != segments.getLast() || segment.bytes() > segmentBytes / 2) {
+      if (segment != segments.getLast()) {
         segment.seal();
+      } else if (segment.bytes() > segmentBytes / 2) {
+        open = Optional.of(segment);
+        complete();
       } else {
         segment.unseal();
         // A crash may have left records without an fsync.
@@ -182,9 +186,12 @@ final class TransactionLog implements AutoCloseable {
   /** Completes the last segment, so that its space can be freed; the next record begins another. */
   void complete() throws IOException {
     if (open.isPresent()) {
-      open.get().force();
-      open.get().seal();
+      Segment segment = open.get();
+      segment.force();
+      segment.seal();
       open = Optional.empty();
+      // A start trusts the index of every segment but the last.
+      segment.force();
     }
   }
 

@@ -31,7 +31,7 @@ public final class StoredTransactions {
     List<Row> rows = new ArrayList<>();
     for (Path file : files) {
       long first = Segment.firstOf(file).orElseThrow();
-      try (Segment segment = Segment.open(file, first, Segment.Disk.REAL)) {
+      try (Segment segment = Segment.open(file, first, Segment.Disk.REAL, true)) {
         List<SegmentEntry> some = segment.after(0);
         while (!some.isEmpty()) {
           for (SegmentEntry entry : some) {
