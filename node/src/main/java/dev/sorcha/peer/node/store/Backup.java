@@ -140,6 +140,17 @@ public final class Backup {
           "the node is taking over the transactions of an older version; its log says when that is"
               + " done: back it up then");
     }
+    long files =
+        filesOf(TransactionLog.folderOf(from)).size()
+            + (long) filesOf(LargeFiles.folderOf(from)).size();
+    if (files > BackupManifest.MOST_FILES) {
+      throw new StoreException(
+          "the transactions take "
+              + files
+              + " files (expected: at most "
+              + BackupManifest.MOST_FILES
+              + "); stop the node and copy its folder");
+    }
     // First, because an older node moves its contents into the database.
     Path tail = Upgrade.tailOf(from);
     if (Files.exists(tail)) {
@@ -157,16 +168,22 @@ public final class Backup {
       return;
     }
     DataDirectory.create(to, "folder " + to);
-    List<Path> found;
-    try (Stream<Path> files = Files.list(from)) {
-      found = files.filter(file -> BackupManifest.isOfQueue(from, file)).sorted().toList();
-    }
-    for (Path file : found) {
+    for (Path file : filesOf(from)) {
       try {
         written.add(copyFile(file, to.resolve(file.getFileName())));
       } catch (NoSuchFileException pruned) {
         // The node has pruned its transactions.
       }
+    }
+    DataDirectory.forceToDisk(to);
+  }
+
+  private static List<Path> filesOf(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> BackupManifest.isOfQueue(folder, file)).sorted().toList();
     }
   }
 

@@ -54,8 +54,11 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
   /** Version 1 has all transactions in the queue file. */
   private static final List<String> SCHEMAS = List.of("backup/v1", "backup/v2");
 
-  /** Far above the size of any manifest. */
-  private static final int MOST_BYTES = 1 << 20;
+  /** Most files of the log and of large bodies. A command holds their manifest in its heap. */
+  static final int MOST_FILES = 100_000;
+
+  /** An entry takes less than 160 bytes. */
+  private static final int MOST_BYTES = 200 * MOST_FILES;
 
   /**
    * One file of the backup.

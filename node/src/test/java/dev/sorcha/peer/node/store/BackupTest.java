@@ -14,9 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -305,5 +307,31 @@ final class BackupTest {
       assertThat(open.store.storedState().outbox()).isEmpty();
       assertThat(open.store.find(QUEUED.id())).isEqualTo(Optional.of(QUEUED));
     }
+  }
+
+  @Test
+  void manifestOfALargeArchiveIsRead() throws Exception {
+    List<BackupManifest.Entry> files = new ArrayList<>(backUp().files());
+    for (int stage = 1; stage <= BackupManifest.MOST_FILES; stage++) {
+      files.add(new BackupManifest.Entry("tx_queue.db.large/" + stage, 2 << 20, "a".repeat(64)));
+    }
+    BackupManifest large = new BackupManifest(1, BackupManifest.MOST_FILES, 0, files);
+    Files.write(backup.resolve(BackupManifest.FILE), large.toJson());
+
+    assertThat(BackupManifest.read(backup)).isEqualTo(large);
+  }
+
+  @Test
+  @Tag("long")
+  void tooManyFilesAreRefusedBeforeTheCopy() throws Exception {
+    Path large = LargeFiles.folderOf(data.resolve(SqliteStore.QUEUE_FILE));
+    for (int stage = 1; stage <= BackupManifest.MOST_FILES; stage++) {
+      Files.createFile(large.resolve(Integer.toString(stage)));
+    }
+
+    assertThatExceptionOfType(StoreException.class)
+        .isThrownBy(this::backUp)
+        .withMessageContaining("100001 files (expected: at most 100000)");
+    assertThat(backup).isEmptyDirectory();
   }
 }
