@@ -130,6 +130,22 @@ final class TransactionLog implements AutoCloseable {
     last = Math.max(last, place);
   }
 
+  /** Inserts the database of an older version behind the segments that were copied from it. */
+  void insert(OldPart rest) throws IOException {
+    if (open.isPresent() && open.get().first() <= rest.last()) {
+      complete();
+    }
+    for (LogPart part : reads.parts()) {
+      // A stopped copy may have left an empty file with the name that the next copy takes.
+      if (part instanceof Segment empty && empty.first() == rest.first() && empty.count() == 0) {
+        reads.replace(empty, List.of());
+        Files.delete(empty.file());
+      }
+    }
+    reads.insert(rest);
+    skipThrough(rest.last());
+  }
+
   /** Whether records may be appended to a segment. */
   boolean isOpen(Segment segment) {
     return open.equals(Optional.of(segment));

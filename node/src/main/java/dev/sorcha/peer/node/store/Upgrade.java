@@ -230,12 +230,16 @@ final class Upgrade {
     if (Files.exists(old)) {
       try (Connection queue = Backup.openFrozen(old)) {
         long last = OldPart.last(queue);
-        OldPart rest = OldPart.open(old, transactions.reads().lastThrough(last) + 1, last);
-        transactions.reads().insert(rest);
-        transactions.skipThrough(last);
-        part = Optional.of(rest);
+        long next = transactions.reads().lastThrough(last) + 1;
+        if (next <= last) {
+          part = Optional.of(OldPart.open(old, next, last));
+          transactions.insert(part.get());
+        }
       } catch (SQLException e) {
         throw new StoreException(old + " cannot be read (" + e.getMessage() + ")", e);
+      }
+      if (part.isEmpty()) {
+        finish();
       }
     }
     if (Files.exists(tail)) {
@@ -289,28 +293,23 @@ final class Upgrade {
   /** Fills a segment; returns the place after it. */
   private long copy(OldPart from, long first, Horizon horizon, Segment draft) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 18);
-    long next = first;
     List<SegmentEntry> some = from.after(first - 1);
-    while (!some.isEmpty() && !isStopped && draft.bytes() < SEGMENT_BYTES) {
-      List<LogRecord> records = new ArrayList<>();
+    while (!some.isEmpty()) {
       for (SegmentEntry entry : some) {
+        if (isStopped || draft.bytes() >= SEGMENT_BYTES) {
+          return entry.place();
+        }
         // Without its body a damaged transaction is known, and can come again.
         Optional<LogRecord> whole = horizon.hasBody(entry) ? from.read(entry) : Optional.empty();
-        whole.ifPresentOrElse(records::add, () -> addHead(from, entry, records));
+        List<LogRecord> record =
+            whole.isPresent()
+                ? List.of(whole.get())
+                : from.heads(List.of(entry)).stream().map(LogRecord::gone).toList();
+        draft.append(record, false, buffer);
       }
-      draft.append(records, false, buffer);
-      next = some.getLast().place() + 1;
-      some = from.after(next - 1);
+      some = from.after(some.getLast().place());
     }
-    return some.isEmpty() ? from.last() + 1 : next;
-  }
-
-  private static void addHead(OldPart from, SegmentEntry entry, List<LogRecord> records) {
-    try {
-      from.heads(List.of(entry)).forEach(head -> records.add(head.gone()));
-    } catch (IOException unreadable) {
-      log.error("transaction {} is lost: {}", entry.id(), unreadable.toString());
-    }
+    return from.last() + 1;
   }
 
   /** Puts copied segments in place of the old database. Store thread only. */
@@ -319,9 +318,12 @@ final class Upgrade {
     if (next == null || part.isEmpty()) {
       return;
     }
-    if (!reads.replace(part.get(), next.segment(), next.next())) {
-      return;
+    if (reads.replace(part.get(), next.segment(), next.next())) {
+      finish();
     }
+  }
+
+  private void finish() {
     part = Optional.empty();
     try {
       for (String suffix : List.of("-wal", "-shm", "")) {

@@ -2,10 +2,14 @@ package dev.sorcha.peer.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.ReleasedData;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -100,6 +104,79 @@ final class UpgradeTest {
         intact += open.store.find(delivery.id()).isPresent() ? 1 : 0;
       }
       assertThat(intact).isGreaterThanOrEqualTo(ReleasedData.deliveries().size() - 4);
+    }
+  }
+
+  @Test
+  void databaseWithoutTransactionsIsTakenOver() throws Exception {
+    try (Connection shell = OpenStore.shell(queue)) {
+      OpenStore.run(shell, "DELETE FROM transactions");
+    }
+    try (OpenStore _ = OpenStore.in(folder)) {
+      Awaitility.await().atMost(OpenStore.SOON).until(() -> !Upgrade.isUnfinished(queue));
+    }
+  }
+
+  /** Leaves the files of an upgrade that was stopped after this many transactions. */
+  private void stopAfter(int copied) throws Exception {
+    Upgrade.of(queue);
+    Path log = Files.createDirectory(TransactionLog.folderOf(queue));
+    try (OldPart from = OldPart.open(old, 1, Long.MAX_VALUE)) {
+      Segment.Source first =
+          draft -> {
+            for (SegmentEntry entry : from.after(0).subList(0, copied)) {
+              draft.append(
+                  List.of(from.read(entry).orElseThrow()), false, ByteBuffer.allocate(4_096));
+            }
+          };
+      Segment.write(log.resolve(Segment.name(1)), 1, first).close();
+    }
+  }
+
+  @Test
+  void cutAfterTheLastSegmentEndsTheUpgrade() throws Exception {
+    stopAfter(ReleasedData.deliveries().size());
+    assertIsWhole();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void submissionDuringAContinuedUpgradeIsDeliveredLast(int copied) throws Exception {
+    stopAfter(copied);
+    Transaction fresh = OpenStore.transaction("fresh");
+    try (OpenStore open = OpenStore.in(folder)) {
+      long sequence = open.accept(fresh);
+      Awaitility.await().atMost(OpenStore.SOON).until(() -> Files.notExists(old));
+
+      assertThat(open.store.deliveriesAfter(sequence - 1, 100))
+          .extracting(Delivery::id)
+          .containsExactly(fresh.id());
+      assertThat(open.store.deliveriesAfter(0, 100))
+          .extracting(Delivery::sequence)
+          .hasSize(ReleasedData.deliveries().size() + 1)
+          .isSorted();
+    }
+  }
+
+  /** A block of 512 such bodies would not fit into the heap. */
+  @Test
+  void bodiesOfAMegabyteAreCopiedOneByOne() throws Exception {
+    try (Connection shell = OpenStore.shell(queue)) {
+      for (int i = 1_000; i < 1_070; i++) {
+        int size = 1_000_000 + i;
+        OpenStore.run(
+            shell,
+            "INSERT INTO transactions (sequence, hash, size, received_at) VALUES (%d, x'%s', %d, 1)"
+                .formatted(i, TxId.hash(new byte[size]).hex(), size));
+        OpenStore.run(shell, "INSERT INTO bodies VALUES (%d, zeroblob(%d))".formatted(i, size));
+      }
+    }
+    try (OpenStore open = OpenStore.in(folder)) {
+      Awaitility.await().atMost(OpenStore.SOON).until(() -> Files.notExists(old));
+
+      assertThat(open.store.deliveriesAfter(999, 100)).hasSize(70);
+      assertThat(Files.size(TransactionLog.folderOf(queue).resolve(Segment.name(1))))
+          .isBetween(64L << 20, 65L << 20);
     }
   }
 }
