@@ -11,9 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -270,7 +268,10 @@ public final class Backup {
       }
       manifest =
           new BackupManifest(
-              System.currentTimeMillis(), transactions, count(copy, "transaction_queue"), entries);
+              System.currentTimeMillis(),
+              transactions,
+              Sql.number(copy, "SELECT count(*) FROM transaction_queue"),
+              entries);
     } catch (SQLException e) {
       throw new StoreException(
           queue + " cannot be read (" + e.getMessage() + "); check the disk", e);
@@ -293,7 +294,7 @@ public final class Backup {
   private static long transactions(Path queue, Path original) throws StoreException, IOException {
     try (Connection copy = openFrozen(queue)) {
       if (Upgrade.isOld(copy)) {
-        return count(copy, "transactions");
+        return Sql.number(copy, "SELECT count(*) FROM transactions");
       }
       Horizon horizon = new Horizon(QueueTables.log(copy).marks());
       Set<Long> files = LargeFiles.of(queue).present();
@@ -359,12 +360,5 @@ public final class Backup {
     SQLiteConfig readOnly = new SQLiteConfig();
     readOnly.setReadOnly(true);
     return readOnly.createConnection("jdbc:sqlite:" + file.toAbsolutePath());
-  }
-
-  private static long count(Connection connection, String table) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT count(*) FROM " + table)) {
-      return row.getLong(1);
-    }
   }
 }

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -271,10 +270,7 @@ final class Database implements QueueFile.Source {
   }
 
   private static String ask(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      return row.next() ? String.valueOf(row.getString(1)) : "nothing";
-    }
+    return Sql.first(connection, sql, row -> String.valueOf(row.getString(1))).orElse("nothing");
   }
 
   /** Whether a row was refused, after which the transaction can continue. */

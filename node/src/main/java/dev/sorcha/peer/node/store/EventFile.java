@@ -6,7 +6,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -93,11 +92,8 @@ public final class EventFile implements AutoCloseable {
     try {
       Connection open = database.openWriter();
       connection = open;
-      try (Statement statement = open.createStatement();
-          ResultSet row = statement.executeQuery("SELECT coalesce(max(sequence), 0) FROM events")) {
-        long stored = row.getLong(1);
-        last = stored == 0 ? 0 : stored + RECENT;
-      }
+      long stored = Sql.number(open, "SELECT max(sequence) FROM events");
+      last = stored == 0 ? 0 : stored + RECENT;
     } catch (SQLException | StoreException e) {
       broken(e);
     }
@@ -323,21 +319,19 @@ public final class EventFile implements AutoCloseable {
   }
 
   private static void insert(Connection open, List<LoggedEvent> batch) throws SQLException {
-    try (PreparedStatement insert =
-            open.prepareStatement("INSERT OR REPLACE INTO events VALUES (?, ?, ?, ?, ?, ?)");
-        PreparedStatement prune = open.prepareStatement(PRUNE)) {
-      for (LoggedEvent event : batch) {
-        insert.setLong(1, event.sequence());
-        insert.setLong(2, event.at());
-        insert.setString(3, event.code());
-        insert.setString(4, event.kind());
-        insert.setString(5, event.severity());
-        insert.setString(6, EventFields.text(event.fields()));
-        insert.addBatch();
-      }
-      insert.executeBatch();
-      prune.executeUpdate();
-    }
+    Sql.updateEach(
+        open,
+        "INSERT OR REPLACE INTO events VALUES (?, ?, ?, ?, ?, ?)",
+        batch,
+        it ->
+            List.of(
+                it.sequence(),
+                it.at(),
+                it.code(),
+                it.kind(),
+                it.severity(),
+                EventFields.text(it.fields())));
+    Sql.execute(open, PRUNE);
   }
 
   private void broken(Exception e) {

@@ -37,7 +37,7 @@ record KnownPeers(
           new KnownPeers(
               rows.read(PinRows.SELECT, PinRows::read),
               rows.read(PeerRows.SELECT, PeerRows::read),
-              key(open),
+              Sql.first(open, "SELECT secret FROM table_key", row -> row.getLong(1)),
               rows.read(ReputationRows.SELECT, ReputationRows::read));
       if (rows.unreadable > 0) {
         log.warn(
@@ -54,13 +54,6 @@ record KnownPeers(
           file,
           e.getMessage());
       return NOBODY;
-    }
-  }
-
-  private static Optional<Long> key(Connection open) throws SQLException {
-    try (Statement statement = open.createStatement();
-        ResultSet row = statement.executeQuery("SELECT secret FROM table_key")) {
-      return row.next() ? Optional.of(row.getLong(1)) : Optional.empty();
     }
   }
 

@@ -10,7 +10,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -51,11 +50,7 @@ final class OldPart implements LogPart {
 
   /** The last sequence in a database. */
   static long last(Connection queue) throws SQLException {
-    try (Statement statement = queue.createStatement();
-        ResultSet row =
-            statement.executeQuery("SELECT coalesce(max(sequence), 0) FROM transactions")) {
-      return row.getLong(1);
-    }
+    return Sql.number(queue, "SELECT max(sequence) FROM transactions");
   }
 
   /** Leaves out what is copied. */
@@ -73,11 +68,8 @@ final class OldPart implements LogPart {
     return first;
   }
 
-  private interface Rows<T> {
-    T read(ResultSet row) throws SQLException;
-  }
-
-  private <T> List<T> rows(String condition, Rows<T> rows, Object... values) throws SQLException {
+  private <T> List<T> rows(String condition, Sql.Row<T> rows, Object... values)
+      throws SQLException {
     List<T> found = new ArrayList<>();
     try (PreparedStatement select = connection.prepareStatement(ENTRIES + condition)) {
       for (int i = 0; i < values.length; i++) {

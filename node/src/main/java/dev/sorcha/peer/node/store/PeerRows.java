@@ -6,12 +6,10 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Protocol;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The peer table on disk: the original services' {@code peers}, and {@code departed_peers} for
@@ -29,8 +27,6 @@ final class PeerRows {
   private static final String SHARED =
       "peer_id, address, port, supported_protocols, capabilities, first_hand, source, first_seen,"
           + " last_seen, reached_at, failure_count, is_bootstrap, rung";
-
-  private static final int SHARED_COLUMNS = 13;
 
   private static final String PUT =
       "INSERT OR REPLACE INTO peers ("
@@ -54,84 +50,40 @@ final class PeerRows {
 
   /** Writes changed peers within the open transaction. */
   static void save(Connection open, List<PeerId> gone, List<StoredPeer> put) throws SQLException {
-    try (PreparedStatement live = open.prepareStatement(PUT);
-        PreparedStatement departed = open.prepareStatement(PUT_DEPARTED);
-        PreparedStatement notLive = open.prepareStatement("DELETE FROM peers WHERE peer_id = ?");
-        PreparedStatement notDeparted =
-            open.prepareStatement("DELETE FROM departed_peers WHERE peer_id = ?")) {
-      for (PeerId peer : gone) {
-        add(notLive, peer);
-        add(notDeparted, peer);
-      }
-      for (StoredPeer peer : put) {
-        switch (peer.standing()) {
-          case NEW, TRIED -> {
-            add(notDeparted, peer.info().id());
-            shared(live, peer);
-            live.setInt(SHARED_COLUMNS + 1, peer.standing() == Standing.TRIED ? 1 : 0);
-            live.setInt(SHARED_COLUMNS + 2, peer.anchor());
-            live.addBatch();
-          }
-          case DEPARTED -> {
-            add(notLive, peer.info().id());
-            shared(departed, peer);
-            time(departed, SHARED_COLUMNS + 1, peer.nextTry());
-            departed.addBatch();
-          }
-        }
-      }
-      // Deletes come first: a peer in both lists is stored.
-      notLive.executeBatch();
-      notDeparted.executeBatch();
-      live.executeBatch();
-      departed.executeBatch();
+    // Deletes come first: a peer in both lists is stored.
+    List<PeerId> all =
+        Stream.concat(gone.stream(), put.stream().map(it -> it.info().id())).toList();
+    for (String table : List.of("peers", "departed_peers")) {
+      Sql.updateEach(
+          open, "DELETE FROM " + table + " WHERE peer_id = ?", all, it -> List.of(it.hex()));
     }
+    List<StoredPeer> live = put.stream().filter(it -> it.standing() != Standing.DEPARTED).toList();
+    List<StoredPeer> departed =
+        put.stream().filter(it -> it.standing() == Standing.DEPARTED).toList();
+    Sql.updateEach(open, PUT, live, it -> values(it, it.standing() == Standing.TRIED, it.anchor()));
+    Sql.updateEach(open, PUT_DEPARTED, departed, it -> values(it, it.nextTry()));
   }
 
-  private static void add(PreparedStatement delete, PeerId peer) throws SQLException {
-    delete.setString(1, peer.hex());
-    delete.addBatch();
-  }
-
-  private static void shared(PreparedStatement insert, StoredPeer peer) throws SQLException {
+  /** The values of {@link #SHARED}, and further ones. */
+  private static List<Object> values(StoredPeer peer, Object... further) {
     PeerInfo info = peer.info();
-    insert.setString(1, info.id().hex());
-    insert.setString(2, info.host());
-    insert.setInt(3, info.port());
-    insert.setString(4, PeerJson.ofProtocols(info.protocols()));
-    insert.setString(5, PeerJson.ofCapabilities(info.capabilities()));
-    insert.setInt(6, peer.firstHand() ? 1 : 0);
-    insert.setString(7, peer.source());
-    insert.setLong(8, millis(peer.firstSeen()));
-    // The original services' column does not accept NULL.
-    insert.setLong(9, peer.lastSeen().map(PeerRows::millis).orElse(0L));
-    time(insert, 10, peer.reachedAt());
-    insert.setInt(11, peer.failures());
-    insert.setInt(12, peer.bootstrap() ? 1 : 0);
-    insert.setString(13, peer.rung().map(Protocol::wireName).orElse(""));
-  }
-
-  /** Sets a time in Unix milliseconds, or NULL. */
-  static void time(PreparedStatement insert, int place, Optional<Instant> time)
-      throws SQLException {
-    if (time.isPresent()) {
-      insert.setLong(place, millis(time.get()));
-    } else {
-      insert.setNull(place, Types.INTEGER);
-    }
-  }
-
-  /**
-   * Limits a time to the range that {@link StoredRow} reads; an instant may not even fit into a
-   * long.
-   */
-  private static long millis(Instant time) {
-    if (time.isBefore(Instant.EPOCH)) {
-      return 0;
-    }
-    return time.isAfter(StoredRow.LAST_TIME)
-        ? StoredRow.LAST_TIME.toEpochMilli()
-        : time.toEpochMilli();
+    Stream<Object> shared =
+        Stream.of(
+            info.id().hex(),
+            info.host(),
+            info.port(),
+            PeerJson.ofProtocols(info.protocols()),
+            PeerJson.ofCapabilities(info.capabilities()),
+            peer.firstHand(),
+            peer.source(),
+            peer.firstSeen(),
+            // The original services' column does not accept NULL.
+            peer.lastSeen().orElse(Instant.EPOCH),
+            peer.reachedAt(),
+            peer.failures(),
+            peer.bootstrap(),
+            peer.rung().map(Protocol::wireName).orElse(""));
+    return Stream.concat(shared, Stream.of(further)).toList();
   }
 
   /**

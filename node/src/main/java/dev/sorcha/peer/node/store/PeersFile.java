@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,13 +95,7 @@ final class PeersFile implements AutoCloseable {
   }
 
   private static void waitBriefly(Connection connection) throws SQLException {
-    set(connection, "busy_timeout = " + BUSY_MILLIS);
-  }
-
-  private static void set(Connection connection, String setting) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("PRAGMA " + setting);
-    }
+    Sql.execute(connection, "PRAGMA busy_timeout = " + BUSY_MILLIS);
   }
 
   private static boolean isDamage(StoreException e) {
@@ -149,7 +141,7 @@ final class PeersFile implements AutoCloseable {
       open.setAutoCommit(true);
       boolean flushes =
           change instanceof Change.Reputations changed && ReputationRows.isAwaited(changed);
-      set(open, "synchronous = " + (flushes ? "FULL" : "NORMAL"));
+      Sql.execute(open, "PRAGMA synchronous = " + (flushes ? "FULL" : "NORMAL"));
       open.setAutoCommit(false);
       write(open, change);
       open.commit();
@@ -172,17 +164,10 @@ final class PeersFile implements AutoCloseable {
   private static void write(Connection open, Change.OfPeers change) throws SQLException {
     switch (change) {
       case Change.Peers(var gone, var put) -> PeerRows.save(open, gone, put);
-      case Change.TableKey(var key) -> saveKey(open, key);
+      case Change.TableKey(var key) ->
+          Sql.update(open, "INSERT OR REPLACE INTO table_key (id, secret) VALUES (1, ?)", key);
       case Change.Pin pin -> PinRows.save(open, pin);
       case Change.Reputations changed -> ReputationRows.save(open, changed);
-    }
-  }
-
-  private static void saveKey(Connection open, long key) throws SQLException {
-    try (PreparedStatement insert =
-        open.prepareStatement("INSERT OR REPLACE INTO table_key (id, secret) VALUES (1, ?)")) {
-      insert.setLong(1, key);
-      insert.executeUpdate();
     }
   }
 

@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Optional;
 
@@ -16,14 +15,12 @@ final class PinRows {
 
   /** Stores a pin, which the core has chosen. */
   static void save(Connection open, Change.Pin pin) throws SQLException {
-    try (PreparedStatement insert =
-        open.prepareStatement(
-            "INSERT OR REPLACE INTO bootstrap_pins (host, port, peer_id) VALUES (?, ?, ?)")) {
-      insert.setString(1, pin.address().host());
-      insert.setInt(2, pin.address().port());
-      insert.setString(3, pin.id().hex());
-      insert.executeUpdate();
-    }
+    Sql.update(
+        open,
+        "INSERT OR REPLACE INTO bootstrap_pins (host, port, peer_id) VALUES (?, ?, ?)",
+        pin.address().host(),
+        pin.address().port(),
+        pin.id().hex());
   }
 
   static final String SELECT = "SELECT host, port, peer_id FROM bootstrap_pins ORDER BY host, port";

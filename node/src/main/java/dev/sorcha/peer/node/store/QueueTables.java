@@ -3,13 +3,11 @@ package dev.sorcha.peer.node.store;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.model.TxId;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -44,7 +42,7 @@ final class QueueTables implements AutoCloseable {
   /** Takes over the connection. */
   QueueTables(Connection connection) throws SQLException {
     this.connection = connection;
-    this.mayFlush = number("PRAGMA synchronous") >= 2;
+    this.mayFlush = Sql.number(connection, "PRAGMA synchronous") >= 2;
   }
 
   /**
@@ -54,38 +52,25 @@ final class QueueTables implements AutoCloseable {
    */
   void begin(boolean flush) throws SQLException {
     if (mayFlush && flushes != flush) {
-      execute(flush ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+      Sql.execute(connection, flush ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
     }
     flushes = flush;
-    execute("BEGIN IMMEDIATE");
+    Sql.execute(connection, "BEGIN IMMEDIATE");
   }
 
   void commit() throws SQLException {
-    execute("COMMIT");
+    Sql.execute(connection, "COMMIT");
   }
 
   /** Undoes all changes since {@link #begin}, unless SQLite has already done so. */
   void rollback() throws SQLException {
     try {
-      execute("ROLLBACK");
+      Sql.execute(connection, "ROLLBACK");
     } catch (SQLException e) {
       // Some errors end the transaction, so there is none to roll back. A new one shows whether
       // that is the case. It needs no lock, which another program may hold.
-      execute("BEGIN");
-      execute("ROLLBACK");
-    }
-  }
-
-  private void execute(String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
-  }
-
-  private long number(String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      return row.getLong(1);
+      Sql.execute(connection, "BEGIN");
+      Sql.execute(connection, "ROLLBACK");
     }
   }
 
@@ -141,49 +126,39 @@ final class QueueTables implements AutoCloseable {
   /** Writes what the file says of the log, within the open transaction. */
   void write(Log log) throws SQLException {
     Horizon.Marks marks = log.marks();
-    try (PreparedStatement update =
-        connection.prepareStatement(
-            "UPDATE retention SET ids_through = ?, own_through = ?, peers_through = ?, kept = ?,"
-                + " pruned_through = ?, given_through = ?, queued_through = ?")) {
-      update.setLong(1, marks.ids());
-      update.setLong(2, marks.own());
-      update.setLong(3, marks.peers());
-      update.setString(
-          4,
-          marks.kept().stream()
-              .map(range -> range.after() + "-" + range.through())
-              .collect(Collectors.joining(",")));
-      update.setLong(5, log.prunedThrough());
-      update.setLong(6, log.given());
-      update.setLong(7, log.queuedThrough());
-      update.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        "UPDATE retention SET ids_through = ?, own_through = ?, peers_through = ?, kept = ?,"
+            + " pruned_through = ?, given_through = ?, queued_through = ?",
+        marks.ids(),
+        marks.own(),
+        marks.peers(),
+        marks.kept().stream()
+            .map(range -> range.after() + "-" + range.through())
+            .collect(Collectors.joining(",")),
+        log.prunedThrough(),
+        log.given(),
+        log.queuedThrough());
     if (marks.ids() > 0) {
       for (String table : List.of("verdicts", "discarded")) {
-        execute("DELETE FROM " + table + " WHERE sequence <= " + marks.ids());
+        Sql.execute(connection, "DELETE FROM " + table + " WHERE sequence <= " + marks.ids());
       }
     }
   }
 
   /** Adds outbox entries, within the open transaction. */
   void add(Stream<Delivery> accepted) throws SQLException {
-    try (PreparedStatement insert =
-        connection.prepareStatement(
-            "INSERT INTO transaction_queue (tx_hash, tx_data, queued_at, sequence, size)"
-                + " VALUES (?, x'', ?, ?, ?) ON CONFLICT DO NOTHING")) {
-      for (Delivery delivery : (Iterable<Delivery>) accepted::iterator) {
-        insert.setString(1, delivery.id().hex());
-        insert.setLong(2, delivery.receivedAt().toEpochMilli());
-        insert.setLong(3, delivery.sequence());
-        insert.setInt(4, delivery.sizeBytes());
-        insert.executeUpdate();
-      }
-    }
+    Sql.updateEach(
+        connection,
+        "INSERT INTO transaction_queue (tx_hash, tx_data, queued_at, sequence, size)"
+            + " VALUES (?, x'', ?, ?, ?) ON CONFLICT DO NOTHING",
+        accepted.toList(),
+        it -> List.of(it.id().hex(), it.receivedAt(), it.sequence(), it.sizeBytes()));
   }
 
   /** Queues a discarded transaction again, in a commit of its own; returns whether it was one. */
   boolean takesBack(Delivery discarded) throws SQLException {
-    if (number("SELECT count(*) FROM discarded") == 0) {
+    if (Sql.number(connection, "SELECT count(*) FROM discarded") == 0) {
       return false;
     }
     begin(true);
@@ -197,14 +172,8 @@ final class QueueTables implements AutoCloseable {
 
   /** All discarded transactions. */
   Set<TxId> discarded() throws SQLException {
-    Set<TxId> ids = new HashSet<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT hash FROM discarded")) {
-      while (row.next()) {
-        ids.add(TxId.ofDigest(row.getBytes(1)));
-      }
-    }
-    return ids;
+    return Set.copyOf(
+        Sql.list(connection, "SELECT hash FROM discarded", row -> TxId.ofDigest(row.getBytes(1))));
   }
 
   /** Applies a change of the outbox, within the open transaction. */
@@ -229,7 +198,8 @@ final class QueueTables implements AutoCloseable {
    * being pruned. Uses its own commit, and none if nobody misses anything.
    */
   List<Retention.Suspension> suspend(long through) throws SQLException {
-    if (number("SELECT count(*) FROM subscribers WHERE acknowledged < " + through) == 0) {
+    if (Sql.number(connection, "SELECT count(*) FROM subscribers WHERE acknowledged < " + through)
+        == 0) {
       return List.of();
     }
     begin(true);

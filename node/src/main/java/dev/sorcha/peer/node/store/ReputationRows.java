@@ -7,8 +7,8 @@ import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 
 /** Reputations and bans: the table {@code reputations}. */
@@ -31,34 +31,26 @@ final class ReputationRows {
   }
 
   static void save(Connection open, Change.Reputations changed) throws SQLException {
-    try (PreparedStatement delete =
-            open.prepareStatement("DELETE FROM reputations WHERE peer_id = ?");
-        PreparedStatement insert =
-            open.prepareStatement(
-                "INSERT OR REPLACE INTO reputations (peer_id, deliveries, violations, violated_at,"
-                    + " ban_number, ban_address, ban_reason, ban_since, ban_until, ban_range)"
-                    + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
-      for (PeerId peer : changed.gone()) {
-        delete.setString(1, peer.hex());
-        delete.addBatch();
-      }
-      for (Reputation one : changed.put()) {
-        insert.setString(1, one.peer().hex());
-        insert.setInt(2, one.deliveries());
-        insert.setInt(3, one.violations());
-        PeerRows.time(insert, 4, one.lastViolation());
-        Optional<Ban> ban = one.ban();
-        insert.setObject(5, ban.map(Ban::number).orElse(null));
-        insert.setString(6, ban.flatMap(Ban::address).map(PeerAddress::toString).orElse(null));
-        insert.setString(7, ban.map(Ban::reason).orElse(null));
-        PeerRows.time(insert, 8, ban.map(Ban::since));
-        PeerRows.time(insert, 9, ban.flatMap(Ban::until));
-        insert.setString(10, ban.flatMap(Ban::range).map(NetGroup::name).orElse(null));
-        insert.addBatch();
-      }
-      delete.executeBatch();
-      insert.executeBatch();
-    }
+    Sql.updateEach(
+        open, "DELETE FROM reputations WHERE peer_id = ?", changed.gone(), it -> List.of(it.hex()));
+    Sql.updateEach(
+        open,
+        "INSERT OR REPLACE INTO reputations (peer_id, deliveries, violations, violated_at,"
+            + " ban_number, ban_address, ban_reason, ban_since, ban_until, ban_range)"
+            + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        changed.put(),
+        one ->
+            List.of(
+                one.peer().hex(),
+                one.deliveries(),
+                one.violations(),
+                one.lastViolation(),
+                one.ban().map(Ban::number),
+                one.ban().flatMap(Ban::address).map(PeerAddress::toString),
+                one.ban().map(Ban::reason),
+                one.ban().map(Ban::since),
+                one.ban().flatMap(Ban::until),
+                one.ban().flatMap(Ban::range).map(NetGroup::name)));
   }
 
   /**

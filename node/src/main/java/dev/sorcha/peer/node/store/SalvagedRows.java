@@ -5,7 +5,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -87,15 +86,7 @@ final class SalvagedRows {
   }
 
   private static List<String> columns(Connection into, String table) throws SQLException {
-    List<String> names = new ArrayList<>();
-    try (Statement statement = into.createStatement();
-        ResultSet row =
-            statement.executeQuery("SELECT name FROM pragma_table_info('" + table + "')")) {
-      while (row.next()) {
-        names.add(row.getString(1));
-      }
-    }
-    return names;
+    return Sql.list(into, "SELECT name FROM pragma_table_info(?)", row -> row.getString(1), table);
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.node.store;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -263,9 +262,9 @@ record Schema(String content, int applicationId, int before, List<List<String>> 
    * @throws StoreException if the file belongs to another or a newer program
    */
   void check(Connection connection, String file) throws SQLException, StoreException {
-    int found = number(connection, "PRAGMA application_id");
-    int version = number(connection, "PRAGMA user_version");
-    boolean empty = number(connection, "SELECT count(*) FROM sqlite_schema") == 0;
+    int found = (int) Sql.number(connection, "PRAGMA application_id");
+    long version = Sql.number(connection, "PRAGMA user_version");
+    boolean empty = Sql.number(connection, "SELECT count(*) FROM sqlite_schema") == 0;
     if (empty && found == 0 && version == 0) {
       return; // A new file, or one from an interrupted first start (crash point C18).
     }
@@ -298,7 +297,7 @@ record Schema(String content, int applicationId, int before, List<List<String>> 
 
   /** Migrates a checked file to an earlier version, for tests of later steps. */
   void migrate(Connection connection, int target) throws SQLException {
-    int found = Math.max(before, number(connection, "PRAGMA user_version"));
+    int found = Math.max(before, (int) Sql.number(connection, "PRAGMA user_version"));
     for (int step = found + 1; step <= target; step++) {
       try (Statement statement = connection.createStatement()) {
         statement.execute("BEGIN IMMEDIATE");
@@ -314,13 +313,6 @@ record Schema(String content, int applicationId, int before, List<List<String>> 
           throw e;
         }
       }
-    }
-  }
-
-  private static int number(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      return row.getInt(1);
     }
   }
 }

@@ -24,30 +24,23 @@ final class StoredOutbox {
 
   static List<StoredState.OutboxRow> waiting(Connection open) throws SQLException {
     Map<Long, List<Holder>> holders = holders(open);
-    List<StoredState.OutboxRow> rows = new ArrayList<>();
-    try (Statement statement = open.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "SELECT unhex(tx_hash), size, sequence, queued_at, retry_count, first_attempt,"
-                    + " next_attempt, last_reason, retried FROM transaction_queue"
-                    + " WHERE sequence IS NOT NULL ORDER BY sequence")) {
-      while (row.next()) {
-        long sequence = row.getLong(3);
-        rows.add(
+    return Sql.list(
+        open,
+        "SELECT unhex(tx_hash), size, sequence, queued_at, retry_count, first_attempt,"
+            + " next_attempt, last_reason, retried FROM transaction_queue"
+            + " WHERE sequence IS NOT NULL ORDER BY sequence",
+        row ->
             new StoredState.OutboxRow(
                 TxId.ofDigest(row.getBytes(1)),
                 row.getInt(2),
-                sequence,
+                row.getLong(3),
                 Instant.ofEpochMilli(row.getLong(4)),
                 row.getInt(5),
                 instant(row, 6),
                 instant(row, 7),
                 row.getString(8),
                 row.getInt(9),
-                holders.getOrDefault(sequence, List.of())));
-      }
-    }
-    return rows;
+                holders.getOrDefault(row.getLong(3), List.of())));
   }
 
   private static Map<Long, List<Holder>> holders(Connection open) throws SQLException {
@@ -69,14 +62,11 @@ final class StoredOutbox {
   }
 
   static List<DeadLetter> dead(Connection open) throws SQLException {
-    List<DeadLetter> letters = new ArrayList<>();
-    try (Statement statement = open.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "SELECT hash, size, sequence, queued_at, attempts, first_attempt, last_attempt,"
-                    + " reason, retried FROM dead_letters ORDER BY sequence")) {
-      while (row.next()) {
-        letters.add(
+    return Sql.list(
+        open,
+        "SELECT hash, size, sequence, queued_at, attempts, first_attempt, last_attempt,"
+            + " reason, retried FROM dead_letters ORDER BY sequence",
+        row ->
             new DeadLetter(
                 TxId.ofDigest(row.getBytes(1)),
                 row.getInt(2),
@@ -87,9 +77,6 @@ final class StoredOutbox {
                 Instant.ofEpochMilli(row.getLong(7)),
                 row.getString(8),
                 row.getInt(9)));
-      }
-    }
-    return letters;
   }
 
   private static Optional<Instant> instant(ResultSet row, int column) throws SQLException {

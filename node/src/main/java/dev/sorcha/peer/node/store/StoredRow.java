@@ -66,4 +66,11 @@ record StoredRow(ResultSet row) {
     throw new IllegalArgumentException(
         column + ": '" + found + "' (expected: " + least + ".." + most + ")");
   }
+
+  /** Limits a time to the range that is read; an instant may not even fit into a long. */
+  static long millis(Instant time) {
+    return time.isBefore(Instant.EPOCH)
+        ? 0
+        : (time.isAfter(LAST_TIME) ? LAST_TIME : time).toEpochMilli();
+  }
 }

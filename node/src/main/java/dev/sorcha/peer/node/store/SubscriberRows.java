@@ -2,12 +2,9 @@ package dev.sorcha.peer.node.store;
 
 import dev.sorcha.peer.node.facts.Subscriber;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,40 +28,31 @@ final class SubscriberRows {
    */
   static Optional<Subscriber> open(Connection on, String name, long start, Instant at)
       throws SQLException {
-    try (PreparedStatement add =
-        on.prepareStatement(
-            "INSERT INTO subscribers (name, acknowledged, created_at, last_seen)"
-                + " SELECT ?1, ?2, ?3, ?3 WHERE (SELECT count(*) FROM subscribers) < "
-                + MOST
-                + " OR EXISTS (SELECT 1 FROM subscribers WHERE name = ?1)"
-                + " ON CONFLICT (name) DO UPDATE SET last_seen = excluded.last_seen"
-                + " RETURNING "
-                + COLUMNS)) {
-      add.setString(1, name);
-      add.setLong(2, start);
-      add.setLong(3, at.toEpochMilli());
-      try (ResultSet row = add.executeQuery()) {
-        return row.next() ? Optional.of(subscriber(row)) : Optional.empty();
-      }
-    }
+    return Sql.first(
+        on,
+        "INSERT INTO subscribers (name, acknowledged, created_at, last_seen)"
+            + " SELECT ?1, ?2, ?3, ?3 WHERE (SELECT count(*) FROM subscribers) < "
+            + MOST
+            + " OR EXISTS (SELECT 1 FROM subscribers WHERE name = ?1)"
+            + " ON CONFLICT (name) DO UPDATE SET last_seen = excluded.last_seen"
+            + " RETURNING "
+            + COLUMNS,
+        SubscriberRows::subscriber,
+        name,
+        start,
+        at);
   }
 
   /** Moves a cursor forward, never back; returns it, or empty if the subscriber does not exist. */
   static OptionalLong acknowledge(Connection on, String name, long sequence, Instant at)
       throws SQLException {
-    try (PreparedStatement move =
-        on.prepareStatement(
-            // A subscriber that has read beyond its gap has missed nothing.
-            "UPDATE subscribers SET acknowledged = max(acknowledged, ?1), last_seen = ?2,"
-                + " suspended_at = CASE WHEN gap_through <= ?1 THEN NULL ELSE suspended_at END"
-                + " WHERE name = ?3 RETURNING acknowledged")) {
-      move.setLong(1, sequence);
-      move.setLong(2, at.toEpochMilli());
-      move.setString(3, name);
-      try (ResultSet row = move.executeQuery()) {
-        return row.next() ? OptionalLong.of(row.getLong(1)) : OptionalLong.empty();
-      }
-    }
+    // A subscriber that has read beyond its gap has missed nothing.
+    String move =
+        "UPDATE subscribers SET acknowledged = max(acknowledged, ?1), last_seen = ?2,"
+            + " suspended_at = CASE WHEN gap_through <= ?1 THEN NULL ELSE suspended_at END"
+            + " WHERE name = ?3 RETURNING acknowledged";
+    return Sql.first(on, move, row -> OptionalLong.of(row.getLong(1)), sequence, at, name)
+        .orElse(OptionalLong.empty());
   }
 
   /**
@@ -75,85 +63,56 @@ final class SubscriberRows {
    */
   static List<Retention.Suspension> suspend(Connection on, long through, Instant at)
       throws SQLException {
-    try (PreparedStatement grow =
-        on.prepareStatement(
-            "UPDATE subscribers SET gap_through = ?1"
-                + " WHERE suspended_at IS NOT NULL AND gap_through < ?1")) {
-      grow.setLong(1, through);
-      grow.executeUpdate();
-    }
-    List<Retention.Suspension> suspended = new ArrayList<>();
-    try (PreparedStatement begin =
-        on.prepareStatement(
-            "UPDATE subscribers SET suspended_at = ?2, gap_after = coalesce(gap_after,"
-                + " acknowledged), gap_since = coalesce(gap_since, ?2), gap_through = ?1"
-                + " WHERE suspended_at IS NULL AND acknowledged < ?1"
-                + " AND coalesce(gap_through, -1) < ?1 RETURNING name, gap_after")) {
-      begin.setLong(1, through);
-      begin.setLong(2, at.toEpochMilli());
-      try (ResultSet row = begin.executeQuery()) {
-        while (row.next()) {
-          suspended.add(new Retention.Suspension(row.getString(1), row.getLong(2), through));
-        }
-      }
-    }
-    return suspended;
+    Sql.update(
+        on,
+        "UPDATE subscribers SET gap_through = ?1"
+            + " WHERE suspended_at IS NOT NULL AND gap_through < ?1",
+        through);
+    return Sql.list(
+        on,
+        "UPDATE subscribers SET suspended_at = ?2, gap_after = coalesce(gap_after,"
+            + " acknowledged), gap_since = coalesce(gap_since, ?2), gap_through = ?1"
+            + " WHERE suspended_at IS NULL AND acknowledged < ?1"
+            + " AND coalesce(gap_through, -1) < ?1 RETURNING name, gap_after",
+        row -> new Retention.Suspension(row.getString(1), row.getLong(2), through),
+        through,
+        at);
   }
 
   /** Resumes a subscriber after its gap; returns it, or empty if it does not exist. */
   static Optional<Subscriber> resume(Connection on, String name, Instant at) throws SQLException {
-    try (PreparedStatement resume =
-        on.prepareStatement(
-            "UPDATE subscribers SET suspended_at = NULL, last_seen = ? WHERE name = ? RETURNING "
-                + COLUMNS)) {
-      resume.setLong(1, at.toEpochMilli());
-      resume.setString(2, name);
-      try (ResultSet row = resume.executeQuery()) {
-        return row.next() ? Optional.of(subscriber(row)) : Optional.empty();
-      }
-    }
+    return Sql.first(
+        on,
+        "UPDATE subscribers SET suspended_at = NULL, last_seen = ? WHERE name = ? RETURNING "
+            + COLUMNS,
+        SubscriberRows::subscriber,
+        at,
+        name);
   }
 
   /** Number of suspended subscribers. */
   static int suspended(Connection on) throws SQLException {
-    return (int) number(on, "SELECT count(*) FROM subscribers WHERE suspended_at IS NOT NULL");
+    return (int) Sql.number(on, "SELECT count(*) FROM subscribers WHERE suspended_at IS NOT NULL");
   }
 
   /** The last sequence that no active subscriber needs; the largest number if there is none. */
   static long neededAfter(Connection on) throws SQLException {
-    return number(
+    return Sql.number(
         on,
         "SELECT coalesce(min(max(acknowledged, coalesce(gap_through, 0))), "
             + Long.MAX_VALUE
             + ") FROM subscribers WHERE suspended_at IS NULL");
   }
 
-  private static long number(Connection on, String sql) throws SQLException {
-    try (Statement statement = on.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      return row.getLong(1);
-    }
-  }
-
   /** Removes a subscriber; returns whether it existed. */
   static boolean remove(Connection on, String name) throws SQLException {
-    try (PreparedStatement delete = on.prepareStatement("DELETE FROM subscribers WHERE name = ?")) {
-      delete.setString(1, name);
-      return delete.executeUpdate() == 1;
-    }
+    return Sql.update(on, "DELETE FROM subscribers WHERE name = ?", name) == 1;
   }
 
   /** All subscribers, by name. */
   static List<Subscriber> all(Connection on) throws SQLException {
-    List<Subscriber> all = new ArrayList<>();
-    try (Statement statement = on.createStatement();
-        ResultSet row =
-            statement.executeQuery("SELECT " + COLUMNS + " FROM subscribers ORDER BY name")) {
-      while (row.next()) {
-        all.add(subscriber(row));
-      }
-    }
-    return all;
+    return Sql.list(
+        on, "SELECT " + COLUMNS + " FROM subscribers ORDER BY name", SubscriberRows::subscriber);
   }
 
   private static Subscriber subscriber(ResultSet row) throws SQLException {

@@ -10,10 +10,8 @@ import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -98,15 +96,8 @@ final class Upgrade {
 
   /** Whether an older version wrote a database. */
   static boolean isOld(Connection queue) throws SQLException {
-    int version = number(queue, "PRAGMA user_version");
+    long version = Sql.number(queue, "PRAGMA user_version");
     return version > 0 && version <= OLD_VERSION;
-  }
-
-  private static int number(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      return row.next() ? row.getInt(1) : 0;
-    }
   }
 
   /**
@@ -137,7 +128,8 @@ final class Upgrade {
 
   private static boolean isOldFile(Path queueFile) {
     try (Connection queue = Backup.openFrozen(queueFile)) {
-      return number(queue, "PRAGMA application_id") == Schema.QUEUE.applicationId() && isOld(queue);
+      return Sql.number(queue, "PRAGMA application_id") == Schema.QUEUE.applicationId()
+          && isOld(queue);
     } catch (SQLException otherProblem) {
       // Opening the file for writing reports it.
       return false;
@@ -168,35 +160,18 @@ final class Upgrade {
   private static void chunksToFiles(Connection queue, LargeFiles files)
       throws SQLException, IOException, StoreException {
     files.create();
-    List<Long> stages = new ArrayList<>();
-    try (Statement statement = queue.createStatement();
-        ResultSet row = statement.executeQuery("SELECT stage FROM large WHERE digests IS NULL")) {
-      while (row.next()) {
-        stages.add(row.getLong(1));
-      }
-    }
-    for (long stage : stages) {
-      List<byte[]> digests = new ArrayList<>();
-      try (PreparedStatement select =
-          queue.prepareStatement(
-              "SELECT data, digest FROM chunks WHERE stage = ? ORDER BY place")) {
-        select.setLong(1, stage);
-        try (ResultSet row = select.executeQuery()) {
-          while (row.next()) {
-            files.write(stage, digests.size(), Chunk.of(row.getBytes(1)));
-            digests.add(row.getBytes(2));
-          }
-        }
+    for (long stage :
+        Sql.list(queue, "SELECT stage FROM large WHERE digests IS NULL", row -> row.getLong(1))) {
+      String ofStage = " FROM chunks WHERE stage = ? ORDER BY place";
+      List<byte[]> chunks = Sql.list(queue, "SELECT data" + ofStage, row -> row.getBytes(1), stage);
+      for (int place = 0; place < chunks.size(); place++) {
+        files.write(stage, place, Chunk.of(chunks.get(place)));
       }
       files.flush(stage);
-      ByteBuffer all = ByteBuffer.allocate(digests.size() * TxId.BYTES);
-      digests.forEach(all::put);
-      try (PreparedStatement update =
-          queue.prepareStatement("UPDATE large SET digests = ? WHERE stage = ?")) {
-        update.setBytes(1, all.array());
-        update.setLong(2, stage);
-        update.executeUpdate();
-      }
+      ByteBuffer digests = ByteBuffer.allocate(chunks.size() * TxId.BYTES);
+      Sql.list(queue, "SELECT digest" + ofStage, row -> row.getBytes(1), stage)
+          .forEach(digests::put);
+      Sql.update(queue, "UPDATE large SET digests = ? WHERE stage = ?", digests.array(), stage);
     }
   }
 
