@@ -1,9 +1,6 @@
 package dev.sorcha.peer.node.store;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteConfig;
 
 /**
  * Copies a node with its identity, running or stopped. A backup is a folder with mode 0700, of
@@ -31,8 +27,6 @@ import org.sqlite.SQLiteConfig;
  * because applications have its token.
  */
 public final class Backup {
-
-  private static final int BUSY_MILLIS = 5_000;
 
   private Backup() {}
 
@@ -66,7 +60,7 @@ public final class Backup {
       copyNetwork(dataDir, target, written);
       for (String name : List.of("node.crt", "node.key", "api.token")) {
         if (Files.exists(dataDir.resolve(name))) {
-          written.add(copyFile(dataDir.resolve(name), target.resolve(name)));
+          written.add(DiskFiles.copy(dataDir.resolve(name), target.resolve(name)));
         }
       }
       return finish(queueFile, target, written);
@@ -152,7 +146,7 @@ public final class Backup {
     // First, because an older node moves its contents into the database.
     Path tail = Upgrade.tailOf(from);
     if (Files.exists(tail)) {
-      written.add(copyFile(tail, Upgrade.tailOf(to)));
+      written.add(DiskFiles.copy(tail, Upgrade.tailOf(to)));
     }
     written.add(copyDatabase(from, to));
     copyAll(TransactionLog.folderOf(from), TransactionLog.folderOf(to), written);
@@ -168,7 +162,7 @@ public final class Backup {
     DataDirectory.create(to, "folder " + to);
     for (Path file : filesOf(from)) {
       try {
-        written.add(copyFile(file, to.resolve(file.getFileName())));
+        written.add(DiskFiles.copy(file, to.resolve(file.getFileName())));
       } catch (NoSuchFileException pruned) {
         // The node has pruned its transactions.
       }
@@ -186,8 +180,8 @@ public final class Backup {
   }
 
   private static Path copyDatabase(Path from, Path to) throws StoreException, IOException {
-    Files.createFile(to, DataDirectory.ownerOnly("rw-------", DataDirectory.folderOf(to)));
-    try (Connection source = openRunning(from);
+    DiskFiles.create(to);
+    try (Connection source = Database.readOnly(from);
         PreparedStatement vacuum = source.prepareStatement("VACUUM INTO ?")) {
       vacuum.setString(1, to.toAbsolutePath().toString());
       vacuum.execute();
@@ -202,7 +196,7 @@ public final class Backup {
                   : "check the disk, and run as the node's user"),
           e);
     }
-    force(to);
+    DiskFiles.force(to);
     return to;
   }
 
@@ -226,28 +220,11 @@ public final class Backup {
       Path copy = target.resolve(BackupManifest.name(dataDir, file));
       DataDirectory.create(DataDirectory.folderOf(copy), "folder " + copy.getParent());
       try {
-        written.add(copyFile(file, copy));
+        written.add(DiskFiles.copy(file, copy));
       } catch (NoSuchFileException changed) {
         throw new StoreException(
             file + " changed during the backup; back the node up again", changed);
       }
-    }
-  }
-
-  private static Path copyFile(Path from, Path to) throws IOException {
-    try (InputStream in = Files.newInputStream(from)) {
-      Files.createFile(to, DataDirectory.ownerOnly("rw-------", DataDirectory.folderOf(to)));
-      try (OutputStream out = Files.newOutputStream(to, StandardOpenOption.WRITE)) {
-        in.transferTo(out);
-      }
-    }
-    force(to);
-    return to;
-  }
-
-  static void force(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      channel.force(true);
     }
   }
 
@@ -261,7 +238,7 @@ public final class Backup {
       entries.add(BackupManifest.Entry.of(BackupManifest.name(target, file), file));
     }
     BackupManifest manifest;
-    try (Connection copy = openFrozen(queue)) {
+    try (Connection copy = Database.readOnly(queue)) {
       String verdict = Database.quickCheck(copy);
       if (!verdict.equals("ok")) {
         throw new StoreException(queue + " is damaged (" + verdict + "); check the disk");
@@ -277,9 +254,9 @@ public final class Backup {
           queue + " cannot be read (" + e.getMessage() + "); check the disk", e);
     }
     Path draft = target.resolve(BackupManifest.FILE + ".new");
-    Files.createFile(draft, DataDirectory.ownerOnly("rw-------", target));
+    DiskFiles.create(draft);
     Files.write(draft, manifest.toJson(), StandardOpenOption.WRITE);
-    force(draft);
+    DiskFiles.force(draft);
     DataDirectory.forceToDisk(target);
     Files.move(draft, target.resolve(BackupManifest.FILE), StandardCopyOption.ATOMIC_MOVE);
     DataDirectory.forceToDisk(target);
@@ -292,7 +269,7 @@ public final class Backup {
    * @throws StoreException if the bytes of a large transaction are missing
    */
   private static long transactions(Path queue, Path original) throws StoreException, IOException {
-    try (Connection copy = openFrozen(queue)) {
+    try (Connection copy = Database.readOnly(queue)) {
       if (Upgrade.isOld(copy)) {
         return Sql.number(copy, "SELECT count(*) FROM transactions");
       }
@@ -332,7 +309,7 @@ public final class Backup {
     if (missing.isEmpty()) {
       return;
     }
-    try (Connection source = openRunning(original)) {
+    try (Connection source = Database.readOnly(original)) {
       Horizon.Marks marks = QueueTables.log(source).marks();
       for (SegmentEntry entry : missing) {
         if (marks.hasBody(entry)) {
@@ -345,20 +322,5 @@ public final class Backup {
         }
       }
     }
-  }
-
-  /** Opens a file that a node may be writing. */
-  static Connection openRunning(Path file) throws SQLException {
-    SQLiteConfig readOnly = new SQLiteConfig();
-    readOnly.setReadOnly(true);
-    readOnly.setBusyTimeout(BUSY_MILLIS);
-    return readOnly.createConnection("jdbc:sqlite:" + file.toAbsolutePath());
-  }
-
-  /** Opens a file that no program writes: without locks and without files beside it. */
-  static Connection openFrozen(Path file) throws SQLException {
-    SQLiteConfig readOnly = new SQLiteConfig();
-    readOnly.setReadOnly(true);
-    return readOnly.createConnection("jdbc:sqlite:" + file.toAbsolutePath());
   }
 }

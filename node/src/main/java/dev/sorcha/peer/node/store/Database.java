@@ -180,7 +180,7 @@ final class Database implements QueueFile.Source {
     DataDirectory.create(folder, "folder " + folder);
     try {
       if (Files.notExists(file)) {
-        Files.createFile(file, DataDirectory.ownerOnly("rw-------", folder));
+        DiskFiles.create(file);
       }
     } catch (IOException e) {
       throw new StoreException(
@@ -262,6 +262,14 @@ final class Database implements QueueFile.Source {
                 + " program");
       }
     }
+  }
+
+  /** Opens a file of any version without changing it. A node may be writing the file. */
+  static Connection readOnly(Path file) throws SQLException {
+    SQLiteConfig config = new SQLiteConfig();
+    config.setReadOnly(true);
+    config.setBusyTimeout(5_000);
+    return config.createConnection("jdbc:sqlite:" + file.toAbsolutePath());
   }
 
   /** The first damage in the whole file, or {@code ok}. */

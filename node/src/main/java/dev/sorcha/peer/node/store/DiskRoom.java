@@ -275,10 +275,7 @@ final class DiskRoom {
       // Written in full, because a sparse file reserves nothing.
       ByteBuffer zeros = ByteBuffer.allocate(WRITTEN_AT_ONCE);
       for (long written = 0; written < reserveBytes; written += zeros.limit()) {
-        zeros.rewind();
-        while (zeros.hasRemaining()) {
-          file.write(zeros);
-        }
+        DiskFiles.write(file, zeros.rewind(), written);
       }
       file.force(true);
     } catch (IOException e) {

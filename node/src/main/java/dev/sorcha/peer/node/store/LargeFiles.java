@@ -50,17 +50,13 @@ final class LargeFiles {
   void write(long stage, int place, Chunk chunk) throws IOException {
     try (FileChannel file =
         FileChannel.open(file(stage), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = chunk.buffer();
-      long at = (long) place * Chunk.SIZE;
-      while (bytes.hasRemaining()) {
-        at += file.write(bytes, at);
-      }
+      DiskFiles.write(file, chunk.buffer(), (long) place * Chunk.SIZE);
     }
   }
 
   /** Flushes all chunks of this stage to disk. */
   void flush(long stage) throws IOException {
-    Backup.force(file(stage));
+    DiskFiles.force(file(stage));
     DataDirectory.forceToDisk(folder);
   }
 
@@ -72,12 +68,8 @@ final class LargeFiles {
   Optional<Chunk> read(long stage, int place, int size) throws IOException {
     try (FileChannel file = FileChannel.open(file(stage), StandardOpenOption.READ)) {
       ByteBuffer bytes = ByteBuffer.allocate(size);
-      long at = (long) place * Chunk.SIZE;
-      while (bytes.hasRemaining()) {
-        int read = file.read(bytes, at + bytes.position());
-        if (read < 0) {
-          throw new IOException(file(stage) + " ends at " + file.size() + " bytes");
-        }
+      if (!DiskFiles.read(file, bytes, (long) place * Chunk.SIZE)) {
+        throw new IOException(file(stage) + " ends at " + file.size() + " bytes");
       }
       return Optional.of(Chunk.of(bytes.array()));
     } catch (NoSuchFileException gone) {

@@ -45,7 +45,7 @@ final class OldPart implements LogPart {
 
   /** Opens the database, as far as it is not copied. */
   static OldPart open(Path file, long first, long last) throws SQLException {
-    return new OldPart(Backup.openFrozen(file), first, last);
+    return new OldPart(Database.readOnly(file), first, last);
   }
 
   /** The last sequence in a database. */

@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -86,7 +85,7 @@ public final class Restore {
   }
 
   private static void requireReadable(Path database, Schema schema) throws StoreException {
-    try (Connection frozen = Backup.openFrozen(database)) {
+    try (Connection frozen = Database.readOnly(database)) {
       schema.check(frozen, database.toString());
       String verdict = Database.quickCheck(frozen);
       if (!verdict.equals("ok")) {
@@ -101,11 +100,8 @@ public final class Restore {
   private static void copy(Path from, Path to) throws StoreException, IOException {
     Path folder = DataDirectory.folderOf(to);
     DataDirectory.create(folder, "folder " + folder);
-    Files.createFile(to, DataDirectory.ownerOnly("rw-------", folder));
-    try (var out = Files.newOutputStream(to, StandardOpenOption.WRITE)) {
-      Files.copy(from, out);
-    }
-    Backup.force(to);
+    DiskFiles.copy(from, to);
+    DataDirectory.forceToDisk(folder);
   }
 
   private static void leaveGap(Path queueFile) throws StoreException {

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
 
 /**
@@ -133,9 +132,7 @@ final class Salvage {
     Connection into = SqliteStore.database(fresh).openWriter();
     @Nullable Connection from = null;
     try {
-      SQLiteConfig readOnly = new SQLiteConfig();
-      readOnly.setReadOnly(true);
-      from = readOnly.createConnection("jdbc:sqlite:" + kept.toAbsolutePath());
+      from = Database.readOnly(kept);
       try (Statement statement = from.createStatement()) {
         // Without this, SQLite refuses a file that is shorter than its header says.
         statement.execute("PRAGMA writable_schema = ON");

@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Changes that wait for the store thread, in order, limited in number and bytes. Adding one never
@@ -60,7 +59,7 @@ final class SaveQueue {
   private final Turns turns;
   private final int maxBodies;
   private final long maxBytes;
-  private final ReentrantLock lock = new ReentrantLock();
+
   private final Queue<Change> waiting = new ArrayDeque<>();
 
   /** Chunks of large bodies, in order. Dependent changes follow only after their answers. */
@@ -90,8 +89,7 @@ final class SaveQueue {
   }
 
   Verdict offer(Change change) {
-    lock.lock();
-    try {
+    synchronized (this) {
       if (closed) {
         return Verdict.CLOSED;
       }
@@ -112,8 +110,6 @@ final class SaveQueue {
         came++;
       }
       waitingBytes += bytes;
-    } finally {
-      lock.unlock();
     }
     if (!isGathering) {
       turns.wake();
@@ -122,20 +118,15 @@ final class SaveQueue {
   }
 
   /** Removes the next group, in order; empty if nothing waits. */
-  List<Change> take() {
-    lock.lock();
-    try {
-      List<Change> group = new ArrayList<>();
-      long bytes = move(waiting, group, GROUP, GROUP_BYTES);
-      left += group.size();
-      bodies = count(group);
-      int chunks = group.isEmpty() ? BULK_ALONE : BULK_BESIDE;
-      bytes += move(bulk, group, group.size() + chunks, Long.MAX_VALUE);
-      waitingBytes -= bytes;
-      return group;
-    } finally {
-      lock.unlock();
-    }
+  synchronized List<Change> take() {
+    List<Change> group = new ArrayList<>();
+    long bytes = move(waiting, group, GROUP, GROUP_BYTES);
+    left += group.size();
+    bodies = count(group);
+    int chunks = group.isEmpty() ? BULK_ALONE : BULK_BESIDE;
+    bytes += move(bulk, group, group.size() + chunks, Long.MAX_VALUE);
+    waitingBytes -= bytes;
+    return group;
   }
 
   /** Moves changes until the group has {@code most} of them. Returns their size in bytes. */
@@ -172,62 +163,34 @@ final class SaveQueue {
   }
 
   /** Number of changes added so far, without chunks. */
-  long came() {
-    lock.lock();
-    try {
-      return came;
-    } finally {
-      lock.unlock();
-    }
+  synchronized long came() {
+    return came;
   }
 
   /** Number of changes removed so far, without chunks. */
-  long left() {
-    lock.lock();
-    try {
-      return left;
-    } finally {
-      lock.unlock();
-    }
+  synchronized long left() {
+    return left;
   }
 
   /** Refuses new changes; waiting ones can still be removed. */
   void close() {
-    lock.lock();
-    try {
+    synchronized (this) {
       closed = true;
-    } finally {
-      lock.unlock();
     }
     turns.wake();
   }
 
   /** Whether the queue is closed and empty. */
-  boolean isDrained() {
-    lock.lock();
-    try {
-      return closed && waiting.isEmpty() && bulk.isEmpty();
-    } finally {
-      lock.unlock();
-    }
+  synchronized boolean isDrained() {
+    return closed && waiting.isEmpty() && bulk.isEmpty();
   }
 
-  long bytes() {
-    lock.lock();
-    try {
-      return waitingBytes;
-    } finally {
-      lock.unlock();
-    }
+  synchronized long bytes() {
+    return waitingBytes;
   }
 
-  int size() {
-    lock.lock();
-    try {
-      return waiting.size() + bulk.size();
-    } finally {
-      lock.unlock();
-    }
+  synchronized int size() {
+    return waiting.size() + bulk.size();
   }
 
   private static long bytes(Change change) {

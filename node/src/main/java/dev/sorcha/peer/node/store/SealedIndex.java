@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.store;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +121,7 @@ final class SealedIndex implements SegmentIndex {
         slots[slot] = ++number;
         set(filter, entry.id(), hash);
       }
-      at += write(channel, out, at);
+      at = DiskFiles.drain(channel, out, at);
     }
     CRC32C slotsSum = new CRC32C();
     for (int begin = 0; begin < slots.length; begin += BLOCK / Integer.BYTES) {
@@ -130,7 +129,7 @@ final class SealedIndex implements SegmentIndex {
         out.putInt(slots[i]);
       }
       slotsSum.update(out.duplicate().flip());
-      at += write(channel, out, at);
+      at = DiskFiles.drain(channel, out, at);
     }
     ByteBuffer rest = ByteBuffer.allocate(filter.length * Long.BYTES + FOOTER);
     rest.asLongBuffer().put(filter);
@@ -139,20 +138,10 @@ final class SealedIndex implements SegmentIndex {
     rest.putLong(MAGIC).putLong(first).putLong(hash.key()).putLong(end).putInt(count);
     rest.putInt(filter.length).putLong(slotsSum.getValue());
     rest.putLong(checksum(rest, 0, rest.position()));
-    at += write(channel, rest, at);
+    at = DiskFiles.drain(channel, rest, at);
     channel.truncate(at);
     return new SealedIndex(
         channel, first, hash, count, end, filter, from.sums(), slotsSum.getValue());
-  }
-
-  private static int write(FileChannel channel, ByteBuffer out, long at) throws IOException {
-    out.flip();
-    int written = 0;
-    while (out.hasRemaining()) {
-      written += channel.write(out, at + written);
-    }
-    out.clear();
-    return written;
   }
 
   private static long checksum(ByteBuffer bytes, int from, int to) {
@@ -192,11 +181,9 @@ final class SealedIndex implements SegmentIndex {
   }
 
   private static ByteBuffer read(FileChannel channel, long at, int length) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.BIG_ENDIAN);
-    while (bytes.hasRemaining()) {
-      if (channel.read(bytes, at + bytes.position()) < 0) {
-        throw new IOException("the file ends at " + channel.size() + " bytes");
-      }
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    if (!DiskFiles.read(channel, bytes, at)) {
+      throw new IOException("the file ends at " + channel.size() + " bytes");
     }
     return bytes.flip();
   }

@@ -99,7 +99,7 @@ final class Segment implements LogPart {
   /** Creates an empty segment in a new file, whose name survives a power cut. */
   static Segment create(Path file, long first, Disk disk) throws IOException {
     Path folder = DataDirectory.folderOf(file);
-    Files.createFile(file, DataDirectory.ownerOnly("rw-------", folder));
+    DiskFiles.create(file);
     DataDirectory.forceToDisk(folder);
     return new Segment(file, first, disk, open(file), new OpenIndex(first), 0);
   }
@@ -215,7 +215,7 @@ final class Segment implements LogPart {
       at = put(record.head(), buffer, at);
       at = put(ByteBuffer.wrap(record.content()), buffer, at);
     }
-    long written = drain(buffer, at);
+    long written = DiskFiles.drain(channel, buffer, at);
     if (flushes) {
       force();
     }
@@ -232,23 +232,13 @@ final class Segment implements LogPart {
     long position = at;
     while (bytes.hasRemaining()) {
       if (!buffer.hasRemaining()) {
-        position = drain(buffer, position);
+        position = DiskFiles.drain(channel, buffer, position);
       }
       int part = Math.min(buffer.remaining(), bytes.remaining());
       buffer.put(buffer.position(), bytes, bytes.position(), part);
       buffer.position(buffer.position() + part);
       bytes.position(bytes.position() + part);
     }
-    return position;
-  }
-
-  private long drain(ByteBuffer buffer, long at) throws IOException {
-    long position = at;
-    buffer.flip();
-    while (buffer.hasRemaining()) {
-      position += channel.write(buffer, position);
-    }
-    buffer.clear();
     return position;
   }
 
@@ -271,13 +261,9 @@ final class Segment implements LogPart {
       ByteBuffer rest = ByteBuffer.allocate((int) Math.min(end - flushed, 1 << 20));
       for (long at = flushed; at < end; at += rest.limit()) {
         rest.clear().limit((int) Math.min(rest.capacity(), end - at));
-        while (rest.hasRemaining() && again.read(rest, at + rest.position()) >= 0) {
-          // A short file leaves zeros, which no checksum accepts.
-        }
-        rest.rewind();
-        while (rest.hasRemaining()) {
-          again.write(rest, at + rest.position());
-        }
+        // A short file leaves zeros, which no checksum accepts.
+        DiskFiles.read(again, rest, at);
+        DiskFiles.write(again, rest.rewind(), at);
       }
       disk.force(again);
       isOpen = true;
@@ -319,9 +305,8 @@ final class Segment implements LogPart {
 
   private byte[] bytes(long at, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(length);
-    while (bytes.hasRemaining() && channel.read(bytes, at + bytes.position()) >= 0) {
-      // A short file leaves zeros, which no checksum accepts.
-    }
+    // A short file leaves zeros, which no checksum accepts.
+    DiskFiles.read(channel, bytes, at);
     return bytes.array();
   }
 

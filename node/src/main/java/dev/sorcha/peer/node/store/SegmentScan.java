@@ -115,9 +115,7 @@ final class SegmentScan {
   private int show(long offset, int count) throws IOException {
     if (offset < at || offset + count > at + length) {
       ByteBuffer bytes = ByteBuffer.wrap(window);
-      while (bytes.hasRemaining() && channel.read(bytes, offset + bytes.position()) >= 0) {
-        // Until the window is full or the file ends.
-      }
+      DiskFiles.read(channel, bytes, offset);
       at = offset;
       length = bytes.position();
     }

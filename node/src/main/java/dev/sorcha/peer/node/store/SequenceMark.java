@@ -53,7 +53,7 @@ final class SequenceMark implements AutoCloseable {
     try {
       boolean isNew = Files.notExists(file);
       if (isNew) {
-        Files.createFile(file, DataDirectory.ownerOnly("rw-------", dataDir));
+        DiskFiles.create(file);
         DataDirectory.forceToDisk(dataDir);
       }
       return new SequenceMark(

@@ -55,7 +55,6 @@ public final class SqliteStore implements AutoCloseable {
   private final StoreConfig config;
   private final GroupCommit.Results results;
   private final Optional<LockFile> queueLock;
-  private final TransactionLog transactions;
   private final Writer writer;
   private final Reader reader;
 
@@ -63,13 +62,11 @@ public final class SqliteStore implements AutoCloseable {
       StoreConfig config,
       GroupCommit.Results results,
       Optional<LockFile> queueLock,
-      TransactionLog transactions,
       Writer writer,
       Reader reader) {
     this.config = config;
     this.results = results;
     this.queueLock = queueLock;
-    this.transactions = transactions;
     this.writer = writer;
     this.reader = reader;
   }
@@ -181,7 +178,7 @@ public final class SqliteStore implements AutoCloseable {
       upgrade.start(TransactionLog.folderOf(queueFile), horizon);
       writer.start();
       isOpen = true;
-      return new SqliteStore(config, results, queueLock, transactions, writer, reader);
+      return new SqliteStore(config, results, queueLock, writer, reader);
     } catch (SQLException | IOException e) {
       throw new StoreException(
           queueFile
@@ -570,24 +567,7 @@ public final class SqliteStore implements AutoCloseable {
 
   /** The current gauges. */
   public StoreStatus status() {
-    LogSums sums = writer.sums();
-    return new StoreStatus(
-        writer.waiting(),
-        config.maxWaiting(),
-        writer.waitingBytes(),
-        config.maxWaitingBytes(),
-        reader.waiting(),
-        sums.ids(),
-        sums.bytes(),
-        writer.queuedBytes(),
-        transactions.reads().damaged(),
-        writer.suspended(),
-        transactions.reads().falsePositiveRate(),
-        writer.isDiskLow(),
-        writer.isFailed(),
-        writer.disk(),
-        writer.displaced(),
-        writer.lostThrough());
+    return writer.status(config, reader.waiting());
   }
 
   /** Whether the store thread runs. */

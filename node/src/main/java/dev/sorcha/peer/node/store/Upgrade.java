@@ -127,7 +127,7 @@ final class Upgrade {
   }
 
   private static boolean isOldFile(Path queueFile) {
-    try (Connection queue = Backup.openFrozen(queueFile)) {
+    try (Connection queue = Database.readOnly(queueFile)) {
       return Sql.number(queue, "PRAGMA application_id") == Schema.QUEUE.applicationId()
           && isOld(queue);
     } catch (SQLException otherProblem) {
@@ -203,7 +203,7 @@ final class Upgrade {
   /** Adds what is not copied yet to the log: the old database, then its append log. */
   void join(TransactionLog transactions) throws IOException, StoreException {
     if (Files.exists(old)) {
-      try (Connection queue = Backup.openFrozen(old)) {
+      try (Connection queue = Database.readOnly(old)) {
         long last = OldPart.last(queue);
         long next = transactions.reads().lastThrough(last) + 1;
         if (next <= last) {

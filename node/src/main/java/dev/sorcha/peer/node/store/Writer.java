@@ -289,29 +289,6 @@ final class Writer implements AutoCloseable {
     return stages;
   }
 
-  int waiting() {
-    return saves.size();
-  }
-
-  long waitingBytes() {
-    return saves.bytes();
-  }
-
-  /** The sums of all that is stored. */
-  LogSums sums() {
-    return retention.sums();
-  }
-
-  /** Size of the bodies that wait for peers. */
-  long queuedBytes() {
-    return outbox.bytes();
-  }
-
-  /** Number of suspended subscribers. */
-  int suspended() {
-    return suspended;
-  }
-
   /** Sets whether a partition is suspected. Any thread. */
   void partition(boolean isSuspected) {
     retention.partition(isSuspected);
@@ -320,11 +297,6 @@ final class Writer implements AutoCloseable {
   /** Changes how much to keep. Any thread. */
   void keep(Keep peersBodies, Keep own) {
     retention.keep(peersBodies, own);
-  }
-
-  /** Whether every save fails. */
-  boolean isFailed() {
-    return failure.isDone() || file.isFailed();
   }
 
   /** Completes if a defect ends the thread, and never otherwise. */
@@ -337,17 +309,30 @@ final class Writer implements AutoCloseable {
     return file.displaced();
   }
 
-  long lostThrough() {
-    return lostThrough;
-  }
-
   long lastGiven() {
     return lastGiven;
   }
 
-  /** The result of the last check. */
-  DiskSpace disk() {
-    return room.latest();
+  /** The current gauges. Any thread. */
+  StoreStatus status(StoreConfig config, int waitingReads) {
+    LogSums sums = retention.sums();
+    return new StoreStatus(
+        saves.size(),
+        config.maxWaiting(),
+        saves.bytes(),
+        config.maxWaitingBytes(),
+        waitingReads,
+        sums.ids(),
+        sums.bytes(),
+        outbox.bytes(),
+        transactions.reads().damaged(),
+        suspended,
+        transactions.reads().falsePositiveRate(),
+        room.isLow(),
+        failure.isDone() || file.isFailed(),
+        room.latest(),
+        file.displaced(),
+        lostThrough);
   }
 
   boolean isDiskLow() {
