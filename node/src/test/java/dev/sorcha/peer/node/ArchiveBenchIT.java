@@ -31,7 +31,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
  * Measures an archive node with many transactions of 1 KiB: start, memory, look-ups, and the
@@ -116,9 +119,21 @@ final class ArchiveBenchIT {
     }
   }
 
+  /**
+   * A folder below {@code -Dlate.disk}, so that the late node need not share the archive's disk.
+   */
+  static final class LateDisk implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)
+        throws IOException {
+      String disk = System.getProperty("late.disk", System.getProperty("java.io.tmpdir"));
+      return Files.createTempDirectory(Path.of(disk), "late");
+    }
+  }
+
   /** Measures how fast a late node on the same machine gets the history. */
   @Test
-  void sendsHistoryToALateNode() throws Exception {
+  void sendsHistoryToALateNode(@TempDir(factory = LateDisk.class) Path disk) throws Exception {
     Path data = Files.createDirectory(root.resolve("archive"));
     fill(data);
     Path plain = config("plain", "");
@@ -132,11 +147,12 @@ final class ArchiveBenchIT {
         print("alone: %s", submit(node, () -> false, 30));
         long began = System.nanoTime();
         try (NodeProcess late =
-            start(root.resolve(reader), full, "--bootstrap", node.peerAddress())) {
+            start(disk.resolve(reader), full, "--bootstrap", node.peerAddress())) {
           yieldToOthers(late.pid());
           var whole = CompletableFuture.runAsync(() -> awaitHistory(late));
-          print("with the %s reader: %s", reader, submit(node, whole::isDone, 600));
-          print("%.1f MB/s", TRANSACTIONS * BYTES / 1e6 / seconds(began));
+          print("with the %s reader: %s", reader, submit(node, whole::isDone, 1_200));
+          assertThat(whole).isCompleted();
+          print("%.1f MB/s", TRANSACTIONS / 1e6 * BYTES / seconds(began));
         }
       }
     }
@@ -144,11 +160,11 @@ final class ArchiveBenchIT {
 
   /** Gives a process only the processor time that others leave, as if it had its own machine. */
   private static void yieldToOthers(long pid) throws Exception {
-    List<String> command = new ArrayList<>(List.of("renice", "-n", "19", "-p"));
-    try (Stream<Path> threads = Files.list(Path.of("/proc", "" + pid, "task"))) {
-      threads.forEach(thread -> command.add(thread.getFileName().toString()));
-    }
-    new ProcessBuilder(command).start().waitFor();
+    assertThat(
+            new ProcessBuilder("chrt", "--all-tasks", "--idle", "-p", "0", "" + pid)
+                .start()
+                .waitFor())
+        .isZero();
   }
 
   private Path config(String name, String settings) throws IOException {
