@@ -55,7 +55,7 @@ final class HistoryDesk {
       long bytes = 0;
       long next = after;
       for (Delivery delivery : store.deliveriesAfter(after, HistoryPage.MOST)) {
-        if (bytes >= HistoryPage.MOST_BYTES) {
+        if (bytes > 0 && bytes + delivery.sizeBytes() > HistoryPage.MOST_BYTES) {
           break;
         }
         bytes += delivery.sizeBytes();

@@ -19,8 +19,8 @@ public record HistoryPage(
   public static final int MOST = Frame.MAX_ANNOUNCED;
 
   /**
-   * Bytes of bodies at which a page ends, large ones included. Four pages on their way fill a link
-   * of 100 ms with 40 MB/s.
+   * Most bytes of bodies on a page; a larger body has a page of its own. Four pages on their way
+   * fill a link of 100 ms with 40 MB/s.
    */
   public static final long MOST_BYTES = 1 << 20;
 

@@ -67,6 +67,9 @@ public final class HistoryServer {
       reader = new Reader(now);
       readers.put(from, reader);
     }
+    if (reader.pages.size() + reader.waiting.size() >= config.ahead()) {
+      reader.pages.pollFirstEntry();
+    }
     reader.heard = now;
     reader.loading = true;
     out.loadHistory(from, after);
@@ -104,9 +107,6 @@ public final class HistoryServer {
     }
     if (!ready.isEmpty()) {
       reader.pages.put(page.after(), ready);
-      if (reader.pages.size() + reader.waiting.size() > config.ahead()) {
-        reader.pages.pollFirstEntry();
-      }
     }
     out.send(to, new Frame.History.Page(page.after(), old, recent, page.next(), page.end()));
   }

@@ -15,13 +15,13 @@ final class Snapshot {
   private final Held held;
   private final Sketch sketch;
 
-  /** The position of each ID of the sketch, in the sketch's order. */
-  private final long[] places;
+  /** The position of each ID of the sketch relative to {@link #cut}, in the sketch's order. */
+  private final int[] places;
 
   /** The end of the set in this node's delivery log. */
   private final long cut;
 
-  private Snapshot(Held held, Sketch sketch, long[] places, long cut) {
+  private Snapshot(Held held, Sketch sketch, int[] places, long cut) {
     this.held = held;
     this.sketch = sketch;
     this.places = places;
@@ -39,7 +39,7 @@ final class Snapshot {
     long from = Math.max(Math.max(held.first(), since.cut()), end - window);
     int most = (int) (end - from);
     long[] names = new long[most];
-    long[] places = new long[most];
+    int[] places = new int[most];
     int size = 0;
     for (long place = from; place < end; place++) {
       var what = held.at(place);
@@ -48,7 +48,7 @@ final class Snapshot {
       }
       if (isIn(slice, what.get().id())) {
         names[size] = shortIds.of(what.get().id());
-        places[size] = place;
+        places[size] = (int) (place - end);
         size++;
       }
     }
@@ -95,8 +95,8 @@ final class Snapshot {
     List<Announcement> entries = new ArrayList<>();
     long from = Math.max(held.first(), held.offeredFrom());
     for (int i = 0; i < sketch.size() && entries.size() < sorted.length; i++) {
-      if (places[i] >= from && Arrays.binarySearch(sorted, sketch.shortId(i)) >= 0) {
-        held.at(places[i]).ifPresent(entries::add);
+      if (cut + places[i] >= from && Arrays.binarySearch(sorted, sketch.shortId(i)) >= 0) {
+        held.at(cut + places[i]).ifPresent(entries::add);
       }
     }
     return entries;

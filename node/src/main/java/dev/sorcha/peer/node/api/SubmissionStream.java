@@ -28,6 +28,9 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
   private static final long MOST_OF_ALL = 16L << 20;
   private static final long SHARE = 1L << 20;
 
+  /** The least that a transaction counts: its questions and answers take memory, too. */
+  private static final int LEAST_BYTES = 1 << 10;
+
   /** Messages requested at a time: each request wakes the thread of the connection. */
   private static final int AHEAD = 16;
 
@@ -81,8 +84,9 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
     boolean fits = size <= SMALL || all.get() + size <= 2 * MOST_OF_ALL;
     Supplier<Taken> outcome =
         fits ? submit(MessageBytes.of(request.getData()), request) : SubmissionStream::refuse;
-    submitted.add(Optional.of(new Submitted(fits ? size : 0, outcome)));
-    count(1, fits ? size : 0);
+    int counted = Math.max(LEAST_BYTES, fits ? size : 0);
+    submitted.add(Optional.of(new Submitted(counted, outcome)));
+    count(1, counted);
   }
 
   /** Refuses one of several large messages that were requested before their sizes were known. */

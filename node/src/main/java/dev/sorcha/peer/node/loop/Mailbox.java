@@ -40,6 +40,20 @@ public final class Mailbox {
   /** An input, and an action to run after its step. */
   record Mail(Input input, Runnable stepped) {}
 
+  /** A refusal without a stack trace, which takes 1.5 KB: thousands may wait for their callers. */
+  private static final class Busy extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    Busy() {
+      super("the node is busy");
+    }
+
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+      return this;
+    }
+  }
+
   /** Adds an outcome of the node's own effects. */
   public void put(Input input) {
     put(input, () -> {});
@@ -84,7 +98,7 @@ public final class Mailbox {
     if (closed) {
       replies.fail(open.replyTo(), new IllegalStateException("the node has stopped"));
     } else if (waiting.get() >= MOST_WAITING) {
-      replies.fail(open.replyTo(), new IllegalStateException("the node is busy"));
+      replies.fail(open.replyTo(), new Busy());
     } else {
       put(question.apply(open.replyTo()));
       if (closed) {

@@ -20,6 +20,9 @@ final class RecentBodies {
   /** Some 1,000 bodies of 1 KiB. */
   static final long MAX_BYTES = 1L << 20;
 
+  /** Each entry takes some 150 bytes besides its body. */
+  static final int MOST = 4_096;
+
   private final Arrivals arrivals;
   private final LinkedHashMap<TxId, Recent> bodies = new LinkedHashMap<>();
   private long bytes;
@@ -33,7 +36,7 @@ final class RecentBodies {
   synchronized void add(long sequence, Transaction committed) {
     if (bodies.putIfAbsent(committed.id(), new Recent(sequence, committed)) == null) {
       bytes += committed.size();
-      while (bytes > MAX_BYTES) {
+      while (bytes > MAX_BYTES || bodies.size() > MOST) {
         dropOldest();
       }
     }

@@ -9,13 +9,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
  * Records the routes of the newest {@value #MOST} transactions for the answer of {@code trace}. A
- * route has at most {@value #MOST_STEPS} steps. In a network of a dozen nodes a transaction needs
- * about 2 KiB, so all need usually 10 MiB, and 70 MiB at worst.
+ * route has at most {@value #MOST_STEPS} steps. All routes together have at most {@value
+ * #MOST_OF_ALL}, so a node with many links remembers fewer transactions.
  *
  * <p>The loop's thread writes and others read; every method takes the same lock briefly.
  */
@@ -27,9 +26,13 @@ public final class Trails implements TxSteps.Listener {
   /** Most steps per transaction. */
   public static final int MOST_STEPS = 200;
 
+  /** Most steps of all transactions: about 5 MB. */
+  static final int MOST_OF_ALL = 100_000;
+
   private static final int LONGEST_DETAIL = 120;
 
-  private final Map<TxId, Way> ways = new LinkedHashMap<>();
+  private final LinkedHashMap<TxId, Way> ways = new LinkedHashMap<>();
+  private int allSteps;
 
   private static final class Way {
     final List<Trail.Step> steps = new ArrayList<>(8);
@@ -107,18 +110,15 @@ public final class Trails implements TxSteps.Listener {
   }
 
   private void add(TxId id, Trail.Step step) {
-    Way way = ways.get(id);
-    if (way == null) {
-      if (ways.size() == MOST) {
-        ways.remove(ways.keySet().iterator().next());
-      }
-      way = new Way();
-      ways.put(id, way);
-    }
+    Way way = ways.computeIfAbsent(id, _ -> new Way());
     if (way.steps.size() < MOST_STEPS) {
       way.steps.add(step);
+      allSteps++;
     } else {
       way.more++;
+    }
+    while (ways.size() > MOST || allSteps > MOST_OF_ALL) {
+      allSteps -= ways.pollFirstEntry().getValue().steps.size();
     }
   }
 }

@@ -101,7 +101,8 @@ final class MailboxTest {
 
     assertThatThrownBy(mailbox.ask(Input.NodeAsked::new)::get)
         .isInstanceOf(ExecutionException.class)
-        .hasMessageContaining("the node is busy");
+        .hasMessageContaining("the node is busy")
+        .satisfies(refused -> assertThat(refused.getCause().getStackTrace()).isEmpty());
 
     mailbox.poll();
     assertThat(mailbox.ask(Input.NodeAsked::new)).isNotDone();

@@ -23,4 +23,13 @@ final class RecentBodiesTest {
     assertThat(recent.find(a.id())).isEmpty();
     assertThat(recent.find(large.id())).contains(large);
   }
+
+  @Test
+  void tinyBodiesAreBoundedByTheirNumber() {
+    for (int i = 0; i <= RecentBodies.MOST; i++) {
+      recent.add(i + 1, tx("" + i));
+    }
+    assertThat(recent.find(tx("0").id())).isEmpty();
+    assertThat(recent.find(tx("1").id())).isPresent();
+  }
 }

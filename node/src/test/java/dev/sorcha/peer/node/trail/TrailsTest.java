@@ -19,6 +19,7 @@ import dev.sorcha.peer.node.facts.Trail;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -140,5 +141,16 @@ final class TrailsTest {
       came(TO_BIRCH, new Frame.Announce(List.of(new Announcement(other, 1)), false));
     }
     assertThat(trails.find(TX)).isEmpty();
+  }
+
+  @Test
+  void longRoutesDisplaceTheOldestOne() {
+    for (int tx = 0; tx <= Trails.MOST_OF_ALL / Trails.MOST_STEPS; tx++) {
+      Announcement heard = new Announcement(new TxId(tx, 0, 0, 0), 10);
+      came(TO_BIRCH, new Frame.Announce(Collections.nCopies(Trails.MOST_STEPS, heard), false));
+    }
+
+    assertThat(trails.find(new TxId(0, 0, 0, 0))).isEmpty();
+    assertThat(trails.find(new TxId(1, 0, 0, 0))).isPresent();
   }
 }
