@@ -142,7 +142,8 @@ final class Rows {
     }
     Horizon.Marks marks = horizon.marks();
     try {
-      open.begin(flushes);
+      // Compaction deletes the records behind saved marks.
+      open.begin(flushes || !marks.equals(saved));
       outbox.write(open);
       open.write(
           new QueueTables.Log(

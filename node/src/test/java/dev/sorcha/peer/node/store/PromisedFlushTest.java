@@ -8,10 +8,14 @@ import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.Transaction;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +106,36 @@ final class PromisedFlushTest {
         assertThat(next()).isInstanceOf(Input.Accepted.class);
         assertThat(flushes.get()).isGreaterThan(before);
       }
+    }
+  }
+
+  /** Compaction deletes the records behind saved marks. */
+  @Test
+  void movedMarksAreCommittedWithAFlush() throws Exception {
+    Connection writer = OpenStore.database(folder.resolve(SqliteStore.QUEUE_FILE)).openWriter();
+    QueueFile.Source source =
+        new QueueFile.Source() {
+          @Override
+          public Connection openWriter() {
+            return writer;
+          }
+
+          @Override
+          public Connection reopenWriter() {
+            throw new AssertionError("no failure is expected");
+          }
+        };
+    StoreConfig one = StoreConfig.DEFAULT.withPeers(new Keep(Duration.ofHours(1), 1_000, 1));
+    try (OpenStore open = OpenStore.in(folder, one, source)) {
+      open.keep(ARRIVED, ALICE);
+      // Twice, because the first commit after a start always has a flush.
+      for (String mark : List.of("1", "2")) {
+        open.keep(transaction(mark), ALICE);
+        Awaitility.await()
+            .atMost(OpenStore.SOON)
+            .until(() -> open.ask("SELECT peers_through FROM retention").equals(mark));
+      }
+      assertThat(OpenStore.ask(writer, "PRAGMA synchronous")).as("FULL").isEqualTo("2");
     }
   }
 }
