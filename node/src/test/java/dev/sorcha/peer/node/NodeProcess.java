@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A node in a separate process, started like {@code sorcha-peer run}, which tests can kill. */
@@ -72,11 +73,11 @@ public final class NodeProcess implements AutoCloseable {
 
     /** The program with the options of the start script, except its start-up cache. */
     static final Program AS_INSTALLED =
-        new Program(List.of(), PLAIN.classPath, PLAIN.mainClass)
+        new Program(List.of(), withoutTestLibraries(), PLAIN.mainClass)
             .with(
                 "-XX:+UseCompactObjectHeaders",
                 "-Xms24m",
-                "-Xmx192m",
+                "-Xmx224m",
                 "-XX:NewRatio=6",
                 "-XX:MinHeapFreeRatio=20",
                 "-XX:MaxHeapFreeRatio=40",
@@ -106,6 +107,19 @@ public final class NodeProcess implements AutoCloseable {
           ? Optional.of(
               new Program(PLAIN.jvmOptions, String.join(File.pathSeparator, jars), PLAIN.mainClass))
           : Optional.empty();
+    }
+
+    /** The index of each open jar takes heap. */
+    private static String withoutTestLibraries() {
+      return Arrays.stream(PLAIN.classPath.split(File.pathSeparator))
+          .filter(
+              entry -> {
+                String name = new File(entry).getName();
+                return !name.endsWith(".jar")
+                    || name.startsWith("sorcha-peer-")
+                    || Files.exists(Path.of("target", "lib", name));
+              })
+          .collect(Collectors.joining(File.pathSeparator));
     }
 
     Program with(String... more) {

@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.peerport.RawHttp2;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import dev.sorcha.peer.wire.node.v1.SubmitResponse;
+import dev.sorcha.peer.wire.node.v1.SubmitStreamResponse;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -21,12 +22,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /**
  * Applications of the same machine that occupy the memory of a node: they never complete a request,
  * and never read an answer. Each sends a byte now and then, so that its connection stays open.
  */
 final class SlowApplications implements AutoCloseable {
+
+  /** Streams of submissions that fill the places for callers that wait for copies. */
+  private static final int WAITING_STREAMS = 4;
 
   private static final int BODY = 900_000;
   private static final long PAUSE_MILLIS = 5_000;
@@ -42,7 +47,11 @@ final class SlowApplications implements AutoCloseable {
 
   private final Thread thread;
 
-  SlowApplications(NodeProcess node, long largeSequence) throws Exception {
+  /**
+   * @param queued bodies in the outbox, by number
+   */
+  SlowApplications(NodeProcess node, long largeSequence, IntFunction<byte[]> queued)
+      throws Exception {
     http = URI.create(node.api());
     grpc = node.grpcApi();
     token = node.token();
@@ -64,7 +73,10 @@ final class SlowApplications implements AutoCloseable {
     }
     // They have begun before the memory for bodies is in use.
     TimeUnit.SECONDS.sleep(2);
-    for (int i = 0; i < 15; i++) {
+    for (int i = 0; i < WAITING_STREAMS; i++) {
+      var _ = stub.submitStream(new WaitingForCopies(queued));
+    }
+    for (int i = 0; i < 15 - WAITING_STREAMS; i++) {
       // The large body in one message, or only headers.
       stub.subscribe(
           SubscribeRequest.newBuilder().setAfter(largeSequence - 1).setWithoutData(i > 2).build(),
@@ -160,6 +172,38 @@ final class SlowApplications implements AutoCloseable {
     } catch (IOException | InterruptedException over) {
       return;
     }
+  }
+
+  /** Submits queued transactions again, and waits for copies that never come. */
+  private static final class WaitingForCopies
+      implements ClientResponseObserver<SubmitRequest, SubmitStreamResponse> {
+
+    private final IntFunction<byte[]> queued;
+    private int sent;
+
+    WaitingForCopies(IntFunction<byte[]> queued) {
+      this.queued = queued;
+    }
+
+    @Override
+    public void beforeStart(ClientCallStreamObserver<SubmitRequest> call) {
+      call.setOnReadyHandler(
+          () -> {
+            while (call.isReady()) {
+              ByteString body = ByteString.copyFrom(queued.apply(sent++));
+              call.onNext(SubmitRequest.newBuilder().setData(body).setCopies(3).build());
+            }
+          });
+    }
+
+    @Override
+    public void onNext(SubmitStreamResponse answer) {}
+
+    @Override
+    public void onError(Throwable ended) {}
+
+    @Override
+    public void onCompleted() {}
   }
 
   /** Opens a call and reads nothing. */

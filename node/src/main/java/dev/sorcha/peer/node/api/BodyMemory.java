@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class BodyMemory {
 
-  /** With all other bounds full, a node stays below 500 MB. */
+  /** Room for two transactions of the default maximum. */
   static final int LEAST = 24 << 20;
 
   static final int SMALL = 16 << 10;

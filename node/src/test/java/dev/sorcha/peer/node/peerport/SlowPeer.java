@@ -17,6 +17,9 @@ public final class SlowPeer implements AutoCloseable {
   private static final String GET =
       "/sorcha.peer.transaction.TransactionDistribution/GetTransaction";
 
+  private static final String STREAM =
+      "/sorcha.peer.transaction.TransactionDistribution/StreamTransaction";
+
   /** Largest frame that HTTP/2 allows by default. */
   private static final int FRAME = 16 << 10;
 
@@ -72,11 +75,20 @@ public final class SlowPeer implements AutoCloseable {
    * Requests the same body several times. Only 64 KiB can be sent before the peer asks for more.
    */
   public void request(TxId id, int times) {
+    call(GET, id, times);
+  }
+
+  /** Requests the same body several times in chunks. */
+  public void requestChunks(TxId id, int times) {
+    call(STREAM, id, times);
+  }
+
+  private void call(String path, TxId id, int times) {
     MessageLite request = TransactionRequest.newBuilder().setTransactionHash(id.base64()).build();
     ByteBuffer message = ByteBuffer.allocate(5 + request.getSerializedSize());
     message.put((byte) 0).putInt(request.getSerializedSize()).put(request.toByteArray());
     for (int i = 0; i < times; i++) {
-      connection.frame(RawHttp2.DATA, RawHttp2.END_STREAM, open(GET), message.array());
+      connection.frame(RawHttp2.DATA, RawHttp2.END_STREAM, open(path), message.array());
     }
   }
 
