@@ -102,7 +102,8 @@ final class MailboxTest {
     assertThatThrownBy(mailbox.ask(Input.NodeAsked::new)::get)
         .isInstanceOf(ExecutionException.class)
         .hasMessageContaining("the node is busy")
-        .satisfies(refused -> assertThat(refused.getCause().getStackTrace()).isEmpty());
+        .cause()
+        .satisfies(refusal -> assertThat(refusal.getStackTrace()).isEmpty());
 
     mailbox.poll();
     assertThat(mailbox.ask(Input.NodeAsked::new)).isNotDone();
