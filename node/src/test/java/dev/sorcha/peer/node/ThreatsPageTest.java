@@ -56,7 +56,7 @@ final class ThreatsPageTest {
     }
     String page = Checkout.read("docs/threats.md");
     List<String[]> bounds =
-        page.substring(page.indexOf("## Bounds"), page.indexOf("## Not protected"))
+        page.substring(page.indexOf("## Bounds"), page.indexOf("## Memory at the bounds"))
             .lines()
             .filter(line -> line.startsWith("| ") && !line.startsWith("| resource |"))
             .map(line -> line.split(" ?\\| ?", -1))
