@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backup {
 
-  private Backup() {}
+  private final Path target;
+  private final Path queue;
+  private final List<Path> written = new ArrayList<>();
+
+  private Backup(Path target) {
+    this.target = target;
+    this.queue = target.resolve(SqliteStore.QUEUE_FILE);
+  }
 
   /**
    * Writes a backup.
@@ -39,8 +44,7 @@ public final class Backup {
    */
   public static BackupManifest write(Path dataDir, Path queueFile, Path target)
       throws StoreException {
-    LockFile alone = lockUnlessRunning(dataDir);
-    try {
+    try (LockFile _ = lockUnlessRunning(dataDir)) {
       requireFile(queueFile);
       // A node with a certificate of its own company has neither file.
       if (Files.exists(dataDir.resolve("node.key")) || Files.exists(dataDir.resolve("node.crt"))) {
@@ -49,33 +53,19 @@ public final class Backup {
       }
       SqliteLibrary.load(dataDir);
       requireEmpty(target);
-      DataDirectory.create(target, "folder " + target);
-      List<Path> written = new ArrayList<>();
-      copyQueue(queueFile, target.resolve(SqliteStore.QUEUE_FILE), written);
-      Path peers = dataDir.resolve(SqliteStore.PEERS_FILE);
-      if (Files.exists(peers)) {
-        written.add(copyDatabase(peers, target.resolve(SqliteStore.PEERS_FILE)));
-      }
-      // The network's folder comes first: a prepared key in it also fits an older node.key.
-      copyNetwork(dataDir, target, written);
-      for (String name : List.of("node.crt", "node.key", "api.token")) {
-        if (Files.exists(dataDir.resolve(name))) {
-          written.add(DiskFiles.copy(dataDir.resolve(name), target.resolve(name)));
-        }
-      }
-      return finish(queueFile, target, written);
+      DiskFiles.createFolder("folder", target);
+      Backup backup = new Backup(target);
+      backup.copyQueue(queueFile);
+      backup.copyRest(dataDir);
+      return backup.finish(queueFile);
     } catch (IOException e) {
       throw new StoreException(
-          "the backup "
-              + target
-              + " cannot be written ("
-              + e
-              + "); free disk space, or choose another folder",
-          e);
-    } finally {
-      if (alone != null) {
-        alone.close();
-      }
+          "the backup " + target,
+          "cannot be written",
+          e,
+          "free disk space, or choose another folder");
+    } catch (SQLException e) {
+      throw StoreException.unreadable(target.resolve(SqliteStore.QUEUE_FILE), e);
     }
   }
 
@@ -105,161 +95,123 @@ public final class Backup {
 
   /** Refuses to overwrite files. */
   static void requireEmpty(Path folder) throws StoreException, IOException {
-    if (Files.notExists(folder)) {
-      return;
-    }
-    if (!Files.isDirectory(folder)) {
+    if (Files.exists(folder) && !Files.isDirectory(folder)) {
       throw new StoreException(folder + " is a file (expected: no such folder, or an empty one)");
     }
-    try (Stream<Path> found = Files.list(folder)) {
-      // The root of a file system contains this folder.
-      List<Path> inTheWay =
-          found.filter(path -> !path.getFileName().toString().equals("lost+found")).toList();
-      if (!inTheWay.isEmpty()) {
-        throw new StoreException(
-            folder
-                + " is not empty ("
-                + inTheWay.getFirst().getFileName()
-                + " is in it); choose another, or move that away");
-      }
+    // The root of a file system contains the folder lost+found.
+    List<Path> inTheWay = DiskFiles.list(folder, "(?s)(?!lost\\+found$).*");
+    if (!inTheWay.isEmpty()) {
+      String first = inTheWay.getFirst().getFileName() + " is in it";
+      throw new StoreException(folder, "is not empty", first, "choose another, or move that away");
     }
   }
 
-  private static void copyQueue(Path from, Path to, List<Path> written)
-      throws StoreException, IOException {
+  private void copyQueue(Path from) throws StoreException, IOException {
     if (Upgrade.isUnfinished(from)) {
       throw new StoreException(
           "the node is taking over the transactions of an older version; its log says when that is"
               + " done: back it up then");
     }
-    long files =
-        filesOf(TransactionLog.folderOf(from)).size()
-            + (long) filesOf(LargeFiles.folderOf(from)).size();
+    Path log = TransactionLog.folderOf(from);
+    Path large = LargeFiles.folderOf(from);
+    int files =
+        DiskFiles.list(log, Segment.NAME).size() + DiskFiles.list(large, LargeFiles.NAME).size();
     if (files > BackupManifest.MOST_FILES) {
+      String most = "expected: at most " + BackupManifest.MOST_FILES;
       throw new StoreException(
-          "the transactions take "
-              + files
-              + " files (expected: at most "
-              + BackupManifest.MOST_FILES
-              + "); stop the node and copy its folder");
+          "the transactions take", files + " files", most, "stop the node and copy its folder");
     }
     // First, because an older node moves its contents into the database.
-    Path tail = Upgrade.tailOf(from);
-    if (Files.exists(tail)) {
-      written.add(DiskFiles.copy(tail, Upgrade.tailOf(to)));
+    if (Files.exists(Upgrade.tailOf(from))) {
+      written.add(DiskFiles.copy(Upgrade.tailOf(from), Upgrade.tailOf(queue)));
     }
-    written.add(copyDatabase(from, to));
-    copyAll(TransactionLog.folderOf(from), TransactionLog.folderOf(to), written);
+    copyDatabase(from, queue);
+    copyAll(DiskFiles.list(log, Segment.NAME), TransactionLog.folderOf(queue));
     // Last, because the log refers to them.
-    copyAll(LargeFiles.folderOf(from), LargeFiles.folderOf(to), written);
+    copyAll(DiskFiles.list(large, LargeFiles.NAME), LargeFiles.folderOf(queue));
   }
 
-  private static void copyAll(Path from, Path to, List<Path> written)
-      throws StoreException, IOException {
-    if (!Files.isDirectory(from)) {
-      return;
-    }
-    DataDirectory.create(to, "folder " + to);
-    for (Path file : filesOf(from)) {
+  private void copyAll(List<Path> files, Path to) throws StoreException, IOException {
+    DiskFiles.createFolder("folder", to);
+    for (Path file : files) {
       try {
         written.add(DiskFiles.copy(file, to.resolve(file.getFileName())));
       } catch (NoSuchFileException pruned) {
         // The node has pruned its transactions.
       }
     }
-    DataDirectory.forceToDisk(to);
+    DiskFiles.force(to);
   }
 
-  private static List<Path> filesOf(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(file -> BackupManifest.isOfQueue(folder, file)).sorted().toList();
-    }
-  }
-
-  private static Path copyDatabase(Path from, Path to) throws StoreException, IOException {
-    DiskFiles.create(to);
-    try (Connection source = Database.readOnly(from);
-        PreparedStatement vacuum = source.prepareStatement("VACUUM INTO ?")) {
-      vacuum.setString(1, to.toAbsolutePath().toString());
-      vacuum.execute();
+  private void copyDatabase(Path from, Path to) throws StoreException, IOException {
+    try (Connection source = Database.connect(from, true)) {
+      Sql.update(source, "VACUUM INTO ?", DiskFiles.create(to).toAbsolutePath().toString());
     } catch (SQLException e) {
-      throw new StoreException(
-          from
-              + " cannot be copied ("
-              + e.getMessage()
-              + "); "
-              + (Salvage.isDamage(e)
-                  ? "start the node again: it then saves all intact transactions"
-                  : "check the disk, and run as the node's user"),
-          e);
+      String remedy =
+          Database.isDamage(e)
+              ? "start the node again: it then saves all intact transactions"
+              : "check the disk, and run as the node's user";
+      throw new StoreException(from, "cannot be copied", e, remedy);
     }
     DiskFiles.force(to);
-    return to;
+    written.add(to);
   }
 
-  /** Copies the membership in a private network, on the authority's node with its key. */
-  private static void copyNetwork(Path dataDir, Path target, List<Path> written)
-      throws StoreException, IOException {
-    Path folder = dataDir.resolve(BackupManifest.NETWORK);
-    if (!Files.isDirectory(folder)) {
-      return;
+  /** Copies peers, identity, and the membership in a private network with the authority's key. */
+  private void copyRest(Path dataDir) throws StoreException, IOException {
+    if (Files.exists(dataDir.resolve(SqliteStore.PEERS_FILE))) {
+      copyDatabase(dataDir.resolve(SqliteStore.PEERS_FILE), target.resolve(SqliteStore.PEERS_FILE));
     }
-    List<Path> found;
-    try (Stream<Path> files = Files.walk(folder, 2)) {
-      found =
-          files
-              .filter(Files::isRegularFile)
-              .filter(file -> BackupManifest.isOfNetwork(BackupManifest.name(dataDir, file)))
-              .sorted()
-              .toList();
+    // The network's folder comes first: a prepared key in it also fits an older node.key.
+    List<String> names = new ArrayList<>();
+    Path network = dataDir.resolve(BackupManifest.NETWORK);
+    try (Stream<Path> files =
+        Files.isDirectory(network) ? Files.walk(network, 2) : Stream.empty()) {
+      files
+          .filter(Files::isRegularFile)
+          .map(file -> BackupManifest.name(dataDir, file))
+          .filter(BackupManifest::isOfNetwork)
+          .sorted()
+          .forEach(names::add);
     }
-    for (Path file : found) {
-      Path copy = target.resolve(BackupManifest.name(dataDir, file));
-      DataDirectory.create(DataDirectory.folderOf(copy), "folder " + copy.getParent());
+    BackupManifest.SECRETS.stream()
+        .filter(it -> Files.exists(dataDir.resolve(it)))
+        .forEach(names::add);
+    for (String name : names) {
+      Path copy = target.resolve(name);
+      DiskFiles.createFolder("folder", DiskFiles.folderOf(copy));
       try {
-        written.add(DiskFiles.copy(file, copy));
+        written.add(DiskFiles.copy(dataDir.resolve(name), copy));
       } catch (NoSuchFileException changed) {
         throw new StoreException(
-            file + " changed during the backup; back the node up again", changed);
+            dataDir.resolve(name) + " changed during the backup; back the node up again", changed);
       }
+      DiskFiles.force(DiskFiles.folderOf(copy));
     }
   }
 
   /** Checks the copy, and writes its manifest. */
-  private static BackupManifest finish(Path queueFile, Path target, List<Path> written)
-      throws StoreException, IOException {
-    Path queue = target.resolve(SqliteStore.QUEUE_FILE);
-    long transactions = transactions(queue, queueFile);
+  private BackupManifest finish(Path original) throws StoreException, IOException, SQLException {
+    long transactions;
+    long queued;
+    try (Connection copy = Database.connect(queue, true)) {
+      Database.requireIntact(copy, queue, "check the disk");
+      queued = Sql.number(copy, "SELECT count(*) FROM transaction_queue");
+      transactions =
+          Upgrade.isOld(copy)
+              ? Sql.number(copy, "SELECT count(*) FROM transactions")
+              : completeLog(new Horizon(QueueTables.log(copy).marks()), original);
+    }
     List<BackupManifest.Entry> entries = new ArrayList<>();
     for (Path file : written) {
       entries.add(BackupManifest.Entry.of(BackupManifest.name(target, file), file));
     }
-    BackupManifest manifest;
-    try (Connection copy = Database.readOnly(queue)) {
-      String verdict = Database.quickCheck(copy);
-      if (!verdict.equals("ok")) {
-        throw new StoreException(queue + " is damaged (" + verdict + "); check the disk");
-      }
-      manifest =
-          new BackupManifest(
-              System.currentTimeMillis(),
-              transactions,
-              Sql.number(copy, "SELECT count(*) FROM transaction_queue"),
-              entries);
-    } catch (SQLException e) {
-      throw new StoreException(
-          queue + " cannot be read (" + e.getMessage() + "); check the disk", e);
-    }
-    Path draft = target.resolve(BackupManifest.FILE + ".new");
-    DiskFiles.create(draft);
-    Files.write(draft, manifest.toJson(), StandardOpenOption.WRITE);
-    DiskFiles.force(draft);
-    DataDirectory.forceToDisk(target);
-    Files.move(draft, target.resolve(BackupManifest.FILE), StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.forceToDisk(target);
+    BackupManifest manifest =
+        new BackupManifest(System.currentTimeMillis(), transactions, queued, entries);
+    Path draft = DiskFiles.create(target.resolve(BackupManifest.FILE + ".new"));
+    DiskFiles.force(Files.write(draft, manifest.toJson(), StandardOpenOption.WRITE));
+    DiskFiles.force(target);
+    DiskFiles.rename(draft, target.resolve(BackupManifest.FILE));
     return manifest;
   }
 
@@ -268,39 +220,31 @@ public final class Backup {
    *
    * @throws StoreException if the bytes of a large transaction are missing
    */
-  private static long transactions(Path queue, Path original) throws StoreException, IOException {
-    try (Connection copy = Database.readOnly(queue)) {
-      if (Upgrade.isOld(copy)) {
-        return Sql.number(copy, "SELECT count(*) FROM transactions");
-      }
-      Horizon horizon = new Horizon(QueueTables.log(copy).marks());
-      Set<Long> files = LargeFiles.of(queue).present();
-      List<SegmentEntry> missing = new ArrayList<>();
-      long[] count = {0};
-      try (TransactionLog log =
-          TransactionLog.open(
-              TransactionLog.folderOf(queue), Long.MAX_VALUE, horizon, Segment.Disk.REAL)) {
-        LogReads reads = log.reads();
-        reads.each(
-            0,
-            Long.MAX_VALUE,
-            entry -> {
-              count[0] += horizon.hasId(entry) && !entry.is(LogRecord.RETURNED) ? 1 : 0;
-              if (entry.is(LogRecord.LARGE)
-                  && horizon.hasBody(entry)
-                  && !reads.read(entry).map(it -> files.contains(it.stage())).orElse(true)) {
-                missing.add(entry);
-              }
-              return true;
-            });
-        log.complete();
-      }
-      requirePruned(missing, original);
-      return count[0];
-    } catch (SQLException e) {
-      throw new StoreException(
-          queue + " cannot be read (" + e.getMessage() + "); check the disk", e);
+  private long completeLog(Horizon horizon, Path original)
+      throws StoreException, IOException, SQLException {
+    Set<Long> files = LargeFiles.of(queue).present();
+    List<SegmentEntry> missing = new ArrayList<>();
+    long[] count = {0};
+    try (TransactionLog log =
+        TransactionLog.open(
+            TransactionLog.folderOf(queue), Long.MAX_VALUE, horizon, Segment.Disk.REAL)) {
+      LogReads reads = log.reads();
+      reads.each(
+          0,
+          Long.MAX_VALUE,
+          entry -> {
+            count[0] += horizon.hasId(entry) && !entry.is(LogRecord.RETURNED) ? 1 : 0;
+            if (entry.is(LogRecord.LARGE)
+                && horizon.hasBody(entry)
+                && !reads.read(entry).map(it -> files.contains(it.stage())).orElse(true)) {
+              missing.add(entry);
+            }
+            return true;
+          });
+      log.complete();
     }
+    requirePruned(missing, original);
+    return count[0];
   }
 
   /** A running node may prune large transactions during the copy. */
@@ -309,16 +253,13 @@ public final class Backup {
     if (missing.isEmpty()) {
       return;
     }
-    try (Connection source = Database.readOnly(original)) {
+    try (Connection source = Database.connect(original, true)) {
       Horizon.Marks marks = QueueTables.log(source).marks();
       for (SegmentEntry entry : missing) {
         if (marks.hasBody(entry)) {
           throw new StoreException(
-              "the bytes of transaction "
-                  + entry.id()
-                  + " are missing in "
-                  + LargeFiles.folderOf(original)
-                  + "; check the disk");
+              "the bytes of transaction %s are missing in %s; check the disk"
+                  .formatted(entry.id(), LargeFiles.folderOf(original)));
         }
       }
     }

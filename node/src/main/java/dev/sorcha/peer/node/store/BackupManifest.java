@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.store;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
@@ -11,8 +12,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -36,20 +35,16 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
   /** Folder with the membership in a private network. */
   static final String NETWORK = "network";
 
-  /** All files that a backup may contain beside those of a network. A restore writes no others. */
-  private static final Set<String> NAMES =
-      Set.of("node.key", "node.crt", "api.token", SqliteStore.QUEUE_FILE, SqliteStore.PEERS_FILE);
+  /** The key, the certificate and the token of a node. */
+  static final List<String> SECRETS = List.of("node.crt", "node.key", "api.token");
 
   /** Drafts end in {@code .new}. No part of a name begins with a dot, so none leaves the folder. */
   private static final Pattern OF_NETWORK =
       Pattern.compile(NETWORK + "(/next)?/(?!.*\\.new$)[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
 
-  /** Files of the log and of large bodies, and the append log of older versions. */
+  /** The queue file, files of the log and of large bodies, and the append log of older versions. */
   private static final Pattern OF_QUEUE =
-      Pattern.compile(
-          "\\Q"
-              + SqliteStore.QUEUE_FILE
-              + "\\E(\\.log/[0-9]{19}\\.log|\\.large/[0-9]{1,18}|\\.tail)");
+      Pattern.compile("tx_queue\\.db(|\\.log/[0-9]{19}\\.log|\\.large/[0-9]{1,18}|\\.tail)");
 
   /** Version 1 has all transactions in the queue file. */
   private static final List<String> SCHEMAS = List.of("backup/v1", "backup/v2");
@@ -87,19 +82,20 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
     return OF_NETWORK.matcher(name).matches();
   }
 
-  /** Whether a file belongs to the transactions of a node, in this folder beside its queue file. */
-  static boolean isOfQueue(Path folder, Path file) {
-    String kind = folder.getFileName().toString().replaceFirst(".*\\.", ".");
-    return OF_QUEUE.matcher(SqliteStore.QUEUE_FILE + kind + "/" + file.getFileName()).matches();
-  }
-
-  /** The place of a file beside a queue file; empty for files that are elsewhere. */
-  static Optional<Path> besideQueue(String name, Path queueFile) {
-    return name.equals(SqliteStore.QUEUE_FILE) || OF_QUEUE.matcher(name).matches()
-        ? Optional.of(
-            queueFile.resolveSibling(
-                queueFile.getFileName() + name.substring(SqliteStore.QUEUE_FILE.length())))
-        : Optional.empty();
+  /**
+   * The place of a file in a node. A restore writes no other files.
+   *
+   * @throws StoreException if no node has a file of this name
+   */
+  static Path placeOf(String name, Path dataDir, Path queueFile) throws StoreException {
+    if (OF_QUEUE.matcher(name).matches()) {
+      return DiskFiles.beside(queueFile, name.substring(SqliteStore.QUEUE_FILE.length()));
+    }
+    if (SECRETS.contains(name) || name.equals(SqliteStore.PEERS_FILE) || isOfNetwork(name)) {
+      return dataDir.resolve(name);
+    }
+    throw new StoreException(
+        dataDir.resolve(FILE) + " names '" + name + "', which no node has; take another backup");
   }
 
   boolean has(String name) {
@@ -130,37 +126,29 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
   static BackupManifest read(Path backup) throws StoreException {
     Path file = backup.resolve(FILE);
     try (InputStream in = Files.newInputStream(file)) {
-      return parse(JsonMapper.shared().readTree(in.readNBytes(MOST_BYTES)), file);
+      return parse(JsonMapper.shared().readTree(in.readNBytes(MOST_BYTES)), backup, file);
     } catch (IOException missing) {
       throw new StoreException(
-          backup
-              + " is no finished backup ("
-              + FILE
-              + " cannot be read); name the folder that 'sorcha-peer backup' wrote",
-          missing);
+          backup,
+          "is no finished backup",
+          FILE + " cannot be read",
+          "name the folder that 'sorcha-peer backup' wrote");
     } catch (JacksonException damaged) {
       throw new StoreException(file + " is damaged; take another backup", damaged);
     }
   }
 
-  private static BackupManifest parse(JsonNode json, Path file) throws StoreException {
+  private static BackupManifest parse(JsonNode json, Path backup, Path file) throws StoreException {
     String schema = json.path("schema").asString("");
     if (!SCHEMAS.contains(schema)) {
+      String expected = "expected: " + String.join(" or ", SCHEMAS);
       throw new StoreException(
-          file
-              + " has schema '"
-              + schema
-              + "' (expected: "
-              + String.join(" or ", SCHEMAS)
-              + "); use the program that wrote it");
+          file, "has schema '" + schema + "'", expected, "use the program that wrote it");
     }
     List<Entry> entries = new ArrayList<>();
     for (JsonNode entry : json.path("files")) {
       String name = entry.path("name").asString("");
-      if (!NAMES.contains(name) && !isOfNetwork(name) && !OF_QUEUE.matcher(name).matches()) {
-        throw new StoreException(
-            file + " names '" + name + "', which no node has; take another backup");
-      }
+      placeOf(name, backup, backup.resolve(SqliteStore.QUEUE_FILE));
       entries.add(
           new Entry(name, entry.path("bytes").asLong(-1), entry.path("sha256").asString("")));
     }
@@ -184,10 +172,7 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
   private static String digest(Path file) throws IOException {
     try (DigestInputStream in =
         new DigestInputStream(Files.newInputStream(file), MessageDigest.getInstance("SHA-256"))) {
-      byte[] buffer = new byte[1 << 16];
-      while (in.read(buffer) >= 0) {
-        // Reading updates the digest.
-      }
+      in.transferTo(OutputStream.nullOutputStream());
       return HexFormat.of().formatHex(in.getMessageDigest().digest());
     } catch (NoSuchAlgorithmException noJdk) {
       throw new IllegalStateException(noJdk);

@@ -4,12 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
@@ -18,74 +14,43 @@ import org.sqlite.SQLiteException;
 /**
  * One SQLite file. All connections to it are opened here, so that none runs with weaker settings
  * than promised.
+ *
+ * @param maxPages most pages of 4 KiB; SQLite refuses to let the file grow beyond them
  */
-final class Database implements QueueFile.Source {
+record Database(Path file, Schema schema, long maxPages) implements QueueFile.Source {
 
-  /** Most pages of the peer list: 64 MiB, for some thousand peers. A guess. */
-  static final long PEERS_PAGES = 16_384;
+  /** A setting, with its value as SQLite reports it. */
+  record Setting(String pragma, String value) {}
 
-  /**
-   * Most pages of the queue file: 1 GiB, for a million dead letters and as many validation results.
-   * A guess.
-   */
-  static final long QUEUE_PAGES = 262_144;
+  /** The settings of every connection. */
+  static final List<Setting> SETTINGS =
+      List.of(
+          // First, because the settings below may have to wait for a lock.
+          new Setting("busy_timeout", "5000"),
+          new Setting("journal_mode", "wal"),
+          // FULL: an fsync before each commit returns, unless the commit asks for none.
+          new Setting("synchronous", "2"),
+          // On macOS an fsync leaves the data in the disk's cache. Other systems ignore these two.
+          new Setting("fullfsync", "1"),
+          new Setting("checkpoint_fullfsync", "1"),
+          new Setting("wal_autocheckpoint", "1000"),
+          new Setting("journal_size_limit", "67108864"),
+          // An I/O error on mapped memory would kill the process.
+          new Setting("mmap_size", "0"),
+          // KiB. The system caches repeated reads.
+          new Setting("cache_size", "-256"),
+          new Setting("cell_size_check", "1"),
+          new Setting("trusted_schema", "0"),
+          new Setting("foreign_keys", "1"));
 
-  /** Durability of a commit. */
-  enum Synchronous {
-    /**
-     * Only commits before the last checkpoint survive a power cut; for data that the node can learn
-     * again.
-     */
-    NORMAL("1"),
-    /**
-     * An fsync before each commit returns. With WAL and weaker settings, 3 of 8 power cuts lost
-     * acknowledged commits (measured).
-     */
-    FULL("2");
-
-    private final String shown;
-
-    Synchronous(String shown) {
-      this.shown = shown;
-    }
+  /** The queue file: 1 GiB, for a million dead letters and as many validation results. A guess. */
+  static Database ofQueue(Path file) {
+    return new Database(file, Schema.QUEUE, 262_144);
   }
 
-  /**
-   * A setting, and the value that SQLite reports for it.
-   *
-   * @param wanted value to write
-   * @param shown value to expect when read back
-   */
-  record Setting(String pragma, String wanted, String shown) {}
-
-  /**
-   * Without this, the driver asks for the last row number after every insert, which takes a tenth
-   * of its time.
-   */
-  private static final Properties DRIVER = new Properties();
-
-  static {
-    DRIVER.setProperty(SQLiteConfig.Pragma.JDBC_GET_GENERATED_KEYS.pragmaName, "false");
-  }
-
-  private final Path file;
-  private final Schema schema;
-  private final Synchronous synchronous;
-  private final long maxPages;
-
-  /**
-   * @param maxPages most pages of 4 KiB; SQLite refuses to let the file grow beyond them
-   */
-  Database(Path file, Schema schema, Synchronous synchronous, long maxPages) {
-    this.file = file;
-    this.schema = schema;
-    this.synchronous = synchronous;
-    this.maxPages = maxPages;
-  }
-
-  /** These settings for another file. */
-  Database at(Path other) {
-    return new Database(other, schema, synchronous, maxPages);
+  /** A file of 64 MiB: many times the size of the peer list or the event log. */
+  static Database small(Path file, Schema schema) {
+    return new Database(file, schema, 16_384);
   }
 
   /**
@@ -97,23 +62,25 @@ final class Database implements QueueFile.Source {
    */
   @Override
   public Connection openWriter() throws StoreException {
-    create();
-    return open(
-        connection -> {
-          schema.check(connection, file.toString());
-          apply(connection, settings());
-          schema.migrate(connection);
-        });
+    if (file.toString().indexOf('?') >= 0) {
+      throw new StoreException(file + " cannot be opened: use a path without '?'");
+    }
+    DiskFiles.createFolder("folder", DiskFiles.folderOf(file));
+    try {
+      if (Files.notExists(file)) {
+        // SQLite gives its other files the permissions of this one.
+        DiskFiles.create(file);
+      }
+    } catch (IOException e) {
+      throw new StoreException(
+          file, "cannot be made", e, "make its folder writable, or choose another place");
+    }
+    return open(schema::migrate);
   }
 
   /** Opens a file read-only; {@link #openWriter} must have opened it before. */
   Connection openReader() throws StoreException {
-    return open(
-        connection -> {
-          List<Setting> settings = new ArrayList<>(settings());
-          settings.add(new Setting("query_only", "ON", "1"));
-          apply(connection, settings);
-        });
+    return open(on -> apply(on, new Setting("query_only", "1")));
   }
 
   /**
@@ -124,19 +91,9 @@ final class Database implements QueueFile.Source {
   @Override
   public Connection reopenWriter() throws StoreException {
     return open(
-        connection -> {
-          schema.check(connection, file.toString());
-          apply(connection, settings());
-          String verdict = quickCheck(connection);
-          if (!verdict.equals("ok")) {
-            throw new StoreException(
-                file
-                    + " is damaged ("
-                    + verdict
-                    + "); restart the node: it then saves all intact transactions");
-          }
-          String busy = ask(connection, "PRAGMA wal_checkpoint(TRUNCATE)");
-          if (!busy.equals("0")) {
+        on -> {
+          requireIntact(on, file, "restart the node: it then saves all intact transactions");
+          if (Sql.number(on, "PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
             throw new StoreException(file + " is held by another program; stop that program");
           }
         });
@@ -147,168 +104,103 @@ final class Database implements QueueFile.Source {
   }
 
   private Connection open(Preparation preparation) throws StoreException {
-    SqliteLibrary.load(DataDirectory.folderOf(file));
-    Connection connection = null;
-    boolean ready = false;
+    SqliteLibrary.load(DiskFiles.folderOf(file));
+    Connection on = null;
     try {
-      connection = DriverManager.getConnection("jdbc:sqlite:" + file.toAbsolutePath(), DRIVER);
-      preparation.on(connection);
-      ready = true;
-      return connection;
+      on = connect(file, false);
+      schema.check(on, file);
+      for (Setting setting : SETTINGS) {
+        apply(on, setting);
+      }
+      // A file that exceeds its limit cannot grow.
+      long pages = Math.max(maxPages, Sql.number(on, "PRAGMA page_count"));
+      apply(on, new Setting("max_page_count", Long.toString(pages)));
+      preparation.on(on);
+      return on;
+    } catch (StoreException e) {
+      DiskFiles.close(on);
+      throw e;
     } catch (SQLException e) {
+      DiskFiles.close(on);
+      String remedy =
+          code(e) == SQLiteErrorCode.SQLITE_NOTADB
+              ? "it is no SQLite file: move it away, or choose another place"
+              : "check the disk and the file's permissions";
+      throw new StoreException(file, "cannot be opened", e, remedy);
+    }
+  }
+
+  /** Sets a value and reads it back, because a driver or build of SQLite may ignore it silently. */
+  void apply(Connection on, Setting setting) throws SQLException, StoreException {
+    Sql.execute(on, "PRAGMA " + setting.pragma() + " = " + setting.value());
+    String found = Sql.text(on, "PRAGMA " + setting.pragma());
+    if (!found.equals(setting.value())) {
       throw new StoreException(
-          file + " cannot be opened (" + e.getMessage() + "); " + advice(e), e);
-    } finally {
-      if (!ready) {
-        close(connection);
-      }
+          "%s runs with %s %s (expected: %s), with which promises cannot be kept; use a local disk and the SQLite of this program"
+              .formatted(file, setting.pragma(), found, setting.value()));
     }
   }
 
-  private static String advice(SQLException e) {
-    return code(e) == SQLiteErrorCode.SQLITE_NOTADB
-        ? "it is no SQLite file: move it away, or choose another place"
-        : "check the disk and the file's permissions";
-  }
-
-  /** SQLite gives its other files the permissions of this one. */
-  private void create() throws StoreException {
-    if (file.toString().indexOf('?') >= 0) {
-      throw new StoreException(file + " cannot be opened: use a path without '?'");
-    }
-    Path folder = DataDirectory.folderOf(file);
-    DataDirectory.create(folder, "folder " + folder);
-    try {
-      if (Files.notExists(file)) {
-        DiskFiles.create(file);
-      }
-    } catch (IOException e) {
-      throw new StoreException(
-          file + " cannot be made (" + e + "); make its folder writable, or choose another place",
-          e);
-    }
-  }
-
-  /** The settings of every connection. */
-  List<Setting> settings() {
-    return List.of(
-        // First, because the settings below may have to wait for a lock.
-        new Setting("busy_timeout", "5000", "5000"),
-        new Setting("journal_mode", "WAL", "wal"),
-        new Setting("synchronous", synchronous.name(), synchronous.shown),
-        // On macOS an fsync leaves the data in the disk's cache. Other systems ignore these two.
-        new Setting("fullfsync", "ON", "1"),
-        new Setting("checkpoint_fullfsync", "ON", "1"),
-        new Setting("wal_autocheckpoint", "1000", "1000"),
-        new Setting("journal_size_limit", "67108864", "67108864"),
-        // An I/O error on mapped memory would kill the process.
-        new Setting("mmap_size", "0", "0"),
-        // KiB. The system caches repeated reads; connections that write much raise this value.
-        new Setting("cache_size", "-256", "-256"),
-        new Setting("cell_size_check", "ON", "1"),
-        new Setting("trusted_schema", "OFF", "0"),
-        new Setting("foreign_keys", "ON", "1"));
-  }
-
-  private void apply(Connection connection, List<Setting> settings)
-      throws SQLException, StoreException {
-    try (Statement statement = connection.createStatement()) {
-      for (Setting setting : settings) {
-        statement.execute("PRAGMA " + setting.pragma() + " = " + setting.wanted());
-      }
-      statement.execute("PRAGMA max_page_count = " + maxPages);
-    }
-    requireInForce(connection, settings);
-    requireBound(connection);
-  }
-
-  /** SQLite reports the file's size if that already exceeds the limit. */
-  private void requireBound(Connection connection) throws SQLException, StoreException {
-    long found = Long.parseLong(ask(connection, "PRAGMA max_page_count"));
-    if (found != maxPages) {
-      long size = Long.parseLong(ask(connection, "PRAGMA page_count"));
-      if (found != size || size < maxPages) {
-        throw new StoreException(
-            file
-                + " runs with max_page_count "
-                + found
-                + " (expected: "
-                + maxPages
-                + "), and may fill the disk; use the SQLite of this program");
-      }
-    }
-  }
-
-  /**
-   * Checks settings by reading them back, because a driver or build of SQLite may ignore one
-   * silently.
-   *
-   * @throws StoreException naming the first setting that is not in force
-   */
-  void requireInForce(Connection connection, List<Setting> settings)
-      throws SQLException, StoreException {
-    for (Setting setting : settings) {
-      String found = ask(connection, "PRAGMA " + setting.pragma());
-      if (!found.equalsIgnoreCase(setting.shown())) {
-        throw new StoreException(
-            file
-                + " runs with "
-                + setting.pragma()
-                + " "
-                + found
-                + " (expected: "
-                + setting.shown()
-                + "), with which promises cannot be kept; use a local disk and the SQLite of this"
-                + " program");
-      }
-    }
-  }
-
-  /** Opens a file of any version without changing it. A node may be writing the file. */
-  static Connection readOnly(Path file) throws SQLException {
+  /** Opens a file of any version without checks or changes. A node may be writing the file. */
+  static Connection connect(Path file, boolean isReadOnly) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
-    config.setReadOnly(true);
+    config.setReadOnly(isReadOnly);
     config.setBusyTimeout(5_000);
+    // Otherwise the driver asks for the row number after every insert: a tenth of its time.
+    config.setGetGeneratedKeys(false);
     return config.createConnection("jdbc:sqlite:" + file.toAbsolutePath());
   }
 
-  /** The first damage in the whole file, or {@code ok}. */
-  static String quickCheck(Connection connection) throws SQLException {
-    return ask(connection, "PRAGMA quick_check(1)");
+  /** Checks the whole file. The exception for a damaged one is one of {@link #isDamage}. */
+  static void requireIntact(Connection on, Path file, String remedy) throws StoreException {
+    String verdict;
+    try {
+      verdict = Sql.text(on, "PRAGMA quick_check(1)");
+    } catch (SQLException unreadable) {
+      verdict = String.valueOf(unreadable.getMessage());
+    }
+    if (!verdict.equals("ok")) {
+      throw new StoreException(
+          file, "is damaged", new SQLiteException(verdict, SQLiteErrorCode.SQLITE_CORRUPT), remedy);
+    }
   }
 
-  private static String ask(Connection connection, String sql) throws SQLException {
-    return Sql.first(connection, sql, row -> String.valueOf(row.getString(1))).orElse("nothing");
-  }
-
-  /** Whether a row was refused, after which the transaction can continue. */
-  static boolean isConstraint(SQLException e) {
-    SQLiteErrorCode code = code(e);
-    return code == SQLiteErrorCode.SQLITE_CONSTRAINT || code == SQLiteErrorCode.SQLITE_MISMATCH;
+  static boolean isDamage(@Nullable Throwable e) {
+    return code(e) == SQLiteErrorCode.SQLITE_CORRUPT || code(e) == SQLiteErrorCode.SQLITE_NOTADB;
   }
 
   /** SQLite's primary result code. */
-  static SQLiteErrorCode code(SQLException e) {
+  static SQLiteErrorCode code(@Nullable Throwable e) {
     return e instanceof SQLiteException exact
         ? SQLiteErrorCode.getErrorCode(exact.getResultCode().code & 0xff)
         : SQLiteErrorCode.UNKNOWN_ERROR;
   }
 
-  /**
-   * Closes a connection that may be broken. Errors are ignored, because the cause is already known.
-   */
-  static void close(@Nullable Connection connection) {
-    try {
-      if (connection != null) {
-        connection.close();
-      }
-    } catch (SQLException broken) {
-      // No acknowledged commit depends on the close.
+  /** Moves the WAL of a closed file, which has the newest rows. SQLite rebuilds its index. */
+  static void moveWal(Path from, Path to) throws IOException {
+    if (Files.exists(DiskFiles.beside(from, "-wal"))
+        && Files.notExists(DiskFiles.beside(to, "-wal"))) {
+      Files.move(DiskFiles.beside(from, "-wal"), DiskFiles.beside(to, "-wal"));
+    }
+    Files.deleteIfExists(DiskFiles.beside(from, "-shm"));
+  }
+
+  /** Deletes a closed file with its WAL. */
+  static void delete(Path file) throws IOException {
+    for (String suffix : List.of("-wal", "-shm", "")) {
+      Files.deleteIfExists(DiskFiles.beside(file, suffix));
     }
   }
 
-  @Override
-  public String toString() {
-    return file.toString();
+  /** Fills a draft with this suffix, which then becomes the file: it appears as a whole. */
+  void create(String suffix, Sql.Work fill) throws SQLException, IOException, StoreException {
+    Path draft = DiskFiles.beside(file, suffix);
+    delete(draft);
+    // The last connection to close empties the WAL, so that the file can be renamed.
+    try (Connection on = new Database(draft, schema, maxPages).openWriter()) {
+      fill.on(on);
+    }
+    DiskFiles.force(DiskFiles.folderOf(file));
+    DiskFiles.rename(draft, file);
   }
 }

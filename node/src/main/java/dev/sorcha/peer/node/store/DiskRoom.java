@@ -89,7 +89,7 @@ final class DiskRoom {
     this.reserve = database.resolveSibling(database.getFileName() + ".reserve");
     this.reserveBytes = reserveBytes;
     this.space = space;
-    this.latest = DiskSpace.unknown(DataDirectory.folderOf(database));
+    this.latest = DiskSpace.unknown(DiskFiles.folderOf(database));
   }
 
   /** The result of the last check. Any thread. */
@@ -99,7 +99,7 @@ final class DiskRoom {
 
   /** The disk of a file, which need not exist. */
   static Space spaceOf(Path file) throws StoreException {
-    Path folder = DataDirectory.folderOf(file);
+    Path folder = DiskFiles.folderOf(file);
     try {
       FileStore store = Files.getFileStore(folder);
       return new Space() {

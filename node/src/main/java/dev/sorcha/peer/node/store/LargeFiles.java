@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  */
 final class LargeFiles {
 
+  /** The names of the files. */
+  static final String NAME = "[0-9]{1,18}";
+
   private final Path folder;
 
   private LargeFiles(Path folder) {
@@ -39,7 +42,7 @@ final class LargeFiles {
 
   /** Creates the folder if it is missing. */
   void create() throws StoreException {
-    DataDirectory.create(folder, "folder " + folder);
+    DiskFiles.createFolder("folder", folder);
   }
 
   private Path file(long stage) {
@@ -57,7 +60,7 @@ final class LargeFiles {
   /** Flushes all chunks of this stage to disk. */
   void flush(long stage) throws IOException {
     DiskFiles.force(file(stage));
-    DataDirectory.forceToDisk(folder);
+    DiskFiles.force(folder);
   }
 
   /**

@@ -5,74 +5,55 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Set;
+import java.util.regex.Pattern;
 
-/**
- * Recognizes network file systems. Their shared memory, locks and flushes do not meet the needs of
- * SQLite's WAL or of the node's guarantees (SQLite, "Write-Ahead Logging", Disadvantages).
- */
+/** Recognizes file systems on which a node cannot keep its promises. */
 final class LocalDisk {
 
-  /** Mount types of Linux and macOS, and the type that Windows reports for a share. */
-  private static final Set<String> NETWORK =
-      Set.of(
-          "nfs",
-          "nfs3",
-          "nfs4",
-          "cifs",
-          "smb",
-          "smb2",
-          "smb3",
-          "smbfs",
-          "smbdirect",
-          "afs",
-          "afpfs",
-          "ncpfs",
-          "coda",
-          "ceph",
-          "glusterfs",
-          "lustre",
-          "beegfs",
-          "gpfs",
-          "orangefs",
-          "9p",
-          "webdav",
-          "davfs");
-
-  /** Names of programs behind FUSE, which follow the prefix. */
-  private static final Set<String> NETWORK_FUSE =
-      Set.of("sshfs", "glusterfs", "ceph", "s3fs", "rclone", "davfs", "smbnetfs", "juicefs");
+  /** Mount types of Linux and macOS, and programs behind FUSE. */
+  private static final Pattern NETWORK =
+      Pattern.compile(
+          "nfs[34]?|cifs|smb([23]|fs|direct)?|afs|afpfs|ncpfs|coda|ceph|glusterfs|lustre|beegfs"
+              + "|gpfs|orangefs|9p|webdav|davfs"
+              + "|fuse\\.(sshfs|glusterfs|ceph|s3fs|rclone|davfs|smbnetfs|juicefs)");
 
   private LocalDisk() {}
 
   /**
-   * Refuses a folder on a network file system.
+   * Creates a folder if it is missing, and refuses one on a network file system. Shared memory,
+   * locks and flushes there do not suffice for SQLite ("Write-Ahead Logging", Disadvantages).
    *
-   * @param name name of the folder in the message
+   * @param kind the kind of folder in messages
    */
-  static void require(Path folder, String name) throws StoreException {
-    FileStore store;
+  static void create(String kind, Path folder) throws StoreException {
+    DiskFiles.createFolder(kind, folder);
     try {
-      store = Files.getFileStore(folder);
+      FileStore disk = Files.getFileStore(folder);
+      if (isNetwork(disk.type())) {
+        throw new StoreException(
+            "%s %s is on %s (%s), a network file system, with which promises cannot be kept; use a local disk"
+                .formatted(kind, folder, disk.type(), disk.name()));
+      }
     } catch (IOException e) {
-      throw new StoreException(name + " cannot be read (" + e + "); check the disk", e);
-    }
-    if (isNetwork(store.type())) {
-      throw new StoreException(
-          name
-              + " is on "
-              + store.type()
-              + " ("
-              + store.name()
-              + "), a network file system, with which promises cannot be kept; use a local disk");
+      throw StoreException.unreadable(kind + " " + folder, e);
     }
   }
 
   /** Whether a type of file system stores its files on another machine. */
   static boolean isNetwork(String type) {
-    String lower = type.toLowerCase(Locale.ROOT);
-    return lower.startsWith("fuse.")
-        ? NETWORK_FUSE.contains(lower.substring("fuse.".length()))
-        : NETWORK.contains(lower);
+    return NETWORK.matcher(type.toLowerCase(Locale.ROOT)).matches();
+  }
+
+  /**
+   * Describes a file system that disappears with a container or at a restart of the machine; empty
+   * for others. A node there would soon lose its key, and with it its identity.
+   */
+  static String fleeting(String type) {
+    String name = type.toLowerCase(Locale.ROOT);
+    return switch (name) {
+      case "tmpfs", "ramfs" -> name + ", which is memory";
+      case "overlay", "overlayfs", "aufs" -> "the container's own layer (" + name + ")";
+      default -> "";
+    };
   }
 }

@@ -1,9 +1,7 @@
 package dev.sorcha.peer.node.store;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,11 +25,10 @@ final class LockFile implements AutoCloseable {
   private static final Set<Path> heldHere = ConcurrentHashMap.newKeySet();
 
   private final Path key;
-  private final FileChannel channel;
+  private @Nullable FileChannel channel;
 
-  private LockFile(Path key, FileChannel channel) {
+  private LockFile(Path key) {
     this.key = key;
-    this.channel = channel;
   }
 
   /**
@@ -41,86 +38,50 @@ final class LockFile implements AutoCloseable {
    * @throws StoreException if another user holds the lock, or if the file cannot be written
    */
   static LockFile take(Path file, String guarded) throws StoreException {
-    Path key;
     try {
-      key = DataDirectory.folderOf(file).toRealPath().resolve(file.getFileName());
+      LockFile taken =
+          new LockFile(DiskFiles.folderOf(file).toRealPath().resolve(file.getFileName()));
+      if (!heldHere.add(taken.key)) {
+        throw inUse(guarded, " (process " + ProcessHandle.current().pid() + ", this one)");
+      }
+      try {
+        taken.lock(guarded);
+        return taken;
+      } catch (IOException | StoreException | RuntimeException e) {
+        taken.close();
+        throw e;
+      }
     } catch (IOException e) {
       throw notWritable(guarded, e);
     }
-    if (!heldHere.add(key)) {
-      throw inUse(guarded, " (process " + ProcessHandle.current().pid() + ", this one)");
-    }
-    LockFile taken = null;
-    try {
-      taken = lock(key, guarded);
-      return taken;
-    } finally {
-      if (taken == null) {
-        heldHere.remove(key);
-      }
-    }
   }
 
-  private static LockFile lock(Path key, String guarded) throws StoreException {
-    FileChannel channel = null;
-    boolean held = false;
-    try {
-      channel =
-          FileChannel.open(
-              key, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-      FileLock lock = channel.tryLock(LOCKED_BYTE, 1, false);
-      if (lock == null) {
-        throw inUse(guarded, holder(channel));
-      }
-      channel.truncate(0);
-      channel.write(
-          ByteBuffer.wrap(
-              (ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)),
-          0);
-      held = true;
-      return new LockFile(key, channel);
-    } catch (IOException e) {
-      throw notWritable(guarded, e);
-    } finally {
-      if (!held) {
-        close(channel);
-      }
+  private void lock(String guarded) throws IOException, StoreException {
+    channel =
+        FileChannel.open(
+            key, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    if (channel.tryLock(LOCKED_BYTE, 1, false) == null) {
+      String pid =
+          StandardCharsets.US_ASCII
+              .decode(DiskFiles.read(channel, 0, PID_DIGITS))
+              .toString()
+              .trim();
+      throw inUse(guarded, pid.matches("[0-9]+") ? " (process " + pid + ")" : "");
     }
-  }
-
-  private static String holder(FileChannel channel) throws IOException {
-    ByteBuffer content = ByteBuffer.allocate(PID_DIGITS);
-    channel.read(content, 0);
-    String pid =
-        new String(content.array(), 0, content.position(), StandardCharsets.US_ASCII).strip();
-    return pid.matches("[0-9]+") ? " (process " + pid + ")" : "";
+    channel
+        .truncate(0)
+        .write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
   }
 
   private static StoreException inUse(String guarded, String holder) {
     return new StoreException(
-        guarded
-            + " is in use by another node"
-            + holder
-            + "; stop that node, or choose another place for this one");
+        "%s is in use by another node%s; stop that node, or choose another place for this one"
+            .formatted(guarded, holder));
   }
 
-  private static StoreException notWritable(String guarded, IOException e) {
+  static StoreException notWritable(String guarded, IOException e) {
     return new StoreException(
-        guarded
-            + " cannot be written ("
-            + e
-            + "); give this user write permission, or choose another",
-        e);
-  }
-
-  private static void close(@Nullable FileChannel channel) {
-    try {
-      if (channel != null) {
-        channel.close();
-      }
-    } catch (IOException nothingWasWritten) {
-      // The lock ends with the descriptor in any case.
-    }
+        guarded, "cannot be written", e, "give this user write permission, or choose another");
   }
 
   /**
@@ -129,7 +90,7 @@ final class LockFile implements AutoCloseable {
    */
   @Override
   public void close() {
-    close(channel);
+    DiskFiles.close(channel);
     heldHere.remove(key);
   }
 }

@@ -25,9 +25,6 @@ final class OldPart implements LogPart {
   /** Entries per read. */
   private static final int BLOCK = 512;
 
-  /** Most sequences to try one by one behind a damaged page: a second of work. */
-  private static final int MOST_PROBES = 50_000;
-
   private static final String ENTRIES =
       "SELECT t.sequence, t.hash, t.size, t.from_peer IS NULL, t.body_gone, l.stage IS NOT NULL,"
           + " t.received_at, t.from_peer FROM transactions t LEFT JOIN large l"
@@ -45,7 +42,7 @@ final class OldPart implements LogPart {
 
   /** Opens the database, as far as it is not copied. */
   static OldPart open(Path file, long first, long last) throws SQLException {
-    return new OldPart(Database.readOnly(file), first, last);
+    return new OldPart(Database.connect(file, true), first, last);
   }
 
   /** The last sequence in a database. */
@@ -80,7 +77,7 @@ final class OldPart implements LogPart {
           found.add(rows.read(row));
         }
       } catch (SQLException damaged) {
-        if (!Salvage.isDamage(damaged) || found.isEmpty()) {
+        if (!Database.isDamage(damaged) || found.isEmpty()) {
           throw damaged;
         }
       }
@@ -104,7 +101,7 @@ final class OldPart implements LogPart {
       try {
         return rows(next, OldPart::entry, from, last);
       } catch (SQLException damaged) {
-        if (!Salvage.isDamage(damaged) || from - place > MOST_PROBES) {
+        if (!Database.isDamage(damaged) || from - place > Salvage.MOST_PROBES) {
           throw new IOException(damaged);
         }
         // The next row is on a damaged page; one behind it may be intact.
@@ -119,7 +116,7 @@ final class OldPart implements LogPart {
       return rows("t.hash = ? AND t.sequence >= ?", OldPart::entry, id.toBytes(), first).stream()
           .findFirst();
     } catch (SQLException e) {
-      if (Salvage.isDamage(e)) {
+      if (Database.isDamage(e)) {
         return Optional.empty();
       }
       throw new IOException(e);
@@ -133,7 +130,7 @@ final class OldPart implements LogPart {
       try {
         heads.addAll(rows("t.sequence = ?", row -> head(entry, row), entry.place()));
       } catch (SQLException e) {
-        if (!Salvage.isDamage(e)) {
+        if (!Database.isDamage(e)) {
           throw new IOException(e);
         }
       }
@@ -183,7 +180,7 @@ final class OldPart implements LogPart {
             : Optional.empty();
       }
     } catch (SQLException e) {
-      if (Salvage.isDamage(e)) {
+      if (Database.isDamage(e)) {
         return Optional.empty();
       }
       throw new IOException(e);
@@ -206,6 +203,6 @@ final class OldPart implements LogPart {
 
   @Override
   public synchronized void close() {
-    Database.close(connection);
+    DiskFiles.close(connection);
   }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
 
 /**
  * The outbox and the dead letters as the store knows them. Their bytes are in the log. Their rows
@@ -184,7 +185,8 @@ final class OutboxState {
       try {
         open.apply(change);
       } catch (SQLException e) {
-        if (!Database.isConstraint(e)) {
+        if (Database.code(e) != SQLiteErrorCode.SQLITE_CONSTRAINT
+            && Database.code(e) != SQLiteErrorCode.SQLITE_MISMATCH) {
           throw e;
         }
         // Harmless: the next start announces the entry again, or has the dead letter again.

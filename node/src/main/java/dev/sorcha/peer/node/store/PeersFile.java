@@ -1,49 +1,48 @@
 package dev.sorcha.peer.node.store;
 
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Reputation;
+import dev.sorcha.peer.core.boundary.StoredPeer;
+import dev.sorcha.peer.core.model.BootstrapNode;
+import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.core.model.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
-import org.sqlite.SQLiteException;
+import tools.jackson.core.JacksonException;
 
 /**
- * Writes {@code peers.db}: the peer table, its key, the first keys of bootstrap nodes, reputations
- * and bans. Only one thread uses it.
+ * The file {@code peers.db}: the peer table, its key, the first keys of bootstrap nodes,
+ * reputations and bans.
  *
  * <p>An operator's ban has an fsync, because the operator waits for it. The node can learn
  * everything else again. So other changes are committed without an fsync, failed ones are dropped,
- * and a damaged file is replaced at the start.
+ * unreadable rows are skipped, and a damaged file is replaced at the start.
  */
-final class PeersFile implements AutoCloseable {
+final class PeersFile {
 
   private static final Logger log = LoggerFactory.getLogger(PeersFile.class);
 
   /**
-   * Longest wait for a lock of another program. Bodies wait behind it on the same thread. A guess.
+   * The contents at a start.
+   *
+   * @param peers at most {@value PeerRows#MOST_ROWS}, last seen first
    */
-  private static final int BUSY_MILLIS = 200;
+  record Known(
+      List<BootstrapNode> pins,
+      List<StoredPeer> peers,
+      Optional<Long> tableKey,
+      List<Reputation> reputations) {}
 
-  private final Database database;
-  private @Nullable Connection connection;
-  private boolean failing;
-
-  /** Takes over the connection. */
-  PeersFile(Database database, Connection connection) {
-    this.database = database;
-    this.connection = connection;
-  }
-
-  /** The file with the settings of all its connections. */
-  static Database database(Path file) {
-    return new Database(file, Schema.PEERS, Database.Synchronous.NORMAL, Database.PEERS_PAGES);
-  }
+  private PeersFile() {}
 
   /**
    * Opens the file, so that problems show at the start. A damaged file is kept as {@code
@@ -51,129 +50,109 @@ final class PeersFile implements AutoCloseable {
    *
    * @throws StoreException if the file belongs to another or a newer program, or is inaccessible
    */
-  static PeersFile open(Path file) throws StoreException {
-    Database database = database(file);
+  static BestEffortFile open(Path file) throws StoreException {
+    Database database = Database.small(file, Schema.PEERS);
     try {
-      return new PeersFile(database, sound(database));
+      return new BestEffortFile(database, Salvage.openIntact(file, database));
     } catch (StoreException e) {
-      if (!isDamage(e)) {
+      // SQLITE_ERROR means that a table differs from this program's schema.
+      if (!Database.isDamage(e.getCause())
+          && Database.code(e.getCause()) != SQLiteErrorCode.SQLITE_ERROR) {
         throw e;
       }
-      Path kept = putAside(file, e);
+      Path kept = Salvage.corruptName(file);
+      try {
+        // The WAL goes first: if it stayed, SQLite would apply it to the new file.
+        Database.moveWal(file, kept);
+        Files.move(file, kept);
+      } catch (IOException stuck) {
+        throw new StoreException(
+            file, "is damaged and cannot be moved away", stuck, "move it away");
+      }
       log.warn(
           "{} is damaged ({}); it is kept as {}. The node starts a new file and learns peers and"
               + " keys of bootstrap nodes again: check the disk",
           file,
-          inOneLine(e.getCause()),
+          StoreException.inOneLine(e.getCause()),
           kept);
-    }
-    return new PeersFile(database, sound(database));
-  }
-
-  private static String inOneLine(@Nullable Throwable cause) {
-    return cause == null ? "" : String.valueOf(cause.getMessage()).replaceAll("\\s+", " ");
-  }
-
-  private static Connection sound(Database database) throws StoreException {
-    Connection connection = database.openWriter();
-    boolean sound = false;
-    try {
-      String verdict = Database.quickCheck(connection);
-      if (!verdict.equals("ok")) {
-        throw new SQLiteException(verdict, SQLiteErrorCode.SQLITE_CORRUPT);
-      }
-      waitBriefly(connection);
-      sound = true;
-      return connection;
-    } catch (SQLException e) {
-      throw new StoreException(database + " cannot be used (" + e.getMessage() + ")", e);
-    } finally {
-      if (!sound) {
-        Database.close(connection);
-      }
+      return new BestEffortFile(database, database.openWriter());
     }
   }
 
-  private static void waitBriefly(Connection connection) throws SQLException {
-    Sql.execute(connection, "PRAGMA busy_timeout = " + BUSY_MILLIS);
+  static void save(BestEffortFile file, Change.OfPeers change) {
+    boolean flushes =
+        change instanceof Change.Reputations changed && ReputationRows.isAwaited(changed);
+    file.commit(flushes, on -> write(on, change));
   }
 
-  private static boolean isDamage(StoreException e) {
-    return e.getCause() instanceof SQLException cause
-        && switch (Database.code(cause)) {
-          // SQLITE_ERROR means that a table differs from this program's schema.
-          case SQLITE_CORRUPT, SQLITE_NOTADB, SQLITE_ERROR -> true;
-          default -> false;
-        };
-  }
-
-  /** Moves the WAL first: if it stayed, SQLite would apply it to the new file. */
-  private static Path putAside(Path file, StoreException damage) throws StoreException {
-    String kept = file.getFileName() + ".corrupt-" + System.currentTimeMillis();
-    try {
-      for (String part : List.of("-wal", "-shm", "")) {
-        Path from = file.resolveSibling(file.getFileName() + part);
-        if (Files.exists(from)) {
-          Files.move(from, file.resolveSibling(kept + part));
-        }
-      }
-    } catch (IOException e) {
-      e.addSuppressed(damage);
-      throw new StoreException(
-          file + " is damaged and cannot be moved away (" + e + "); move it away", e);
-    }
-    return file.resolveSibling(kept);
-  }
-
-  boolean isFailing() {
-    return failing;
-  }
-
-  /** Commits a change. The log reports only the first of several failures. */
-  void save(Change.OfPeers change) {
-    try {
-      Connection open = connection;
-      if (open == null) {
-        open = database.openWriter();
-        connection = open;
-        waitBriefly(open);
-      }
-      open.setAutoCommit(true);
-      boolean flushes =
-          change instanceof Change.Reputations changed && ReputationRows.isAwaited(changed);
-      Sql.execute(open, "PRAGMA synchronous = " + (flushes ? "FULL" : "NORMAL"));
-      open.setAutoCommit(false);
-      write(open, change);
-      open.commit();
-      if (failing) {
-        failing = false;
-        log.info("{} is written again", database);
-      }
-    } catch (SQLException | StoreException e) {
-      if (!failing) {
-        failing = true;
-        log.warn(
-            "cannot write {}: {}; the node retries with each change: check disk and permissions",
-            database,
-            e.getMessage());
-      }
-      close();
-    }
-  }
-
-  private static void write(Connection open, Change.OfPeers change) throws SQLException {
+  private static void write(Connection on, Change.OfPeers change) throws SQLException {
     switch (change) {
-      case Change.Peers(var gone, var put) -> PeerRows.save(open, gone, put);
+      case Change.Peers(var gone, var put) -> PeerRows.save(on, gone, put);
+      case Change.Reputations changed -> ReputationRows.save(on, changed);
       case Change.TableKey(var key) ->
-          Sql.update(open, "INSERT OR REPLACE INTO table_key (id, secret) VALUES (1, ?)", key);
-      case Change.Pin pin -> PinRows.save(open, pin);
-      case Change.Reputations changed -> ReputationRows.save(open, changed);
+          Sql.update(on, "INSERT OR REPLACE INTO table_key (id, secret) VALUES (1, ?)", key);
+      case Change.Pin(var at, var id) ->
+          Sql.update(
+              on,
+              "INSERT OR REPLACE INTO bootstrap_pins VALUES (?, ?, ?)",
+              at.host(),
+              at.port(),
+              id.hex());
     }
   }
 
-  @Override
-  public void close() {
-    Database.close(connection);
-    connection = null;
+  /** Reads the file; {@link #open} must have opened it before. */
+  static Known load(Path file) {
+    List<String> faults = new ArrayList<>();
+    try (Connection on = Database.small(file, Schema.PEERS).openReader()) {
+      Known known =
+          new Known(
+              read(on, "SELECT * FROM bootstrap_pins ORDER BY host, port", PeersFile::pin, faults),
+              read(on, PeerRows.SELECT, PeerRows::read, faults),
+              Sql.first(on, "SELECT secret FROM table_key", row -> row.getLong(1)),
+              read(on, ReputationRows.SELECT, ReputationRows::read, faults));
+      if (!faults.isEmpty()) {
+        int rows = known.pins().size() + known.peers().size() + known.reputations().size();
+        log.warn(
+            "{}: {} of {} rows cannot be read and are skipped; first reason: {}",
+            file,
+            faults.size(),
+            faults.size() + rows,
+            faults.getFirst());
+      }
+      return known;
+    } catch (SQLException | StoreException e) {
+      log.error(
+          "cannot read {}: {}; the node starts without known peers: check the disk",
+          file,
+          e.getMessage());
+      return new Known(List.of(), List.of(), Optional.empty(), List.of());
+    }
+  }
+
+  private interface Parser<T> {
+    T parse(StoredRow row) throws SQLException;
+  }
+
+  private static <T> List<T> read(
+      Connection on, String select, Parser<T> parser, List<String> faults) throws SQLException {
+    List<T> values = new ArrayList<>();
+    Sql.each(
+        on,
+        select,
+        row -> {
+          try {
+            values.add(parser.parse(new StoredRow(row)));
+          } catch (IllegalArgumentException | JacksonException damaged) {
+            faults.add(StoreException.inOneLine(damaged.getMessage()));
+          }
+        });
+    return values;
+  }
+
+  private static BootstrapNode pin(StoredRow row) throws SQLException {
+    return new BootstrapNode(
+        new PeerAddress(row.text("host"), row.integer("port", 1, 65_535)),
+        Optional.of(new PeerId(row.text("peer_id"))));
   }
 }

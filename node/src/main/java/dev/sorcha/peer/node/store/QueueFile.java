@@ -218,7 +218,7 @@ final class QueueFile implements AutoCloseable {
       return true;
     } catch (StoreException | SQLException | IOException e) {
       log.error("cannot reopen the transaction store ({}): {}", attempt, e.getMessage());
-      Database.close(connection);
+      DiskFiles.close(connection);
       close();
       return false;
     }

@@ -222,6 +222,6 @@ final class QueueTables implements AutoCloseable {
 
   @Override
   public void close() {
-    Database.close(connection);
+    DiskFiles.close(connection);
   }
 }

@@ -40,7 +40,7 @@ final class Reader implements AutoCloseable {
   private final Database queue;
   private final LogReads transactions;
   private final LargeReads large;
-  private final Database peers;
+  private final Path peers;
   private final ThreadPoolExecutor executor;
 
   /** Used only by the reader thread. */
@@ -49,7 +49,7 @@ final class Reader implements AutoCloseable {
   /**
    * @param maxWaiting most waiting reads; further ones are refused
    */
-  Reader(Database queue, Path queueFile, LogReads transactions, Database peers, int maxWaiting) {
+  Reader(Database queue, Path queueFile, LogReads transactions, Path peers, int maxWaiting) {
     this.queue = queue;
     this.transactions = transactions;
     this.large = new LargeReads(LargeFiles.of(queueFile));
@@ -190,7 +190,7 @@ final class Reader implements AutoCloseable {
   StoredState storedState(int heldIds) throws StoreException {
     return ask(
         () -> {
-          KnownPeers known = KnownPeers.load(peers);
+          PeersFile.Known known = PeersFile.load(peers);
           return new StoredState(
               rows(StoredOutbox::waiting),
               rows(StoredOutbox::dead),
@@ -236,7 +236,7 @@ final class Reader implements AutoCloseable {
       throw new StoreException("the log cannot be read (" + e + "); check the disk", e);
     } catch (SQLException e) {
       disconnect();
-      if (Salvage.isDamage(e)) {
+      if (Database.isDamage(e)) {
         throw new StoreException(
             queue
                 + " is damaged ("
@@ -250,7 +250,7 @@ final class Reader implements AutoCloseable {
   }
 
   private void disconnect() {
-    Database.close(connection);
+    DiskFiles.close(connection);
     connection = null;
   }
 

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /**
  * Creates a node's folder from a backup. Everything is checked before the first write, and a node
@@ -36,90 +34,67 @@ public final class Restore {
   public static BackupManifest into(Path backup, Path dataDir, Path queueFile)
       throws StoreException {
     BackupManifest manifest = BackupManifest.read(backup);
+    SqliteLibrary.load(dataDir);
     try {
-      requireWhole(backup, manifest);
-      SqliteLibrary.load(dataDir);
-      requireReadable(backup.resolve(SqliteStore.QUEUE_FILE), Schema.QUEUE);
-      if (manifest.has(SqliteStore.PEERS_FILE)) {
-        requireReadable(backup.resolve(SqliteStore.PEERS_FILE), Schema.PEERS);
+      for (BackupManifest.Entry entry : manifest.files()) {
+        requireWhole(backup.resolve(entry.name()), entry);
       }
       Backup.requireEmpty(dataDir);
       if (Files.exists(queueFile)) {
         throw new StoreException(queueFile + " already exists; move it away");
       }
-      DataDirectory.create(dataDir, "data directory " + dataDir);
-      LocalDisk.require(dataDir, "data directory " + dataDir);
+      LocalDisk.create("data directory", dataDir);
       // Prevents a node from starting here until the end.
       Files.createFile(dataDir.resolve(UNFINISHED));
-      DataDirectory.forceToDisk(dataDir);
+      DiskFiles.force(dataDir);
       for (BackupManifest.Entry entry : manifest.files()) {
-        copy(
-            backup.resolve(entry.name()),
-            BackupManifest.besideQueue(entry.name(), queueFile)
-                .orElse(dataDir.resolve(entry.name())));
+        Path to = BackupManifest.placeOf(entry.name(), dataDir, queueFile);
+        DiskFiles.createFolder("folder", DiskFiles.folderOf(to));
+        DiskFiles.copy(backup.resolve(entry.name()), to);
+        DiskFiles.force(DiskFiles.folderOf(to));
       }
-      leaveGap(queueFile);
-      DataDirectory.forceToDisk(DataDirectory.folderOf(queueFile));
-      DataDirectory.forceToDisk(dataDir);
+      try (Connection queue = Database.connect(queueFile, false)) {
+        Sql.commit(queue, true, Restore::leaveGap);
+      }
+      DiskFiles.force(DiskFiles.folderOf(queueFile));
       Files.delete(dataDir.resolve(UNFINISHED));
-      DataDirectory.forceToDisk(dataDir);
+      DiskFiles.force(dataDir);
       return manifest;
-    } catch (IOException e) {
-      throw new StoreException(
-          "the backup " + backup + " cannot be restored (" + e + "); check both disks", e);
+    } catch (IOException | SQLException e) {
+      throw new StoreException("the backup " + backup, "cannot be restored", e, "check both disks");
     }
   }
 
-  private static void requireWhole(Path backup, BackupManifest manifest)
+  private static void requireWhole(Path file, BackupManifest.Entry entry)
       throws StoreException, IOException {
-    for (BackupManifest.Entry entry : manifest.files()) {
-      Path file = backup.resolve(entry.name());
-      if (!Files.isRegularFile(file)) {
-        throw new StoreException(file + " is missing; take another backup");
-      }
-      if (!BackupManifest.Entry.of(entry.name(), file).equals(entry)) {
-        throw new StoreException(
-            file + " is damaged: its hash differs from the manifest; take another backup");
+    if (!Files.isRegularFile(file)) {
+      throw new StoreException(file + " is missing; take another backup");
+    }
+    if (!BackupManifest.Entry.of(entry.name(), file).equals(entry)) {
+      throw new StoreException(
+          file + " is damaged: its hash differs from the manifest; take another backup");
+    }
+    boolean isQueue = entry.name().equals(SqliteStore.QUEUE_FILE);
+    if (isQueue || entry.name().equals(SqliteStore.PEERS_FILE)) {
+      try (Connection frozen = Database.connect(file, true)) {
+        (isQueue ? Schema.QUEUE : Schema.PEERS).check(frozen, file);
+        Database.requireIntact(frozen, file, "take another backup");
+      } catch (SQLException e) {
+        throw new StoreException(file, "cannot be read", e, "take another backup");
       }
     }
   }
 
-  private static void requireReadable(Path database, Schema schema) throws StoreException {
-    try (Connection frozen = Database.readOnly(database)) {
-      schema.check(frozen, database.toString());
-      String verdict = Database.quickCheck(frozen);
-      if (!verdict.equals("ok")) {
-        throw new StoreException(database + " is damaged (" + verdict + "); take another backup");
-      }
-    } catch (SQLException e) {
-      throw new StoreException(
-          database + " cannot be read (" + e.getMessage() + "); take another backup", e);
-    }
-  }
-
-  private static void copy(Path from, Path to) throws StoreException, IOException {
-    Path folder = DataDirectory.folderOf(to);
-    DataDirectory.create(folder, "folder " + folder);
-    DiskFiles.copy(from, to);
-    DataDirectory.forceToDisk(folder);
-  }
-
-  private static void leaveGap(Path queueFile) throws StoreException {
-    try (Connection queue =
-            DriverManager.getConnection("jdbc:sqlite:" + queueFile.toAbsolutePath());
-        Statement statement = queue.createStatement()) {
-      if (Upgrade.isOld(queue)) {
-        statement.execute(
-            "INSERT INTO sqlite_sequence (name, seq) SELECT 'transactions', 0"
-                + " WHERE NOT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name = 'transactions')");
-        statement.execute(
-            "UPDATE sqlite_sequence SET seq = seq + " + GAP + " WHERE name = 'transactions'");
-      } else {
-        statement.execute("UPDATE retention SET given_through = given_through + " + GAP);
-      }
-    } catch (SQLException e) {
-      throw new StoreException(
-          queueFile + " cannot be written (" + e.getMessage() + "); check the disk", e);
+  private static void leaveGap(Connection queue) throws SQLException {
+    if (Upgrade.isOld(queue)) {
+      Sql.execute(
+          queue,
+          "INSERT INTO sqlite_sequence (name, seq) SELECT 'transactions', 0"
+              + " WHERE NOT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name = 'transactions')");
+      Sql.update(
+          queue, "UPDATE sqlite_sequence SET seq = seq + ? WHERE name = 'transactions'", GAP);
+    } else {
+      Sql.update(queue, "UPDATE retention SET given_through = given_through + ?", GAP);
     }
   }
 }

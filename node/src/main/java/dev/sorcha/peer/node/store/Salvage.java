@@ -3,18 +3,14 @@ package dev.sorcha.peer.node.store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.sqlite.SQLiteErrorCode;
 
 /**
  * Opens the queue file even if it is damaged. The damaged file is kept as {@code
@@ -32,123 +28,136 @@ final class Salvage {
 
   private static final Logger log = LoggerFactory.getLogger(Salvage.class);
 
-  private final Path file;
+  /** Most row numbers to try one by one behind a damaged page: a second of work. */
+  static final int MOST_PROBES = 50_000;
 
-  Salvage(Path file) {
-    this.file = file;
-  }
+  private Salvage() {}
 
   /**
    * Opens the file for writing; a damaged one is first replaced by a new one.
    *
-   * @param source opens the file
    * @throws StoreException if the file cannot be opened for another reason than damage
    */
-  Connection open(QueueFile.Source source) throws StoreException {
-    Connection opened = null;
+  static Connection open(Path file, QueueFile.Source source) throws StoreException {
     try {
-      if (Files.notExists(file)) {
-        Optional<Path> unfinished = newestCorrupt();
-        if (unfinished.isPresent()) {
-          salvage(unfinished.get());
+      String corrupt = Pattern.quote(file.getFileName() + ".corrupt-") + "[0-9]+";
+      List<Path> earlier = DiskFiles.list(DiskFiles.folderOf(file), corrupt);
+      if (Files.notExists(file) && !earlier.isEmpty()) {
+        salvage(earlier.getLast(), file);
+      }
+      try {
+        return openIntact(file, source);
+      } catch (StoreException e) {
+        if (!Database.isDamage(e.getCause())) {
+          throw e;
         }
+        log.error("{} is damaged: {}", file, StoreException.inOneLine(e.getCause()));
       }
-      opened = source.openWriter();
-      String verdict = Database.quickCheck(opened);
-      return verdict.equals("ok") ? opened : replace(opened, source, verdict);
-    } catch (StoreException e) {
-      if (e.getCause() instanceof SQLException cause && isDamage(cause)) {
-        return replace(opened, source, String.valueOf(cause.getMessage()));
-      }
-      throw e;
-    } catch (SQLException e) {
-      return replace(opened, source, String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      throw unusable(e);
+      salvage(Files.move(file, corruptName(file)), file);
+      return source.openWriter();
+    } catch (IOException | SQLException e) {
+      throw new StoreException(
+          file, "is damaged and cannot be salvaged", e, "keep it, and check the disk");
     }
   }
 
-  private Connection replace(@Nullable Connection opened, QueueFile.Source source, String damage)
-      throws StoreException {
-    Database.close(opened);
-    log.error("{} is damaged: {}", file, damage.replaceAll("\\s+", " "));
+  /** Opens a file for writing, and checks all of it. */
+  static Connection openIntact(Path file, QueueFile.Source source) throws StoreException {
+    Connection opened = source.openWriter();
     try {
-      Path kept = sibling(file, ".corrupt-" + System.currentTimeMillis());
-      Files.move(file, kept);
-      salvage(kept);
-    } catch (IOException e) {
-      throw unusable(e);
-    }
-    return source.openWriter();
-  }
-
-  static boolean isDamage(SQLException e) {
-    SQLiteErrorCode code = Database.code(e);
-    return code == SQLiteErrorCode.SQLITE_CORRUPT || code == SQLiteErrorCode.SQLITE_NOTADB;
-  }
-
-  private StoreException unusable(IOException e) {
-    return new StoreException(
-        file + " is damaged and cannot be salvaged (" + e + "); keep it, and check the disk", e);
-  }
-
-  private Optional<Path> newestCorrupt() throws IOException {
-    String prefix = file.getFileName() + ".corrupt-";
-    Path folder = DataDirectory.folderOf(file);
-    if (Files.notExists(folder)) {
-      return Optional.empty();
-    }
-    try (Stream<Path> siblings = Files.list(folder)) {
-      return siblings
-          .filter(path -> path.getFileName().toString().matches("\\Q" + prefix + "\\E[0-9]+"))
-          .max(Comparator.comparing(path -> path.getFileName().toString()));
+      Database.requireIntact(opened, file, "check the disk");
+      return opened;
+    } catch (StoreException damaged) {
+      DiskFiles.close(opened);
+      throw damaged;
     }
   }
 
-  private void salvage(Path kept) throws IOException, StoreException {
-    // Moves the WAL, too, which has the newest rows. SQLite rebuilds the index of the WAL.
-    Path wal = sibling(file, "-wal");
-    if (Files.exists(wal) && Files.notExists(sibling(kept, "-wal"))) {
-      Files.move(wal, sibling(kept, "-wal"));
+  /** The name under which a damaged file is kept. */
+  static Path corruptName(Path file) {
+    return DiskFiles.beside(file, ".corrupt-" + System.currentTimeMillis());
+  }
+
+  private static void salvage(Path kept, Path file)
+      throws IOException, SQLException, StoreException {
+    Database.moveWal(file, kept);
+    try (Connection from = Database.connect(kept, true)) {
+      // Without this, SQLite refuses a file that is shorter than its header says.
+      Sql.execute(from, "PRAGMA writable_schema = ON");
+      Database.ofQueue(file)
+          .create(".salvage", into -> Sql.commit(into, true, _ -> copy(from, into)));
     }
-    Files.deleteIfExists(sibling(file, "-shm"));
-    Path fresh = sibling(file, ".salvage");
-    for (String part : List.of("", "-wal", "-shm")) {
-      Files.deleteIfExists(sibling(fresh, part));
-    }
-    int rows = copy(kept, fresh);
-    DataDirectory.forceToDisk(DataDirectory.folderOf(file));
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.forceToDisk(DataDirectory.folderOf(file));
     log.error(
-        "{} was damaged and is kept as {}; saved {} rows. All transactions are in the log; those of"
+        "{} was damaged and is kept as {}. All transactions are in the log; those of"
             + " this node are announced again: check the disk",
         file,
-        kept,
-        rows);
+        kept);
   }
 
-  private int copy(Path kept, Path fresh) throws StoreException {
-    Connection into = SqliteStore.database(fresh).openWriter();
-    @Nullable Connection from = null;
-    try {
-      from = Database.readOnly(kept);
-      try (Statement statement = from.createStatement()) {
-        // Without this, SQLite refuses a file that is shorter than its header says.
-        statement.execute("PRAGMA writable_schema = ON");
+  private static void copy(Connection from, Connection into) throws SQLException {
+    for (String table : List.of("transaction_queue", "dead_letters", "discarded", "subscribers")) {
+      copyNumbered(from, table, inserter(into, table));
+    }
+    // Read up to the first damage: the node can learn the rest again.
+    for (String table : List.of("custody", "verdicts", "retention")) {
+      select(from, "SELECT * FROM " + table, inserter(into, table));
+    }
+    log.warn(
+        "saved {} rows of the damaged database", Sql.number(into, "SELECT total_changes() - 1"));
+    // The copied marks replace those of a new file. Own transactions without a row are queued
+    // again.
+    Sql.execute(into, "DELETE FROM retention WHERE rowid < (SELECT max(rowid) FROM retention)");
+    Sql.execute(into, "UPDATE retention SET queued_through = 0");
+  }
+
+  private static Sql.Taker inserter(Connection into, String table) throws SQLException {
+    List<String> columns =
+        Sql.list(into, "SELECT name FROM pragma_table_info(?)", row -> row.getString(1), table);
+    String insert =
+        "INSERT OR IGNORE INTO " + table + " VALUES (?" + ", ?".repeat(columns.size() - 1) + ")";
+    return row -> {
+      List<Object> values = new ArrayList<>();
+      for (String column : columns) {
+        values.add(Optional.ofNullable(row.getObject(column)));
       }
-      return SalvagedRows.copy(from, into);
-    } catch (SQLException e) {
-      throw new StoreException(
-          kept + " is damaged and cannot be salvaged (" + e.getMessage() + "); check the disk", e);
-    } finally {
-      Database.close(from);
-      // The last connection to close empties the WAL, so that the file can be renamed.
-      Database.close(into);
+      Sql.update(into, insert, values.toArray());
+    };
+  }
+
+  /** Passes on the rows of a table in order, and those around a damaged page one by one. */
+  private static void copyNumbered(Connection from, String table, Sql.Taker taker)
+      throws SQLException {
+    long[] last = {0};
+    Sql.Taker counting =
+        row -> {
+          last[0] = row.getLong(1);
+          taker.take(row);
+        };
+    String sql = "SELECT rowid, * FROM " + table + " WHERE rowid ";
+    while (!select(from, sql + "> " + last[0] + " ORDER BY rowid", counting)) {
+      // The next row is on the damaged page.
+      long before = last[0];
+      for (long probed = before + 1; last[0] == before; probed++) {
+        if (probed - before > MOST_PROBES) {
+          return;
+        }
+        select(from, sql + "= " + probed, counting);
+      }
     }
   }
 
-  private static Path sibling(Path path, String suffix) {
-    return path.resolveSibling(path.getFileName() + suffix);
+  /** Passes on rows up to the first damage; returns whether there was none. */
+  private static boolean select(Connection from, String sql, Sql.Taker taker) throws SQLException {
+    try {
+      Sql.each(from, sql, taker);
+      return true;
+    } catch (SQLException damaged) {
+      return switch (Database.code(damaged)) {
+        case SQLITE_CORRUPT -> false;
+        // The table is missing, or the file contains nothing.
+        case SQLITE_ERROR, SQLITE_NOTADB -> true;
+        default -> throw damaged;
+      };
+    }
   }
 }

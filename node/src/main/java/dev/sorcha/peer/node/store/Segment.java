@@ -29,6 +29,9 @@ final class Segment implements LogPart {
   /** End of the name of a file that is not complete. */
   static final String DRAFT = ".new";
 
+  /** The names of segments. */
+  static final String NAME = "[0-9]{19}\\.log";
+
   /** Index entries per read. */
   private static final int BLOCK = 512;
 
@@ -92,15 +95,15 @@ final class Segment implements LogPart {
       // Has no effect after the move. A full disk needs the space.
       Files.deleteIfExists(draft);
     }
-    DataDirectory.forceToDisk(DataDirectory.folderOf(file));
+    DiskFiles.force(DiskFiles.folderOf(file));
     return open(file, first, Disk.REAL, false);
   }
 
   /** Creates an empty segment in a new file, whose name survives a power cut. */
   static Segment create(Path file, long first, Disk disk) throws IOException {
-    Path folder = DataDirectory.folderOf(file);
+    Path folder = DiskFiles.folderOf(file);
     DiskFiles.create(file);
-    DataDirectory.forceToDisk(folder);
+    DiskFiles.force(folder);
     return new Segment(file, first, disk, open(file), new OpenIndex(first), 0);
   }
 

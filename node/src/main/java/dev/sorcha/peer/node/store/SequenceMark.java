@@ -49,12 +49,12 @@ final class SequenceMark implements AutoCloseable {
    */
   static SequenceMark open(Path dataDir) throws StoreException {
     Path file = dataDir.resolve(FILE);
-    DataDirectory.create(dataDir, "folder " + dataDir);
+    DiskFiles.createFolder("folder", dataDir);
     try {
       boolean isNew = Files.notExists(file);
       if (isNew) {
         DiskFiles.create(file);
-        DataDirectory.forceToDisk(dataDir);
+        DiskFiles.force(dataDir);
       }
       return new SequenceMark(
           file, FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), isNew);

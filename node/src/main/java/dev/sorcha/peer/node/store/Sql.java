@@ -20,11 +20,50 @@ final class Sql {
     T read(ResultSet row) throws SQLException;
   }
 
+  /** Handles the current row. */
+  interface Taker {
+    void take(ResultSet row) throws SQLException;
+  }
+
+  /** Statements with a result. */
+  interface Query<T> {
+    T on(Connection connection) throws SQLException;
+  }
+
+  /** Statements without a result. */
+  interface Work {
+    void on(Connection connection) throws SQLException;
+  }
+
   private Sql() {}
 
+  /**
+   * Runs statements in one transaction, and undoes them after an error.
+   *
+   * @param flushes whether the commit waits for an fsync. Without one, 3 of 8 power cuts lost
+   *     commits (measured)
+   */
+  static void commit(Connection on, boolean flushes, Work work) throws SQLException {
+    execute(on, flushes ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+    execute(on, "BEGIN IMMEDIATE");
+    try {
+      work.on(on);
+      execute(on, "COMMIT");
+    } catch (SQLException e) {
+      try {
+        execute(on, "ROLLBACK");
+      } catch (SQLException ended) {
+        // Some errors end the transaction. If it is still open, the next one fails at its begin.
+        e.addSuppressed(ended);
+      }
+      throw e;
+    }
+  }
+
+  /** Runs statements without parameters, which semicolons separate. */
   static void execute(Connection on, String sql) throws SQLException {
     try (Statement statement = on.createStatement()) {
-      statement.execute(sql);
+      statement.executeUpdate(sql);
     }
   }
 
@@ -45,16 +84,20 @@ final class Sql {
     }
   }
 
-  static <T> List<T> list(Connection on, String sql, Row<T> row, Object... values)
-      throws SQLException {
+  static void each(Connection on, String sql, Taker taker, Object... values) throws SQLException {
     try (PreparedStatement statement = on.prepareStatement(sql);
         ResultSet rows = bind(statement, List.of(values)).executeQuery()) {
-      List<T> found = new ArrayList<>();
       while (rows.next()) {
-        found.add(row.read(rows));
+        taker.take(rows);
       }
-      return found;
     }
+  }
+
+  static <T> List<T> list(Connection on, String sql, Row<T> row, Object... values)
+      throws SQLException {
+    List<T> found = new ArrayList<>();
+    each(on, sql, current -> found.add(row.read(current)), values);
+    return found;
   }
 
   static <T> Optional<T> first(Connection on, String sql, Row<T> row, Object... values)
@@ -65,6 +108,11 @@ final class Sql {
   /** The first column of the first row; 0 for NULL and without a row. */
   static long number(Connection on, String sql, Object... values) throws SQLException {
     return first(on, sql, row -> row.getLong(1), values).orElse(0L);
+  }
+
+  /** The first column of the first row, as text. */
+  static String text(Connection on, String sql) throws SQLException {
+    return first(on, sql, row -> String.valueOf(row.getString(1))).orElse("nothing");
   }
 
   private static PreparedStatement bind(PreparedStatement statement, List<?> values)

@@ -66,17 +66,9 @@ final class SqliteLibrary {
     if (chosen != null) {
       folders.add(Path.of(chosen).toAbsolutePath());
     }
-    folders.add(existing(near.toAbsolutePath().normalize()));
+    folders.add(DiskFiles.existing(near.toAbsolutePath().normalize()));
     folders.add(Path.of(System.getProperty("java.io.tmpdir", "/tmp")).toAbsolutePath());
     return folders;
-  }
-
-  private static Path existing(Path folder) {
-    Path existing = folder;
-    while (existing.getParent() != null && Files.notExists(existing)) {
-      existing = existing.getParent();
-    }
-    return existing;
   }
 
   private static void loadFrom(Path folder) throws IOException {

@@ -94,14 +94,9 @@ public final class SqliteStore implements AutoCloseable {
         config,
         sink,
         committed,
-        database(queueFile),
+        Database.ofQueue(queueFile),
         Segment.Disk.REAL,
         System::nanoTime);
-  }
-
-  /** The database, which holds little beside the log. */
-  static Database database(Path queueFile) {
-    return new Database(queueFile, Schema.QUEUE, Database.Synchronous.FULL, Database.QUEUE_PAGES);
   }
 
   /**
@@ -132,7 +127,7 @@ public final class SqliteStore implements AutoCloseable {
       room.onStart();
       Upgrade upgrade = Upgrade.of(queueFile);
       boolean isWithoutDatabase = Files.notExists(queueFile) && StoreFiles.hadLife(dataDir);
-      QueueTables tables = new QueueTables(new Salvage(queueFile).open(source));
+      QueueTables tables = new QueueTables(Salvage.open(queueFile, source));
       undo.push(tables::close);
       Horizon horizon = new Horizon(tables.log().marks());
       LargeFiles large = LargeFiles.of(queueFile);
@@ -149,7 +144,7 @@ public final class SqliteStore implements AutoCloseable {
       upgrade.join(transactions);
       SequenceMark mark = SequenceMark.open(dataDir);
       undo.push(mark::close);
-      PeersFile peers = PeersFile.open(peersFile);
+      BestEffortFile peers = PeersFile.open(peersFile);
       undo.push(peers::close);
       large.create();
       Arrivals arrivals = new Arrivals();
@@ -170,10 +165,10 @@ public final class SqliteStore implements AutoCloseable {
       Writer writer = new Writer(tables, new Writer.Parts(files, source, config, results, nanos));
       Reader reader =
           new Reader(
-              database(queueFile),
+              Database.ofQueue(queueFile),
               queueFile,
               transactions.reads(),
-              PeersFile.database(peersFile),
+              peersFile,
               config.maxWaitingReads());
       upgrade.start(TransactionLog.folderOf(queueFile), horizon);
       writer.start();
@@ -204,12 +199,11 @@ public final class SqliteStore implements AutoCloseable {
   /** Two nodes with different data folders may be configured with the same queue file. */
   private static Optional<LockFile> lockOutside(Path dataDir, Path queueFile)
       throws StoreException {
-    Path folder = DataDirectory.folderOf(queueFile);
+    Path folder = DiskFiles.folderOf(queueFile);
     if (dataDir.toAbsolutePath().normalize().equals(folder)) {
       return Optional.empty();
     }
-    DataDirectory.create(folder, "folder " + folder);
-    LocalDisk.require(folder, "folder " + folder);
+    LocalDisk.create("folder", folder);
     return Optional.of(LockFile.take(lockOf(queueFile), "queue file " + queueFile));
   }
 

@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.store;
 
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The store cannot be opened or read. The message is one sentence for an operator: the object, its
  * value and the remedy.
@@ -14,5 +17,22 @@ public final class StoreException extends Exception {
 
   StoreException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /** The message {@code subject problem (detail); remedy}. An exception as detail is the cause. */
+  StoreException(Object subject, String problem, Object detail, String remedy) {
+    super(
+        "%s %s (%s); %s".formatted(subject, problem, inOneLine(detail), remedy),
+        detail instanceof Throwable cause ? cause : null);
+  }
+
+  static StoreException unreadable(Object subject, Exception cause) {
+    return new StoreException(subject, "cannot be read", cause, "check the disk");
+  }
+
+  /** The message of a file's exception is only the path, so its type stays. */
+  static String inOneLine(@Nullable Object detail) {
+    return String.valueOf(detail instanceof SQLException e ? e.getMessage() : detail)
+        .replaceAll("\\s+", " ");
   }
 }

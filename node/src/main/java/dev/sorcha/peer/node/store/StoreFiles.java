@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * @param isWithoutDatabase whether a node ran in this folder before, but its database is missing
  */
 record StoreFiles(
-    PeersFile peers,
+    BestEffortFile peers,
     TransactionLog transactions,
     Horizon horizon,
     LargeFiles large,

@@ -59,7 +59,7 @@ final class TransactionLog implements AutoCloseable {
   static TransactionLog open(Path folder, long segmentBytes, Horizon horizon, Segment.Disk disk)
       throws StoreException {
     TransactionLog log = new TransactionLog(folder, segmentBytes, disk, new LogReads(horizon));
-    DataDirectory.create(folder, "folder " + folder);
+    DiskFiles.createFolder("folder", folder);
     boolean isOpen = false;
     try {
       log.openSegments();

@@ -6,12 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -81,12 +77,12 @@ final class Upgrade {
   }
 
   private static Path oldOf(Path queueFile) {
-    return queueFile.resolveSibling(queueFile.getFileName() + ".old");
+    return DiskFiles.beside(queueFile, ".old");
   }
 
   /** The append log of older versions: transactions that were not in the database yet. */
   static Path tailOf(Path queueFile) {
-    return queueFile.resolveSibling(queueFile.getFileName() + ".tail");
+    return DiskFiles.beside(queueFile, ".tail");
   }
 
   /** Whether transactions are still in an old database beside this one. */
@@ -107,27 +103,26 @@ final class Upgrade {
    */
   static Upgrade of(Path queueFile) throws StoreException {
     Upgrade upgrade = new Upgrade(queueFile);
-    SqliteLibrary.load(DataDirectory.folderOf(queueFile));
+    SqliteLibrary.load(DiskFiles.folderOf(queueFile));
     try {
       if (Files.exists(queueFile) && Files.notExists(upgrade.old) && isOldFile(queueFile)) {
         moveAside(queueFile, upgrade.old);
       }
       if (Files.exists(upgrade.old) && Files.notExists(queueFile)) {
-        upgrade.replace(queueFile);
+        Database.ofQueue(queueFile).create(".new", upgrade::copyTables);
       }
       return upgrade;
     } catch (IOException | SQLException e) {
       throw new StoreException(
-          queueFile
-              + " of an older version cannot be taken over ("
-              + e.getMessage()
-              + "); keep all files, check the disk, and start again",
-          e);
+          queueFile,
+          "of an older version cannot be taken over",
+          e,
+          "keep all files, check the disk, and start again");
     }
   }
 
   private static boolean isOldFile(Path queueFile) {
-    try (Connection queue = Database.readOnly(queueFile)) {
+    try (Connection queue = Database.connect(queueFile, true)) {
       return Sql.number(queue, "PRAGMA application_id") == Schema.QUEUE.applicationId()
           && isOld(queue);
     } catch (SQLException otherProblem) {
@@ -138,22 +133,15 @@ final class Upgrade {
 
   private static void moveAside(Path queueFile, Path old) throws IOException, StoreException {
     log.info("taking over {} of an older version", queueFile);
-    try (Connection queue =
-            DriverManager.getConnection("jdbc:sqlite:" + queueFile.toAbsolutePath());
-        Statement statement = queue.createStatement()) {
-      statement.execute("PRAGMA synchronous = FULL");
+    try (Connection queue = Database.connect(queueFile, false)) {
+      Sql.execute(queue, "PRAGMA synchronous = FULL");
       chunksToFiles(queue, LargeFiles.of(queueFile));
-      statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+      Sql.execute(queue, "PRAGMA wal_checkpoint(TRUNCATE)");
     } catch (SQLException damaged) {
       log.error("{} is damaged: {}; the node takes over what it can read", queueFile, damaged);
     }
-    Path wal = queueFile.resolveSibling(queueFile.getFileName() + "-wal");
-    if (Files.exists(wal)) {
-      Files.move(wal, old.resolveSibling(old.getFileName() + "-wal"));
-    }
-    Files.deleteIfExists(queueFile.resolveSibling(queueFile.getFileName() + "-shm"));
-    Files.move(queueFile, old, StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.forceToDisk(DataDirectory.folderOf(queueFile));
+    Database.moveWal(queueFile, old);
+    DiskFiles.rename(queueFile, old);
   }
 
   /** Backups of older versions have the chunks of large bodies in rows. */
@@ -175,35 +163,25 @@ final class Upgrade {
     }
   }
 
-  private void replace(Path queueFile) throws IOException, SQLException, StoreException {
-    Path draft = queueFile.resolveSibling(queueFile.getFileName() + ".new");
-    for (String part : List.of("", "-wal", "-shm")) {
-      Files.deleteIfExists(draft.resolveSibling(draft.getFileName() + part));
-    }
-    try (Connection queue = SqliteStore.database(draft).openWriter();
-        PreparedStatement attach = queue.prepareStatement("ATTACH ? AS old")) {
-      attach.setString(1, old.toAbsolutePath().toString());
-      attach.execute();
-      for (String copy : COPIES) {
-        try (Statement statement = queue.createStatement()) {
-          statement.execute(copy);
-        } catch (SQLException damaged) {
-          // Own transactions without a row are announced again.
-          log.error("cannot take over a table of {}: {}", old, damaged.getMessage());
-          if (!Salvage.isDamage(damaged)) {
-            throw damaged;
-          }
+  private void copyTables(Connection queue) throws SQLException {
+    Sql.update(queue, "ATTACH ? AS old", old.toAbsolutePath().toString());
+    for (String copy : COPIES) {
+      try {
+        Sql.execute(queue, copy);
+      } catch (SQLException damaged) {
+        // Own transactions without a row are announced again.
+        log.error("cannot take over a table of {}: {}", old, damaged.getMessage());
+        if (!Database.isDamage(damaged)) {
+          throw damaged;
         }
       }
     }
-    Files.move(draft, queueFile, StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.forceToDisk(DataDirectory.folderOf(queueFile));
   }
 
   /** Adds what is not copied yet to the log: the old database, then its append log. */
   void join(TransactionLog transactions) throws IOException, StoreException {
     if (Files.exists(old)) {
-      try (Connection queue = Database.readOnly(old)) {
+      try (Connection queue = Database.connect(old, true)) {
         long last = OldPart.last(queue);
         long next = transactions.reads().lastThrough(last) + 1;
         if (next <= last) {
@@ -301,9 +279,7 @@ final class Upgrade {
   private void finish() {
     part = Optional.empty();
     try {
-      for (String suffix : List.of("-wal", "-shm", "")) {
-        Files.deleteIfExists(old.resolveSibling(old.getFileName() + suffix));
-      }
+      Database.delete(old);
       log.info("all transactions of the older version are taken over");
     } catch (IOException e) {
       log.warn("cannot delete {}: {}; delete it", old, e.toString());

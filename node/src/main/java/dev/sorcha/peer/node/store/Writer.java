@@ -56,7 +56,7 @@ final class Writer implements AutoCloseable {
   /** A caller that waits until this many changes are written. */
   private record Waiting(long changes, CompletableFuture<Boolean> answer) {}
 
-  private final PeersFile peers;
+  private final BestEffortFile peers;
   private final SequenceMark mark;
   private final TransactionLog transactions;
   private final Upgrade upgrade;
@@ -423,7 +423,7 @@ final class Writer implements AutoCloseable {
       } else if (change instanceof Change.OfPeers ofPeers) {
         // After an error the file at this path may belong to another node.
         if (file.displaced().isEmpty()) {
-          peers.save(ofPeers);
+          PeersFile.save(peers, ofPeers);
         }
       } else {
         groups.refuse(List.of(change), file.failure());

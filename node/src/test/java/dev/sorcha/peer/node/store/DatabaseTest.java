@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.util.List;
+import java.sql.DriverManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +33,7 @@ final class DatabaseTest {
       assertThat(OpenStore.ask(writer, "PRAGMA foreign_keys")).isEqualTo("1");
       assertThat(OpenStore.ask(writer, "PRAGMA trusted_schema")).isEqualTo("0");
       assertThat(OpenStore.ask(writer, "PRAGMA cell_size_check")).isEqualTo("1");
-      assertThat(OpenStore.ask(writer, "PRAGMA max_page_count"))
-          .isEqualTo(String.valueOf(Database.QUEUE_PAGES));
+      assertThat(OpenStore.ask(writer, "PRAGMA max_page_count")).isEqualTo("262144");
     }
   }
 
@@ -46,13 +45,13 @@ final class DatabaseTest {
           "INSERT INTO transaction_queue (tx_hash, tx_data, queued_at)"
               + " VALUES ('x', zeroblob(1000000), 1)");
     }
-    Database small = new Database(file, Schema.QUEUE, Database.Synchronous.FULL, 10);
+    Database small = new Database(file, Schema.QUEUE, 10);
     try (Connection writer = small.openWriter()) {
       assertThat(Long.parseLong(OpenStore.ask(writer, "PRAGMA max_page_count")))
           .isEqualTo(Long.parseLong(OpenStore.ask(writer, "PRAGMA page_count")));
     }
     // SQLite has a maximum of its own.
-    Database endless = new Database(file, Schema.QUEUE, Database.Synchronous.FULL, 1L << 40);
+    Database endless = new Database(file, Schema.QUEUE, 1L << 40);
     assertThatThrownBy(endless::openWriter)
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("max_page_count");
@@ -84,20 +83,14 @@ final class DatabaseTest {
   @Test
   void refusesASettingThatIsNotInForce() throws Exception {
     Database database = OpenStore.database(file);
-    for (Database.Setting setting : database.settings()) {
-      try (Connection writer = database.openWriter()) {
-        String other = setting.shown().equals("wal") ? "DELETE" : setting.shown() + 1;
-        var wanted = List.of(new Database.Setting(setting.pragma(), "", other));
-        assertThatThrownBy(() -> database.requireInForce(writer, wanted))
-            .isInstanceOf(StoreException.class)
-            .hasMessageContaining(
-                setting.pragma() + " " + setting.shown() + " (expected: " + other);
-      }
-    }
-    try (Connection plain = OpenStore.shell(file)) {
-      OpenStore.run(plain, "PRAGMA synchronous = NORMAL");
-      assertThatThrownBy(() -> database.requireInForce(plain, database.settings()))
-          .isInstanceOf(StoreException.class);
+    // SQLite ignores both settings silently: in memory, and within a transaction.
+    try (Connection memory = DriverManager.getConnection("jdbc:sqlite::memory:")) {
+      assertThatThrownBy(() -> database.apply(memory, new Database.Setting("journal_mode", "wal")))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("journal_mode memory (expected: wal)");
+      OpenStore.run(memory, "BEGIN");
+      assertThatThrownBy(() -> database.apply(memory, new Database.Setting("foreign_keys", "1")))
+          .hasMessageContaining("foreign_keys 0 (expected: 1)");
     }
   }
 
@@ -135,8 +128,7 @@ final class DatabaseTest {
   void distinguishesQueueAndPeerList() throws Exception {
     OpenStore.database(file).openWriter().close();
 
-    assertThatThrownBy(
-            () -> new Database(file, Schema.PEERS, Database.Synchronous.NORMAL, 1_000).openWriter())
+    assertThatThrownBy(() -> new Database(file, Schema.PEERS, 1_000).openWriter())
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("is not the peer list");
   }

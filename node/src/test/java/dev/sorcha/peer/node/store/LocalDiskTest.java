@@ -25,8 +25,20 @@ final class LocalDiskTest {
     assertThat(LocalDisk.isNetwork(type)).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"tmpfs", "overlay", "RAMFS"})
+  void recognizesTemporaryFileSystems(String type) {
+    assertThat(LocalDisk.fleeting(type)).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ext4", "xfs", "NTFS", "apfs", "btrfs"})
+  void acceptsPermanentFileSystems(String type) {
+    assertThat(LocalDisk.fleeting(type)).isEmpty();
+  }
+
   @Test
   void acceptsAFolderOfThisMachine(@TempDir Path folder) {
-    assertThatCode(() -> LocalDisk.require(folder, "data directory")).doesNotThrowAnyException();
+    assertThatCode(() -> LocalDisk.create("data directory", folder)).doesNotThrowAnyException();
   }
 }

@@ -13,7 +13,7 @@ public final class LooseStore {
 
   private LooseStore() {}
 
-  /** Like {@link SqliteStore#open}, with {@code synchronous=NORMAL}. */
+  /** Like {@link SqliteStore#open}, but the log is never flushed. */
   public static SqliteStore open(
       Path dataDir,
       Path queueFile,
@@ -21,9 +21,15 @@ public final class LooseStore {
       Consumer<Input> sink,
       Consumer<List<Delivery>> committed)
       throws StoreException {
-    Database loose =
-        new Database(queueFile, Schema.QUEUE, Database.Synchronous.NORMAL, Database.QUEUE_PAGES);
+
     return SqliteStore.open(
-        dataDir, queueFile, config, sink, committed, loose, file -> {}, System::nanoTime);
+        dataDir,
+        queueFile,
+        config,
+        sink,
+        committed,
+        Database.ofQueue(queueFile),
+        file -> {},
+        System::nanoTime);
   }
 }

@@ -103,7 +103,7 @@ final class OpenStore implements AutoCloseable {
   }
 
   static Database database(Path file) {
-    return SqliteStore.database(file);
+    return Database.ofQueue(file);
   }
 
   static StoreConfig bounded(long maxBytes, long maxRows) {

@@ -177,7 +177,7 @@ final class PeersFileDamageTest {
   void skipsOnlyTheUnreadableRow(String damage) throws Exception {
     run("UPDATE peers SET " + damage + " WHERE peer_id = '" + id(150) + "'");
 
-    try (LogLines log = LogLines.of(KnownPeers.class);
+    try (LogLines log = LogLines.of(PeersFile.class);
         OpenStore open = OpenStore.in(folder)) {
       assertThat(open.store.storedState().peers())
           .hasSize(299)
@@ -195,7 +195,7 @@ final class PeersFileDamageTest {
     run("UPDATE peers SET port = -1");
     run("UPDATE bootstrap_pins SET peer_id = 'nobody'");
 
-    try (LogLines log = LogLines.of(KnownPeers.class);
+    try (LogLines log = LogLines.of(PeersFile.class);
         OpenStore open = OpenStore.in(folder)) {
       StoredState stored = open.store.storedState();
       assertThat(stored.peers()).isEmpty();

@@ -140,16 +140,16 @@ final class PeersFileTest {
 
   @Test
   void flushesOnlyWhatAnOperatorWaitsFor() throws Exception {
-    Database database = PeersFile.database(file());
+    Database database = Database.small(file(), Schema.PEERS);
     Connection writer = database.openWriter();
-    try (PeersFile peers = new PeersFile(database, writer)) {
-      peers.save(new Change.Reputations(List.of(), List.of(bannedForGood(1))));
+    try (BestEffortFile peers = new BestEffortFile(database, writer)) {
+      PeersFile.save(peers, new Change.Reputations(List.of(), List.of(bannedForGood(1))));
       assertThat(OpenStore.ask(writer, "PRAGMA synchronous")).isEqualTo("2");
 
-      peers.save(put(heardOf(1)));
+      PeersFile.save(peers, put(heardOf(1)));
       assertThat(OpenStore.ask(writer, "PRAGMA synchronous")).isEqualTo("1");
 
-      peers.save(new Change.Reputations(List.of(id(1)), List.of()));
+      PeersFile.save(peers, new Change.Reputations(List.of(id(1)), List.of()));
       assertThat(OpenStore.ask(writer, "PRAGMA synchronous")).isEqualTo("2");
     }
   }
@@ -244,7 +244,7 @@ final class PeersFileTest {
         "CREATE TRIGGER bad BEFORE INSERT ON peers WHEN NEW.peer_id = '"
             + id(2)
             + "' BEGIN SELECT RAISE(ABORT, 'not this one'); END");
-    try (LogLines log = LogLines.of(PeersFile.class);
+    try (LogLines log = LogLines.of(BestEffortFile.class);
         OpenStore open = OpenStore.in(folder)) {
       open.store.save(
           new Change.Peers(List.of(id(9)), List.of(heardOf(1), heardOf(2), heardOf(3))));
@@ -262,7 +262,7 @@ final class PeersFileTest {
   @Test
   void savesBodiesWhileAnotherProgramLocksThePeerList() throws Exception {
     save(put(tried(9)));
-    try (LogLines log = LogLines.of(PeersFile.class);
+    try (LogLines log = LogLines.of(BestEffortFile.class);
         OpenStore open = OpenStore.in(folder);
         Connection shell = OpenStore.shell(file())) {
       OpenStore.run(shell, "BEGIN IMMEDIATE");
