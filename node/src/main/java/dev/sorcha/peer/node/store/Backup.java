@@ -223,44 +223,32 @@ public final class Backup {
   private long completeLog(Horizon horizon, Path original)
       throws StoreException, IOException, SQLException {
     Set<Long> files = LargeFiles.of(queue).present();
-    List<SegmentEntry> missing = new ArrayList<>();
-    long[] count = {0};
+    long count = 0;
+    Path folder = TransactionLog.folderOf(queue);
     try (TransactionLog log =
-        TransactionLog.open(
-            TransactionLog.folderOf(queue), Long.MAX_VALUE, horizon, Segment.Disk.REAL)) {
-      LogReads reads = log.reads();
-      reads.each(
-          0,
-          Long.MAX_VALUE,
-          entry -> {
-            count[0] += horizon.hasId(entry) && !entry.is(LogRecord.RETURNED) ? 1 : 0;
-            if (entry.is(LogRecord.LARGE)
-                && horizon.hasBody(entry)
-                && !reads.read(entry).map(it -> files.contains(it.stage())).orElse(true)) {
-              missing.add(entry);
-            }
-            return true;
-          });
+        TransactionLog.open(folder, Long.MAX_VALUE, horizon, Segment.Disk.REAL)) {
+      for (LogCursor at = log.reads().after(0); at.next(); ) {
+        SegmentEntry entry = at.entry();
+        count += horizon.hasId(entry) && !entry.is(LogRecord.RETURNED) ? 1 : 0;
+        if (entry.is(LogRecord.LARGE)
+            && horizon.hasBody(entry)
+            && at.read().filter(it -> !files.contains(it.stage())).isPresent()) {
+          requirePruned(entry, original);
+        }
+      }
       log.complete();
     }
-    requirePruned(missing, original);
-    return count[0];
+    return count;
   }
 
   /** A running node may prune large transactions during the copy. */
-  private static void requirePruned(List<SegmentEntry> missing, Path original)
+  private static void requirePruned(SegmentEntry missing, Path original)
       throws SQLException, StoreException {
-    if (missing.isEmpty()) {
-      return;
-    }
     try (Connection source = Database.connect(original, true)) {
-      Horizon.Marks marks = QueueTables.log(source).marks();
-      for (SegmentEntry entry : missing) {
-        if (marks.hasBody(entry)) {
-          throw new StoreException(
-              "the bytes of transaction %s are missing in %s; check the disk"
-                  .formatted(entry.id(), LargeFiles.folderOf(original)));
-        }
+      if (QueueTables.log(source).marks().hasBody(missing)) {
+        throw new StoreException(
+            "the bytes of transaction %s are missing in %s; check the disk"
+                .formatted(missing.id(), LargeFiles.folderOf(original)));
       }
     }
   }

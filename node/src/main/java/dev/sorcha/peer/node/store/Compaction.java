@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,37 +28,25 @@ final class Compaction {
 
   private static final Logger log = LoggerFactory.getLogger(Compaction.class);
 
-  /** The marks that a segment lies behind as a whole. */
-  private enum Behind {
-    NONE,
-    ONE_BODY_MARK,
-    BOTH_BODY_MARKS,
-    IDS;
+  /** Bytes of records per write. */
+  private static final int BUFFER = 1 << 18;
 
-    static Behind of(long through, Horizon.Marks marks) {
-      if (through <= marks.ids()) {
-        return IDS;
-      }
-      if (through <= Math.min(marks.own(), marks.peers())) {
-        return BOTH_BODY_MARKS;
-      }
-      return through <= Math.max(marks.own(), marks.peers()) ? ONE_BODY_MARK : NONE;
-    }
-  }
-
-  /** Written segments; {@code failure} says why the old one stays. */
-  private record Result(Segment old, Optional<Segment> smaller, Optional<Exception> failure) {}
+  /** A segment, and what takes its place: itself if too little is pruned, nothing if all is. */
+  private record Job(Segment old, CompletableFuture<Optional<Segment>> result) {}
 
   private final TransactionLog transactions;
   private final Horizon horizon;
 
-  /** Segments are looked at once for each state, and when pending transactions left the outbox. */
-  private final Map<Segment, Behind> seen = new WeakHashMap<>();
+  /**
+   * The number of marks that a segment lay behind when it was last checked. It is checked again
+   * behind another mark, and when pending transactions left the outbox.
+   */
+  private final Map<Long, Long> seen = new HashMap<>();
 
-  /** Segments that could not be written; they are looked at again once another freed space. */
-  private final Set<Segment> failed = Collections.newSetFromMap(new WeakHashMap<>());
+  /** Segments that could not be written; they are checked again once another freed space. */
+  private final Set<Long> failed = new HashSet<>();
 
-  private Optional<CompletableFuture<Result>> running = Optional.empty();
+  private @Nullable Job running;
 
   Compaction(TransactionLog transactions, Horizon horizon) {
     this.transactions = transactions;
@@ -67,28 +59,33 @@ final class Compaction {
    * @param marks marks that survive a power cut
    */
   void step(Horizon.Marks marks) {
-    if (running.isPresent()) {
-      if (!running.get().isDone()) {
+    if (running != null) {
+      if (!running.result().isDone()) {
         return;
       }
-      apply(running.get().join());
-      running = Optional.empty();
+      apply(running.old(), running.result());
+      running = null;
     }
-    List<LogPart> parts = transactions.reads().parts();
-    for (int i = 0; i < parts.size(); i++) {
-      long through = i + 1 < parts.size() ? parts.get(i + 1).first() - 1 : transactions.last();
-      Behind behind = Behind.of(through, marks);
-      if (behind == Behind.NONE
-          || !(parts.get(i) instanceof Segment segment)
+    NavigableMap<Long, LogPart> parts = transactions.reads().parts();
+    for (Map.Entry<Long, LogPart> part : parts.entrySet()) {
+      Long next = parts.higherKey(part.getKey());
+      long through = next == null ? transactions.last() : next - 1;
+      Long behind =
+          LongStream.of(marks.ids(), marks.own(), marks.peers())
+              .filter(it -> it >= through)
+              .count();
+      if (behind == 0
+          || !(part.getValue() instanceof Segment segment)
           || transactions.isOpen(segment)) {
         return;
       }
       boolean isChanged = horizon.hasDropped(new Horizon.Range(segment.first() - 1, through));
-      if (seen.put(segment, behind) != behind || isChanged) {
+      if (!behind.equals(seen.put(segment.first(), behind)) || isChanged) {
         running =
-            Optional.of(
+            new Job(
+                segment,
                 CompletableFuture.supplyAsync(
-                    () -> rewritten(segment, marks), Thread::startVirtualThread));
+                    () -> smaller(segment, marks), Thread::startVirtualThread));
         return;
       }
     }
@@ -96,85 +93,70 @@ final class Compaction {
 
   /** Whether a segment is being written again. */
   boolean isRunning() {
-    return running.isPresent();
+    return running != null;
   }
 
-  private void apply(Result result) {
-    if (result.failure().isPresent()) {
-      failed.add(result.old());
+  private void apply(Segment old, CompletableFuture<Optional<Segment>> result) {
+    if (result.isCompletedExceptionally()) {
+      failed.add(old.first());
       log.warn(
           "cannot free the space of pruned transactions: {}; check disk and permissions",
-          result.failure().get().toString());
-    } else if (result.smaller().filter(result.old()::equals).isEmpty()) {
-      transactions.reads().replace(result.old(), List.copyOf(result.smaller().stream().toList()));
-      result.smaller().ifPresent(segment -> seen.put(segment, seen.get(result.old())));
+          result.exceptionNow().toString());
+    } else if (!result.join().equals(Optional.of(old))) {
+      transactions
+          .reads()
+          .change(parts -> parts.compute(old.first(), (_, _) -> result.join().orElse(null)));
+      seen.keySet().retainAll(transactions.reads().parts().keySet());
       seen.keySet().removeAll(failed);
       failed.clear();
     }
   }
 
-  private Result rewritten(Segment segment, Horizon.Marks marks) {
+  private Optional<Segment> smaller(Segment segment, Horizon.Marks marks) {
     try {
-      return new Result(segment, smaller(segment, marks), Optional.empty());
-    } catch (IOException | RuntimeException e) {
-      // A damaged index may also have impossible numbers.
-      return new Result(segment, Optional.of(segment), Optional.of(e));
-    }
-  }
-
-  /** Returns the same segment if too little is pruned, and nothing if everything is. */
-  private Optional<Segment> smaller(Segment segment, Horizon.Marks marks) throws IOException {
-    long left = 0;
-    List<SegmentEntry> some = segment.after(0);
-    while (!some.isEmpty()) {
-      for (SegmentEntry entry : some) {
-        left += counts(entry, marks) ? bytesOf(entry, marks) : 0;
+      long left = 0;
+      for (LogCursor at = new LogCursor(segment, 0); at.next(); ) {
+        left += keptBytes(at.entry(), marks);
       }
-      some = segment.after(some.getLast().place());
+      if (left > segment.bytes() / 2) {
+        return Optional.of(segment);
+      }
+      if (left == 0) {
+        Files.delete(segment.file());
+        return Optional.empty();
+      }
+      return Optional.of(
+          Segment.write(segment.file(), segment.first(), draft -> copy(segment, marks, draft)));
+    } catch (IOException e) {
+      throw new CompletionException(e);
     }
-    if (left > segment.bytes() / 2) {
-      return Optional.of(segment);
-    }
-    if (left == 0) {
-      Files.delete(segment.file());
-      return Optional.empty();
-    }
-    return Optional.of(copied(segment, marks));
   }
 
-  /** Whether a record is needed. A returned body is not known by its own record alone. */
-  private boolean counts(SegmentEntry entry, Horizon.Marks marks) {
-    return horizon.hasId(entry, marks)
-        && (!entry.is(LogRecord.RETURNED) || horizon.hasBody(entry, marks));
-  }
-
-  private int bytesOf(SegmentEntry entry, Horizon.Marks marks) {
-    return horizon.hasBody(entry, marks) ? entry.recordBytes() : LogRecord.HEAD;
-  }
-
-  private Segment copied(Segment segment, Horizon.Marks marks) throws IOException {
-    return Segment.write(segment.file(), segment.first(), draft -> copy(segment, marks, draft));
+  /** The needed bytes of a record. A returned body is not known by its own record alone. */
+  private int keptBytes(SegmentEntry entry, Horizon.Marks marks) {
+    if (horizon.hasBody(entry, marks)) {
+      return entry.recordBytes();
+    }
+    return horizon.hasId(entry, marks) && !entry.is(LogRecord.RETURNED) ? LogRecord.HEAD : 0;
   }
 
   private void copy(Segment segment, Horizon.Marks marks, Segment draft) throws IOException {
-    ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 18);
-    List<SegmentEntry> some = segment.after(0);
-    while (!some.isEmpty()) {
-      List<LogRecord> records = new ArrayList<>();
-      List<SegmentEntry> heads = new ArrayList<>();
-      for (SegmentEntry entry : some) {
-        if (counts(entry, marks) && horizon.hasBody(entry, marks)) {
-          // The order of the log stays.
-          segment.heads(heads).forEach(head -> records.add(head.gone()));
-          heads.clear();
-          segment.read(entry).ifPresent(records::add);
-        } else if (counts(entry, marks)) {
-          heads.add(entry);
-        }
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
+    List<LogRecord> records = new ArrayList<>();
+    int bytes = 0;
+    for (LogCursor at = new LogCursor(segment, 0); at.next(); ) {
+      if (horizon.hasBody(at.entry(), marks)) {
+        at.read().ifPresent(records::add);
+      } else if (keptBytes(at.entry(), marks) > 0) {
+        at.head().map(LogRecord::gone).ifPresent(records::add);
       }
-      segment.heads(heads).forEach(head -> records.add(head.gone()));
-      draft.append(records, false, buffer);
-      some = segment.after(some.getLast().place());
+      bytes += keptBytes(at.entry(), marks);
+      if (bytes >= BUFFER) {
+        draft.append(records, false, buffer);
+        records.clear();
+        bytes = 0;
+      }
     }
+    draft.append(records, false, buffer);
   }
 }

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Complete and durable operations on files. New files and folders are private to their owner. */
 final class DiskFiles {
 
+  /** Most bytes per write: the JDK keeps a native buffer of that size for the thread. */
+  private static final int MOST_WRITTEN = 1 << 18;
+
   private DiskFiles() {}
 
   /** The path of a file with a suffix behind its name. */
@@ -74,11 +77,13 @@ final class DiskFiles {
 
   /** Writes the remaining bytes; returns the offset behind them. */
   static long write(FileChannel file, ByteBuffer bytes, long at) throws IOException {
-    long position = at;
-    while (bytes.hasRemaining()) {
-      position += file.write(bytes, position);
+    int begin = bytes.position();
+    for (int end = bytes.limit(); bytes.position() < end; ) {
+      file.write(
+          bytes.limit(Math.min(end, bytes.position() + MOST_WRITTEN)),
+          at + bytes.position() - begin);
     }
-    return position;
+    return at + bytes.position() - begin;
   }
 
   /** Writes and clears a buffer that is being filled; returns the offset behind its bytes. */

@@ -8,8 +8,8 @@ import java.util.Optional;
 /** A range of the {@link TransactionLog}. Threads that are never interrupted may read it. */
 sealed interface LogPart extends AutoCloseable permits Segment, OldPart {
 
-  /** The lowest place that may be in this part. */
-  long first();
+  /** Entries per read. */
+  int BLOCK = 512;
 
   /** The next entries after a place, in order; empty if there are none. */
   List<SegmentEntry> after(long place) throws IOException;
@@ -20,14 +20,8 @@ sealed interface LogPart extends AutoCloseable permits Segment, OldPart {
   /** Reads a record; empty if it is damaged. */
   Optional<LogRecord> read(SegmentEntry entry) throws IOException;
 
-  /** Reads the heads of records, in order; leaves out damaged ones. */
-  List<LogRecord> heads(List<SegmentEntry> entries) throws IOException;
-
-  /** Sums of all records; empty if only the entries tell them. */
-  Optional<LogSums> sums();
-
-  /** Estimated share of unknown IDs that cost a read from disk. */
-  double falsePositiveRate();
+  /** Reads a record without its content; empty if the head is damaged. */
+  Optional<LogRecord> head(SegmentEntry entry) throws IOException;
 
   @Override
   void close();

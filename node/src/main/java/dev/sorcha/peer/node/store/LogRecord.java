@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.model.TxId;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -84,11 +85,8 @@ record LogRecord(
   /** The chunks of a large transaction. */
   Manifest manifest() {
     List<TxId> digests = new ArrayList<>();
-    byte[] digest = new byte[TxId.BYTES];
-    ByteBuffer rest = ByteBuffer.wrap(content).position(Long.BYTES);
-    while (rest.remaining() >= digest.length) {
-      rest.get(digest);
-      digests.add(TxId.ofDigest(digest));
+    for (ByteBuffer rest = ByteBuffer.wrap(content).position(Long.BYTES); rest.hasRemaining(); ) {
+      digests.add(id(rest));
     }
     return new Manifest(sizeBytes, digests);
   }
@@ -120,7 +118,7 @@ record LogRecord(
     head.getInt();
     int flags = head.get();
     int sizeBytes = head.getInt();
-    return sizeBytes >>> OpenIndex.SIZE_BITS == 0 ? HEAD + contentBytes(sizeBytes, flags) : 0;
+    return sizeBytes >>> SegmentIndex.SIZE_BITS == 0 ? HEAD + contentBytes(sizeBytes, flags) : 0;
   }
 
   /** Reads a head without its content; empty if its checksum is wrong. */
@@ -134,24 +132,15 @@ record LogRecord(
     long place = head.getLong();
     long sequence = head.getLong();
     Instant at = Instant.ofEpochMilli(head.getLong());
-    byte[] digest = new byte[TxId.BYTES];
-    head.get(digest);
-    TxId id = TxId.ofDigest(digest);
-    head.get(digest);
+    TxId id = id(head);
     Optional<PeerId> from =
-        (flags & OWN) != 0
-            ? Optional.empty()
-            : Optional.of(new PeerId(HexFormat.of().formatHex(digest)));
+        (flags & OWN) != 0 ? Optional.empty() : Optional.of(new PeerId(id(head).hex()));
     return Optional.of(new LogRecord(flags, place, sequence, id, sizeBytes, at, from, new byte[0]));
   }
 
   /** Reads a head with its content; empty if either checksum is wrong. */
   static Optional<LogRecord> whole(byte[] bytes, int offset, int length) {
-    if (length < HEAD) {
-      return Optional.empty();
-    }
-    byte[] content = new byte[length - HEAD];
-    System.arraycopy(bytes, offset + HEAD, content, 0, content.length);
+    byte[] content = Arrays.copyOfRange(bytes, offset + HEAD, offset + length);
     int checksum = ByteBuffer.wrap(bytes).getInt(offset + Integer.BYTES);
     return head(bytes, offset)
         .filter(head -> contentBytes(head.sizeBytes(), head.flags()) == content.length)
@@ -164,7 +153,12 @@ record LogRecord(
     return new LogRecord(flags, place, sequence, id, sizeBytes, at, from, bytes);
   }
 
-  private static int checksum(byte[] bytes, int offset, int length) {
+  /** Reads the 32 bytes of a hash. */
+  static TxId id(ByteBuffer in) {
+    return new TxId(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+  }
+
+  static int checksum(byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, offset, length);
     return (int) crc.getValue();

@@ -1,13 +1,11 @@
 package dev.sorcha.peer.node.store;
 
-import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -22,9 +20,6 @@ import java.util.Optional;
  */
 final class OldPart implements LogPart {
 
-  /** Entries per read. */
-  private static final int BLOCK = 512;
-
   private static final String ENTRIES =
       "SELECT t.sequence, t.hash, t.size, t.from_peer IS NULL, t.body_gone, l.stage IS NOT NULL,"
           + " t.received_at, t.from_peer FROM transactions t LEFT JOIN large l"
@@ -32,27 +27,15 @@ final class OldPart implements LogPart {
 
   private final Connection connection;
   private final long last;
-  private long first;
 
-  private OldPart(Connection connection, long first, long last) {
-    this.connection = connection;
-    this.first = first;
-    this.last = last;
-  }
-
-  /** Opens the database, as far as it is not copied. */
-  static OldPart open(Path file, long first, long last) throws SQLException {
-    return new OldPart(Database.connect(file, true), first, last);
-  }
-
-  /** The last sequence in a database. */
-  static long last(Connection queue) throws SQLException {
-    return Sql.number(queue, "SELECT max(sequence) FROM transactions");
-  }
-
-  /** Leaves out what is copied. */
-  synchronized void beginAt(long next) {
-    first = next;
+  OldPart(Path file) throws SQLException {
+    this.connection = Database.connect(file, true);
+    try {
+      this.last = Sql.number(connection, "SELECT max(sequence) FROM transactions");
+    } catch (SQLException e) {
+      DiskFiles.close(connection);
+      throw e;
+    }
   }
 
   /** The last sequence of the database. */
@@ -60,29 +43,30 @@ final class OldPart implements LogPart {
     return last;
   }
 
-  @Override
-  public synchronized long first() {
-    return first;
-  }
-
-  private <T> List<T> rows(String condition, Sql.Row<T> rows, Object... values)
-      throws SQLException {
-    List<T> found = new ArrayList<>();
-    try (PreparedStatement select = connection.prepareStatement(ENTRIES + condition)) {
-      for (int i = 0; i < values.length; i++) {
-        select.setObject(i + 1, values[i]);
-      }
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          found.add(rows.read(row));
-        }
-      } catch (SQLException damaged) {
-        if (!Database.isDamage(damaged) || found.isEmpty()) {
-          throw damaged;
-        }
+  /** The rows up to the first damage; throws if that comes first. */
+  private List<SegmentEntry> entries(String condition, Object... values) throws SQLException {
+    List<SegmentEntry> found = new ArrayList<>();
+    try {
+      Sql.each(connection, ENTRIES + condition, row -> found.add(entry(row)), values);
+    } catch (SQLException damaged) {
+      if (!Database.isDamage(damaged) || found.isEmpty()) {
+        throw damaged;
       }
     }
     return found;
+  }
+
+  /** The first row; empty if there is none, or if its page is damaged. */
+  private synchronized <T> Optional<T> intact(String select, Sql.Row<T> row, Object value)
+      throws IOException {
+    try {
+      return Sql.first(connection, select, row, value);
+    } catch (SQLException e) {
+      if (Database.isDamage(e)) {
+        return Optional.empty();
+      }
+      throw new IOException(e);
+    }
   }
 
   private static SegmentEntry entry(ResultSet row) throws SQLException {
@@ -97,9 +81,9 @@ final class OldPart implements LogPart {
   @Override
   public synchronized List<SegmentEntry> after(long place) throws IOException {
     String next = "t.sequence > ? AND t.sequence <= ? ORDER BY t.sequence LIMIT " + BLOCK;
-    for (long from = Math.max(place, first - 1); from < last; from++) {
+    for (long from = place; from < last; from++) {
       try {
-        return rows(next, OldPart::entry, from, last);
+        return entries(next, from, last);
       } catch (SQLException damaged) {
         if (!Database.isDamage(damaged) || from - place > Salvage.MOST_PROBES) {
           throw new IOException(damaged);
@@ -111,34 +95,16 @@ final class OldPart implements LogPart {
   }
 
   @Override
-  public synchronized Optional<SegmentEntry> find(TxId id) throws IOException {
-    try {
-      return rows("t.hash = ? AND t.sequence >= ?", OldPart::entry, id.toBytes(), first).stream()
-          .findFirst();
-    } catch (SQLException e) {
-      if (Database.isDamage(e)) {
-        return Optional.empty();
-      }
-      throw new IOException(e);
-    }
+  public Optional<SegmentEntry> find(TxId id) throws IOException {
+    return intact(ENTRIES + "t.hash = ?", OldPart::entry, id.toBytes());
   }
 
   @Override
-  public synchronized List<LogRecord> heads(List<SegmentEntry> entries) throws IOException {
-    List<LogRecord> heads = new ArrayList<>();
-    for (SegmentEntry entry : entries) {
-      try {
-        heads.addAll(rows("t.sequence = ?", row -> head(entry, row), entry.place()));
-      } catch (SQLException e) {
-        if (!Database.isDamage(e)) {
-          throw new IOException(e);
-        }
-      }
-    }
-    return heads;
+  public Optional<LogRecord> head(SegmentEntry entry) throws IOException {
+    return intact(ENTRIES + "t.sequence = ?", row -> headOf(entry, row), entry.place());
   }
 
-  private static LogRecord head(SegmentEntry entry, ResultSet row) throws SQLException {
+  private static LogRecord headOf(SegmentEntry entry, ResultSet row) throws SQLException {
     Optional<PeerId> from =
         Optional.ofNullable(row.getBytes(8)).map(key -> new PeerId(HexFormat.of().formatHex(key)));
     return new LogRecord(
@@ -153,52 +119,28 @@ final class OldPart implements LogPart {
   }
 
   @Override
-  public synchronized Optional<LogRecord> read(SegmentEntry entry) throws IOException {
-    List<LogRecord> head = heads(List.of(entry));
+  public Optional<LogRecord> read(SegmentEntry entry) throws IOException {
+    Optional<LogRecord> head = head(entry);
     if (head.isEmpty() || entry.is(LogRecord.GONE)) {
-      return head.stream().findFirst();
+      return head;
     }
-    try (PreparedStatement select =
-        connection.prepareStatement(
-            entry.is(LogRecord.LARGE)
-                ? "SELECT digests, stage FROM large WHERE sequence = ?"
-                : "SELECT coalesce((SELECT body FROM bodies WHERE sequence = ?1),"
-                    + " (SELECT tx_data FROM transaction_queue WHERE sequence = ?1))")) {
-      select.setLong(1, entry.place());
-      try (ResultSet row = select.executeQuery()) {
-        byte[] bytes = row.next() ? row.getBytes(1) : null;
-        if (bytes == null) {
-          return Optional.empty();
-        }
-        if (entry.is(LogRecord.LARGE)) {
-          return bytes.length == TxId.BYTES * Chunk.countOf(entry.sizeBytes())
-              ? Optional.of(head.getFirst().with(withStage(row.getLong(2), bytes)))
-              : Optional.empty();
-        }
-        return TxId.hash(bytes).equals(entry.id())
-            ? Optional.of(head.getFirst().with(bytes))
-            : Optional.empty();
-      }
-    } catch (SQLException e) {
-      if (Database.isDamage(e)) {
-        return Optional.empty();
-      }
-      throw new IOException(e);
+    if (entry.is(LogRecord.LARGE)) {
+      String select = "SELECT stage, digests FROM large WHERE sequence = ? AND digests NOT NULL";
+      return intact(select, row -> withStage(row.getLong(1), row.getBytes(2)), entry.place())
+          .filter(content -> LogRecord.HEAD + content.length == entry.recordBytes())
+          .map(head.get()::with);
     }
+    String select =
+        "SELECT coalesce((SELECT body FROM bodies WHERE sequence = ?1),"
+            + " (SELECT tx_data FROM transaction_queue WHERE sequence = ?1))";
+    return intact(select, row -> Optional.ofNullable(row.getBytes(1)), entry.place())
+        .flatMap(body -> body)
+        .filter(body -> TxId.hash(body).equals(entry.id()))
+        .map(head.get()::with);
   }
 
   private static byte[] withStage(long stage, byte[] digests) {
     return ByteBuffer.allocate(Long.BYTES + digests.length).putLong(stage).put(digests).array();
-  }
-
-  @Override
-  public Optional<LogSums> sums() {
-    return Optional.empty();
-  }
-
-  @Override
-  public double falsePositiveRate() {
-    return 0;
   }
 
   @Override

@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * Reads the append log of version 8, some megabytes at most.
@@ -37,9 +36,8 @@ final class OldTail {
     List<LogRecord> records = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(bytes);
     while (in.remaining() >= HEAD) {
-      CRC32C crc = new CRC32C();
-      crc.update(bytes, in.position() + Integer.BYTES, HEAD - Integer.BYTES);
-      if (in.getInt() != (int) crc.getValue()) {
+      int checksum = LogRecord.checksum(bytes, in.position() + Integer.BYTES, HEAD - Integer.BYTES);
+      if (in.getInt() != checksum) {
         break;
       }
       int size = in.getInt();

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -110,30 +110,31 @@ final class Retention {
   void load() throws IOException {
     Horizon.Marks marks = horizon.marks();
     long reached = Math.max(marks.ids(), Math.max(marks.own(), marks.peers()));
-    for (LogPart part : log.reads().parts()) {
-      Optional<LogSums> all = part.sums().filter(it -> it.large() == 0);
-      if (part.first() > reached && all.isPresent()) {
-        sums = sums.plus(all.get());
+    for (Map.Entry<Long, LogPart> part : log.reads().parts().entrySet()) {
+      if (part.getKey() > reached
+          && part.getValue() instanceof Segment whole
+          && whole.sums().large() == 0) {
+        sums = sums.plus(whole.sums());
       } else {
-        log.reads().each(part, this::load);
+        for (LogCursor at = new LogCursor(part.getValue(), part.getKey() - 1); at.next(); ) {
+          load(at);
+        }
       }
     }
   }
 
-  private boolean load(SegmentEntry entry) throws IOException {
+  private void load(LogCursor at) throws IOException {
+    SegmentEntry entry = at.entry();
     if (outbox.has(entry.id())) {
       horizon.spare(entry);
     }
-    if (horizon.hasId(entry)) {
-      sums = sums.plusId(entry, 1);
-    }
+    sums = sums.plusId(entry, horizon.hasId(entry) ? 1 : 0);
     if (horizon.hasBody(entry)) {
       sums = sums.plusBody(entry, 1);
       if (entry.is(LogRecord.LARGE)) {
-        log.reads().read(entry).ifPresent(record -> stages.use(record.stage()));
+        at.read().ifPresent(record -> stages.use(record.stage()));
       }
     }
-    return true;
   }
 
   /** The sums of all that is stored. Any thread. */
@@ -163,8 +164,10 @@ final class Retention {
   private void prunedBody(SegmentEntry entry) throws IOException {
     if (!entry.is(LogRecord.GONE)) {
       sums = sums.plusBody(entry, -1);
-      if (entry.is(LogRecord.LARGE)) {
-        log.reads().read(entry).ifPresent(record -> stages.release(record.stage()));
+      // Looked up again, because compaction moves records within their file.
+      LogCursor at = log.reads().after(entry.place() - 1);
+      if (entry.is(LogRecord.LARGE) && at.next() && at.entry().place() == entry.place()) {
+        at.read().ifPresent(record -> stages.release(record.stage()));
       }
     }
   }
@@ -280,7 +283,8 @@ final class Retention {
           case IDS -> marks.ids();
         };
     long end = Math.min(through, log.last());
-    log.reads().each(from, end, pass);
+    LogCursor at = log.reads().after(from);
+    while (at.next() && at.entry().place() <= end && pass.visit(at.entry())) {}
     long reached = pass.isCut ? pass.reached : end;
     List<Suspension> suspended = List.of();
     if (!pass.pruned.isEmpty()) {
@@ -314,7 +318,7 @@ final class Retention {
   }
 
   /** One step through the log. */
-  private final class Pass implements LogReads.Visitor {
+  private final class Pass {
     private final What what;
     private final Horizon.Marks marks;
     private final long enough;
@@ -332,8 +336,7 @@ final class Retention {
       this.enough = enough;
     }
 
-    @Override
-    public boolean visit(SegmentEntry entry) {
+    boolean visit(SegmentEntry entry) {
       if (passed >= BATCH || amount >= enough) {
         isCut = true;
         return false;

@@ -6,9 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -32,9 +30,6 @@ final class Segment implements LogPart {
   /** The names of segments. */
   static final String NAME = "[0-9]{19}\\.log";
 
-  /** Index entries per read. */
-  private static final int BLOCK = 512;
-
   /** Flushes files to disk; tests replace it. */
   interface Disk {
 
@@ -44,7 +39,7 @@ final class Segment implements LogPart {
   }
 
   private final Path file;
-  private final long first;
+
   private final Disk disk;
   private final FileChannel channel;
   private volatile SegmentIndex index;
@@ -52,10 +47,9 @@ final class Segment implements LogPart {
   /** Where the records end. */
   private volatile long end;
 
-  private Segment(
-      Path file, long first, Disk disk, FileChannel channel, SegmentIndex index, long end) {
+  private Segment(Path file, Disk disk, FileChannel channel, SegmentIndex index, long end) {
     this.file = file;
-    this.first = first;
+
     this.disk = disk;
     this.channel = channel;
     this.index = index;
@@ -67,12 +61,9 @@ final class Segment implements LogPart {
     return String.format(Locale.ROOT, "%019d.log", first);
   }
 
-  /** The lowest place of a file's segment; empty for other files. */
-  static Optional<Long> firstOf(Path file) {
-    String name = file.getFileName().toString();
-    return name.matches("[0-9]{19}\\.log")
-        ? Optional.of(Long.parseLong(name.substring(0, 19)))
-        : Optional.empty();
+  /** The lowest place of a file's segment. */
+  static long firstOf(Path file) {
+    return Long.parseLong(file.getFileName().toString().substring(0, 19));
   }
 
   /** Writes the records of a new segment. */
@@ -82,7 +73,7 @@ final class Segment implements LogPart {
 
   /** Writes a complete segment. Its file appears, or changes, as a whole. */
   static Segment write(Path file, long first, Source records) throws IOException {
-    Path draft = file.resolveSibling(file.getFileName() + DRAFT);
+    Path draft = DiskFiles.beside(file, DRAFT);
     Files.deleteIfExists(draft);
     try {
       try (Segment segment = create(draft, first, Disk.REAL)) {
@@ -90,21 +81,18 @@ final class Segment implements LogPart {
         segment.seal();
         segment.force();
       }
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      DiskFiles.rename(draft, file);
     } finally {
       // Has no effect after the move. A full disk needs the space.
       Files.deleteIfExists(draft);
     }
-    DiskFiles.force(DiskFiles.folderOf(file));
     return open(file, first, Disk.REAL, false);
   }
 
   /** Creates an empty segment in a new file, whose name survives a power cut. */
   static Segment create(Path file, long first, Disk disk) throws IOException {
-    Path folder = DiskFiles.folderOf(file);
-    DiskFiles.create(file);
-    DiskFiles.force(folder);
-    return new Segment(file, first, disk, open(file), new OpenIndex(first), 0);
+    DiskFiles.force(DiskFiles.folderOf(DiskFiles.create(file)));
+    return new Segment(file, disk, open(file), new OpenIndex(first), 0);
   }
 
   /**
@@ -117,11 +105,11 @@ final class Segment implements LogPart {
     Optional<SealedIndex> sealed = SealedIndex.open(channel, first);
     if (sealed.isPresent()
         && !(isLast && new SegmentScan(channel, file).passes(sealed.get().end()))) {
-      return new Segment(file, first, disk, channel, sealed.get(), sealed.get().end());
+      return new Segment(file, disk, channel, sealed.get(), sealed.get().end());
     }
     OpenIndex index = new OpenIndex(first);
     long end = new SegmentScan(channel, file).into(index);
-    return new Segment(file, first, disk, channel, index, end);
+    return new Segment(file, disk, channel, index, end);
   }
 
   private static FileChannel open(Path file) throws IOException {
@@ -132,9 +120,9 @@ final class Segment implements LogPart {
     return file;
   }
 
-  @Override
-  public long first() {
-    return first;
+  /** The lowest place that may be in this segment. */
+  long first() {
+    return index.first;
   }
 
   private interface Look<T> {
@@ -145,7 +133,7 @@ final class Segment implements LogPart {
     SegmentIndex known = index;
     try {
       return look.at(known);
-    } catch (SealedIndex.Damaged e) {
+    } catch (SegmentIndex.Damaged e) {
       return look.at(scanned(known));
     }
   }
@@ -154,7 +142,7 @@ final class Segment implements LogPart {
   private synchronized SegmentIndex scanned(SegmentIndex damaged) throws IOException {
     if (index == damaged) {
       log.error("{}: its index is DAMAGED, and no transaction: check the disk", file);
-      OpenIndex again = new OpenIndex(first);
+      OpenIndex again = new OpenIndex(first());
       var _ = new SegmentScan(channel, file).into(again);
       index = again;
     }
@@ -163,11 +151,7 @@ final class Segment implements LogPart {
 
   /** The highest place; 0 without records. */
   long last() throws IOException {
-    return look(
-        entries -> {
-          int count = entries.count();
-          return count == 0 ? 0 : entries.range(count - 1, count).getFirst().place();
-        });
+    return count() == 0 ? 0 : look(entries -> entries.entry(entries.count() - 1).place());
   }
 
   /** Number of records. */
@@ -189,14 +173,14 @@ final class Segment implements LogPart {
     return look(entries -> entries.find(id));
   }
 
-  @Override
-  public Optional<LogSums> sums() {
-    return Optional.of(index.sums());
+  /** Sums of all records. */
+  LogSums sums() {
+    return index.sums();
   }
 
-  @Override
-  public double falsePositiveRate() {
-    return index.falsePositiveRate();
+  /** Estimated share of unknown IDs that cost a read from disk. */
+  double falsePositiveRate() {
+    return index instanceof SealedIndex sealed ? sealed.falsePositiveRate() : 0;
   }
 
   /** Bytes of all records. */
@@ -218,17 +202,16 @@ final class Segment implements LogPart {
       at = put(record.head(), buffer, at);
       at = put(ByteBuffer.wrap(record.content()), buffer, at);
     }
-    long written = DiskFiles.drain(channel, buffer, at);
+    DiskFiles.drain(channel, buffer, at);
     if (flushes) {
       force();
     }
-    OpenIndex open = (OpenIndex) index;
     long offset = end;
     for (LogRecord record : records) {
-      open.add(SegmentEntry.of(record, offset));
+      ((OpenIndex) index).add(SegmentEntry.of(record, offset));
       offset += LogRecord.HEAD + record.content().length;
     }
-    end = written;
+    end = offset;
   }
 
   private long put(ByteBuffer bytes, ByteBuffer buffer, long at) throws IOException {
@@ -258,41 +241,34 @@ final class Segment implements LogPart {
    */
   Segment reopened(long flushed) throws IOException {
     FileChannel again = open(file);
-    boolean isOpen = false;
     try {
       again.truncate(end);
-      ByteBuffer rest = ByteBuffer.allocate((int) Math.min(end - flushed, 1 << 20));
-      for (long at = flushed; at < end; at += rest.limit()) {
-        rest.clear().limit((int) Math.min(rest.capacity(), end - at));
-        // A short file leaves zeros, which no checksum accepts.
-        DiskFiles.read(again, rest, at);
-        DiskFiles.write(again, rest.rewind(), at);
+      for (long at = flushed; at < end; ) {
+        at =
+            DiskFiles.write(
+                again, DiskFiles.read(again, at, (int) Math.min(end - at, 1 << 18)), at);
       }
       disk.force(again);
-      isOpen = true;
-      return new Segment(file, first, disk, again, index, end);
-    } finally {
-      if (!isOpen) {
-        again.close();
-      }
+      return new Segment(file, disk, again, index, end);
+    } catch (IOException e) {
+      DiskFiles.close(again);
+      throw e;
     }
   }
 
   /** Writes the index: the segment is complete. */
   void seal() throws IOException {
     if (index instanceof OpenIndex open) {
-      index = SealedIndex.write(channel, first, open, end);
+      index = SealedIndex.write(channel, open, end);
     }
   }
 
   /** Removes the index, so that records can be appended again. */
   void unseal() throws IOException {
     if (index instanceof SealedIndex) {
-      OpenIndex open = new OpenIndex(first);
-      List<SegmentEntry> some = after(0);
-      while (!some.isEmpty()) {
-        some.forEach(open::add);
-        some = after(some.getLast().place());
+      OpenIndex open = new OpenIndex(first());
+      for (LogCursor at = new LogCursor(this, 0); at.next(); ) {
+        open.add(at.entry());
       }
       index = open;
     }
@@ -301,57 +277,26 @@ final class Segment implements LogPart {
 
   @Override
   public Optional<LogRecord> read(SegmentEntry entry) throws IOException {
-    byte[] bytes = bytes(entry.offset(), entry.recordBytes());
-    Optional<LogRecord> read = LogRecord.whole(bytes, 0, bytes.length);
-    return read.filter(record -> record.id().equals(entry.id()));
-  }
-
-  private byte[] bytes(long at, int length) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(length);
-    // A short file leaves zeros, which no checksum accepts.
-    DiskFiles.read(channel, bytes, at);
-    return bytes.array();
+    byte[] bytes = DiskFiles.read(channel, entry.offset(), entry.recordBytes()).array();
+    return LogRecord.whole(bytes, 0, bytes.length).filter(it -> it.id().equals(entry.id()));
   }
 
   @Override
-  public List<LogRecord> heads(List<SegmentEntry> entries) throws IOException {
-    List<LogRecord> heads = new ArrayList<>(entries.size());
-    byte[] window = new byte[0];
-    long at = 0;
-    for (int i = 0; i < entries.size(); i++) {
-      SegmentEntry entry = entries.get(i);
-      int from = (int) Math.min(entry.offset() - at, Integer.MAX_VALUE);
-      if (from + (long) LogRecord.HEAD > window.length) {
-        at = entry.offset();
-        from = 0;
-        // Small records follow each other closely; a large one would fill the window for nothing.
-        window = bytes(at, entry.recordBytes() < 1 << 14 ? 1 << 16 : LogRecord.HEAD);
-      }
-      Optional<LogRecord> head = LogRecord.head(window, from);
-      if (head.isPresent() && head.get().id().equals(entry.id())) {
-        heads.add(head.get());
-      } else {
-        log.error(
-            "{}: the head of transaction {} is DAMAGED; the node does not deliver it: check the"
-                + " disk. Other transactions are not affected",
-            file,
-            entry.id());
-      }
+  public Optional<LogRecord> head(SegmentEntry entry) throws IOException {
+    byte[] bytes = DiskFiles.read(channel, entry.offset(), LogRecord.HEAD).array();
+    Optional<LogRecord> head = LogRecord.head(bytes, 0).filter(it -> it.id().equals(entry.id()));
+    if (head.isEmpty()) {
+      log.error(
+          "{}: the head of transaction {} is DAMAGED; the node does not deliver it: check the"
+              + " disk. Other transactions are not affected",
+          file,
+          entry.id());
     }
-    return heads;
+    return head;
   }
 
   @Override
   public void close() {
-    try {
-      channel.close();
-    } catch (IOException written) {
-      // Promised records were flushed.
-    }
-  }
-
-  @Override
-  public String toString() {
-    return file.toString();
+    DiskFiles.close(channel);
   }
 }

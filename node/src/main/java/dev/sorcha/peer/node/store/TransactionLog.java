@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All transactions in delivery order: the only copy of their bytes. The log consists of {@link
@@ -31,7 +29,7 @@ final class TransactionLog implements AutoCloseable {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
 
   /** The last segment while records can be appended to it. */
-  private Optional<Segment> open = Optional.empty();
+  private @Nullable Segment open;
 
   /** Where the records end in it that were flushed to disk. */
   private long flushed;
@@ -47,7 +45,7 @@ final class TransactionLog implements AutoCloseable {
 
   /** The folder of the log, beside the database. */
   static Path folderOf(Path database) {
-    return database.resolveSibling(database.getFileName() + ".log");
+    return DiskFiles.beside(database, ".log");
   }
 
   /**
@@ -60,59 +58,44 @@ final class TransactionLog implements AutoCloseable {
       throws StoreException {
     TransactionLog log = new TransactionLog(folder, segmentBytes, disk, new LogReads(horizon));
     DiskFiles.createFolder("folder", folder);
-    boolean isOpen = false;
     try {
       log.openSegments();
-      isOpen = true;
       return log;
     } catch (IOException e) {
+      log.close();
       throw new StoreException(
-          folder
-              + " cannot be used ("
-              + e
-              + "); make it writable for this user, and keep it: it holds the accepted"
-              + " transactions",
-          e);
-    } finally {
-      if (!isOpen) {
-        log.close();
-      }
+          folder,
+          "cannot be used",
+          e,
+          "make it writable for this user, and keep it: it holds the accepted transactions");
     }
   }
 
   private void openSegments() throws IOException {
-    TreeMap<Long, Path> files = new TreeMap<>();
-    List<Path> found;
-    try (Stream<Path> all = Files.list(folder)) {
-      found = all.toList();
+    for (Path draft : DiskFiles.list(folder, ".*\\" + Segment.DRAFT)) {
+      Files.delete(draft);
     }
-    for (Path file : found) {
-      Segment.firstOf(file).ifPresent(first -> files.put(first, file));
-      if (file.toString().endsWith(Segment.DRAFT)) {
-        Files.delete(file);
+    List<Path> files = DiskFiles.list(folder, Segment.NAME);
+    Map<Long, Segment> segments = new HashMap<>();
+    try {
+      for (Path file : files) {
+        if (open != null) {
+          open.seal();
+        }
+        open = Segment.open(file, Segment.firstOf(file), disk, file.equals(files.getLast()));
+        segments.put(open.first(), open);
+        last = Math.max(last, open.last());
       }
+    } finally {
+      reads.change(parts -> parts.putAll(segments));
     }
-    List<Segment> segments = new ArrayList<>();
-    for (Map.Entry<Long, Path> file : files.entrySet()) {
-      boolean isLast = file.getKey().equals(files.lastKey());
-      Segment segment = Segment.open(file.getValue(), file.getKey(), disk, isLast);
-      segments.add(segment);
-      reads.add(segment);
-      last = Math.max(last, segment.last());
-    }
-    for (Segment segment : segments) {
-      if (segment != segments.getLast()) {
-        segment.seal();
-      } else if (segment.bytes() > segmentBytes / 2) {
-        open = Optional.of(segment);
-        complete();
-      } else {
-        segment.unseal();
-        // A crash may have left records without an fsync.
-        segment.force();
-        flushed = segment.bytes();
-        open = Optional.of(segment);
-      }
+    if (open != null && open.bytes() <= segmentBytes / 2) {
+      open.unseal();
+      // A crash may have left records without an fsync.
+      open.force();
+      flushed = open.bytes();
+    } else {
+      complete();
     }
   }
 
@@ -131,29 +114,23 @@ final class TransactionLog implements AutoCloseable {
   }
 
   /** Inserts the database of an older version behind the segments that were copied from it. */
-  void insert(OldPart rest) throws IOException {
-    if (open.isPresent() && open.get().first() <= rest.last()) {
+  void insert(OldPart rest, long first) throws IOException {
+    if (open != null && open.first() <= rest.last()) {
       complete();
     }
-    for (LogPart part : reads.parts()) {
-      // A stopped copy may have left an empty file with the name that the next copy takes.
-      if (part instanceof Segment empty && empty.first() == rest.first() && empty.count() == 0) {
-        reads.replace(empty, List.of());
-        Files.delete(empty.file());
-      }
-    }
-    reads.insert(rest);
+    // May replace an empty segment of a stopped copy; the next copy takes the name of its file.
+    reads.change(parts -> parts.put(first, rest));
     skipThrough(rest.last());
   }
 
   /** Whether records may be appended to a segment. */
   boolean isOpen(Segment segment) {
-    return open.equals(Optional.of(segment));
+    return segment.equals(open);
   }
 
   /** Whether records wait for {@link #flush}. */
   boolean isUnflushed() {
-    return open.isPresent() && open.get().bytes() > flushed;
+    return open != null && open.bytes() > flushed;
   }
 
   /**
@@ -175,37 +152,37 @@ final class TransactionLog implements AutoCloseable {
 
   /** Flushes all records to disk. */
   void flush() throws IOException {
-    if (isUnflushed()) {
-      Segment segment = open.orElseThrow();
-      segment.force();
-      flushed = segment.bytes();
+    if (open != null && isUnflushed()) {
+      open.force();
+      flushed = open.bytes();
     }
   }
 
   private Segment room(long from, long through) throws IOException {
-    if (open.isPresent()) {
-      Segment segment = open.get();
-      if (segment.bytes() < segmentBytes
-          && segment.count() < MOST_RECORDS
-          && through - segment.first() < Integer.MAX_VALUE) {
-        return segment;
-      }
-      complete();
+    if (open != null
+        && open.bytes() < segmentBytes
+        && open.count() < MOST_RECORDS
+        && through - open.first() < Integer.MAX_VALUE) {
+      return open;
     }
-    Segment next = Segment.create(folder.resolve(Segment.name(from)), from, disk);
-    reads.add(next);
-    open = Optional.of(next);
+    complete();
     flushed = 0;
-    return next;
+    return use(Segment.create(folder.resolve(Segment.name(from)), from, disk));
+  }
+
+  private Segment use(Segment segment) {
+    reads.change(parts -> parts.put(segment.first(), segment));
+    open = segment;
+    return segment;
   }
 
   /** Completes the last segment, so that its space can be freed; the next record begins another. */
   void complete() throws IOException {
-    if (open.isPresent()) {
-      Segment segment = open.get();
+    Segment segment = open;
+    if (segment != null) {
       segment.force();
       segment.seal();
-      open = Optional.empty();
+      open = null;
       // A start trusts the index of every segment but the last.
       segment.force();
     }
@@ -217,20 +194,13 @@ final class TransactionLog implements AutoCloseable {
    * @throws IOException if the disk still fails
    */
   void recover() throws IOException {
-    if (open.isPresent()) {
-      Segment again = open.get().reopened(flushed);
-      reads.replace(open.get(), List.of(again));
-      open = Optional.of(again);
+    if (open != null) {
+      use(open.reopened(flushed));
     }
   }
 
   @Override
   public void close() {
     reads.close();
-  }
-
-  @Override
-  public String toString() {
-    return folder.toString();
   }
 }

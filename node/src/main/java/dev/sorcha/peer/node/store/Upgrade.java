@@ -69,6 +69,10 @@ final class Upgrade {
   private final Path tail;
   private final BlockingQueue<Copied> copied = new LinkedBlockingQueue<>(2);
   private Optional<OldPart> part = Optional.empty();
+
+  /** The first place that no copied segment in the log has. */
+  private long first = 1;
+
   private volatile boolean isStopped;
 
   private Upgrade(Path queueFile) {
@@ -181,17 +185,19 @@ final class Upgrade {
   /** Adds what is not copied yet to the log: the old database, then its append log. */
   void join(TransactionLog transactions) throws IOException, StoreException {
     if (Files.exists(old)) {
-      try (Connection queue = Database.connect(old, true)) {
-        long last = OldPart.last(queue);
-        long next = transactions.reads().lastThrough(last) + 1;
-        if (next <= last) {
-          part = Optional.of(OldPart.open(old, next, last));
-          transactions.insert(part.get());
-        }
+      try {
+        part = Optional.of(new OldPart(old));
       } catch (SQLException e) {
-        throw new StoreException(old + " cannot be read (" + e.getMessage() + ")", e);
+        throw StoreException.unreadable(old, e);
       }
-      if (part.isEmpty()) {
+      for (LogCursor at = transactions.reads().after(0);
+          at.next() && at.entry().place() <= part.get().last(); ) {
+        first = at.entry().place() + 1;
+      }
+      if (first <= part.get().last()) {
+        transactions.insert(part.get(), first);
+      } else {
+        part.get().close();
         finish();
       }
     }
@@ -205,17 +211,18 @@ final class Upgrade {
 
   /** Copies the transactions on a thread of its own, if there are any. */
   void start(Path folder, Horizon horizon) {
+    long begin = first;
     part.ifPresent(
         from ->
             Thread.ofPlatform()
                 .daemon()
                 .name("store-upgrade")
-                .start(() -> copy(from, folder, horizon)));
+                .start(() -> copy(from, begin, folder, horizon)));
   }
 
-  private void copy(OldPart from, Path folder, Horizon horizon) {
+  private void copy(OldPart from, long begin, Path folder, Horizon horizon) {
     try {
-      long next = from.first();
+      long next = begin;
       while (!isStopped && next <= from.last()) {
         Copied segment = copySegment(from, next, folder, horizon);
         next = segment.next();
@@ -246,21 +253,14 @@ final class Upgrade {
   /** Fills a segment; returns the place after it. */
   private long copy(OldPart from, long first, Horizon horizon, Segment draft) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 18);
-    List<SegmentEntry> some = from.after(first - 1);
-    while (!some.isEmpty()) {
-      for (SegmentEntry entry : some) {
-        if (isStopped || draft.bytes() >= SEGMENT_BYTES) {
-          return entry.place();
-        }
-        // Without its body a damaged transaction is known, and can come again.
-        Optional<LogRecord> whole = horizon.hasBody(entry) ? from.read(entry) : Optional.empty();
-        List<LogRecord> record =
-            whole.isPresent()
-                ? List.of(whole.get())
-                : from.heads(List.of(entry)).stream().map(LogRecord::gone).toList();
-        draft.append(record, false, buffer);
+    for (LogCursor at = new LogCursor(from, first - 1); at.next(); ) {
+      if (isStopped || draft.bytes() >= SEGMENT_BYTES) {
+        return at.entry().place();
       }
-      some = from.after(some.getLast().place());
+      // Without its body a damaged transaction is known, and can come again.
+      Optional<LogRecord> whole = horizon.hasBody(at.entry()) ? at.read() : Optional.empty();
+      Optional<LogRecord> record = whole.isPresent() ? whole : at.head().map(LogRecord::gone);
+      draft.append(record.stream().toList(), false, buffer);
     }
     return from.last() + 1;
   }
@@ -271,7 +271,16 @@ final class Upgrade {
     if (next == null || part.isEmpty()) {
       return;
     }
-    if (reads.replace(part.get(), next.segment(), next.next())) {
+    OldPart rest = part.get();
+    boolean isOver = next.next() > rest.last();
+    reads.change(
+        parts -> {
+          parts.put(next.segment().first(), next.segment());
+          if (!isOver) {
+            parts.put(next.next(), rest);
+          }
+        });
+    if (isOver) {
       finish();
     }
   }

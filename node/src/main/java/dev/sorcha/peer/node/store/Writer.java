@@ -166,27 +166,20 @@ final class Writer implements AutoCloseable {
   private void loadUnwritten(QueueTables opened, long queuedThrough)
       throws SQLException, IOException {
     Set<TxId> discarded = opened.discarded();
-    ArrayDeque<SegmentEntry> unwritten = new ArrayDeque<>();
-    transactions
-        .reads()
-        .each(
-            queuedThrough,
-            Long.MAX_VALUE,
-            entry -> {
-              if (entry.is(LogRecord.OWN)
-                  && !entry.is(LogRecord.RETURNED)
-                  && !outbox.has(entry.id())
-                  && !discarded.contains(entry.id())) {
-                unwritten.add(entry);
-                if (unwritten.size() > MOST_UNWRITTEN) {
-                  unwritten.remove();
-                }
-              }
-              return true;
-            });
-    for (SegmentEntry entry : unwritten) {
-      transactions.reads().read(entry).ifPresent(record -> outbox.add(record.delivery()));
+    ArrayDeque<Delivery> unwritten = new ArrayDeque<>();
+    for (LogCursor at = transactions.reads().after(queuedThrough); at.next(); ) {
+      SegmentEntry entry = at.entry();
+      if (entry.is(LogRecord.OWN)
+          && !entry.is(LogRecord.RETURNED | LogRecord.GONE)
+          && !outbox.has(entry.id())
+          && !discarded.contains(entry.id())) {
+        at.head().ifPresent(head -> unwritten.add(head.delivery()));
+        if (unwritten.size() > MOST_UNWRITTEN) {
+          unwritten.remove();
+        }
+      }
     }
+    unwritten.forEach(outbox::add);
   }
 
   /**

@@ -103,7 +103,7 @@ final class LogRecoveryTest {
   private byte[] emptyIndexAt(int offset) throws IOException {
     Path other = Files.createFile(folder.resolve("other"));
     try (FileChannel channel = FileChannel.open(other, StandardOpenOption.WRITE)) {
-      SealedIndex.write(channel, 1, new OpenIndex(1), offset);
+      SealedIndex.write(channel, new OpenIndex(1), offset);
     }
     byte[] bytes = Files.readAllBytes(other);
     return Arrays.copyOfRange(bytes, offset, bytes.length);

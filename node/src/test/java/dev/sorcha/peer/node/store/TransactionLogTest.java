@@ -102,6 +102,7 @@ final class TransactionLogTest {
           .isEqualTo(record(29, transaction(29)).delivery())
           .isEqualTo(log.reads().deliveriesAfter(28, 0, 1).getFirst());
       assertThat(deliveries.getLast().sequence()).isEqualTo(78);
+      assertThat(log.reads().deliveriesAfter(Long.MAX_VALUE, 0, 50)).isEmpty();
       assertThat(log.reads().newest(70))
           .containsExactlyElementsOf(
               IntStream.rangeClosed(31, 100)
@@ -265,21 +266,10 @@ final class TransactionLogTest {
     }
   }
 
-  private static SegmentEntry entry(TransactionLog log, long place) {
-    SegmentEntry[] found = new SegmentEntry[1];
-    try {
-      log.reads()
-          .each(
-              place - 1,
-              place,
-              entry -> {
-                found[0] = entry;
-                return true;
-              });
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
-    return found[0];
+  private static SegmentEntry entry(TransactionLog log, long place) throws IOException {
+    LogCursor at = log.reads().after(place - 1);
+    assertThat(at.next()).isTrue();
+    return at.entry();
   }
 
   private void compact(TransactionLog log, Horizon.Marks marks) {

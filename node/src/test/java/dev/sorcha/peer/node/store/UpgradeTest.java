@@ -121,7 +121,7 @@ final class UpgradeTest {
   private void stopAfter(int copied) throws Exception {
     Upgrade.of(queue);
     Path log = Files.createDirectory(TransactionLog.folderOf(queue));
-    try (OldPart from = OldPart.open(old, 1, Long.MAX_VALUE)) {
+    try (OldPart from = new OldPart(old)) {
       Segment.Source first =
           draft -> {
             for (SegmentEntry entry : from.after(0).subList(0, copied)) {
