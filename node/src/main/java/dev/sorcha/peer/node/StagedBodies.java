@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ChunkedBodies;
 import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.store.SqliteStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,7 +29,7 @@ final class StagedBodies implements ChunkedBodies {
   /** Stages and submits a body that is in memory. */
   CompletableFuture<Report.OfSubmission> submit(Transaction body) {
     long stage = newStage();
-    return LocalView.saved(store.stage(stage, Chunk.allOf(body)))
+    return LocalView.saved(store.stage(stage, 0, Chunk.allOf(body)))
         .thenCompose(all -> submit(body.id(), body.size(), stage, ""))
         .whenComplete((answer, problem) -> dropStage(stage));
   }
@@ -40,7 +41,7 @@ final class StagedBodies implements ChunkedBodies {
 
   @Override
   public CompletableFuture<Boolean> stage(long stage, int place, Chunk chunk) {
-    return LocalView.saved(store.stage(stage, place, chunk));
+    return LocalView.saved(store.stage(stage, place, List.of(chunk)));
   }
 
   @Override

@@ -200,7 +200,7 @@ public final class Backup {
       transactions =
           Upgrade.isOld(copy)
               ? Sql.number(copy, "SELECT count(*) FROM transactions")
-              : completeLog(new Horizon(QueueTables.log(copy).marks()), original);
+              : completeLog(new Horizon(LogState.read(copy).marks()), original);
     }
     List<BackupManifest.Entry> entries = new ArrayList<>();
     for (Path file : written) {
@@ -245,7 +245,7 @@ public final class Backup {
   private static void requirePruned(SegmentEntry missing, Path original)
       throws SQLException, StoreException {
     try (Connection source = Database.connect(original, true)) {
-      if (QueueTables.log(source).marks().hasBody(missing)) {
+      if (LogState.read(source).marks().hasBody(missing)) {
         throw new StoreException(
             "the bytes of transaction %s are missing in %s; check the disk"
                 .formatted(missing.id(), LargeFiles.folderOf(original)));

@@ -58,14 +58,11 @@ final class DiskFiles {
     }
   }
 
-  /** Fills a cleared buffer; returns false if the file ends first. */
-  static boolean read(FileChannel file, ByteBuffer bytes, long at) throws IOException {
-    while (bytes.hasRemaining()) {
-      if (file.read(bytes, at + bytes.position()) < 0) {
-        return false;
-      }
+  /** Fills a cleared buffer, unless the file ends first. */
+  static void read(FileChannel file, ByteBuffer bytes, long at) throws IOException {
+    while (bytes.hasRemaining() && file.read(bytes, at + bytes.position()) >= 0) {
+      // A read may return fewer bytes than the file has.
     }
-    return true;
   }
 
   /** Reads some bytes. A short file leaves zeros, which no checksum accepts. */

@@ -1,17 +1,16 @@
 package dev.sorcha.peer.node.store;
 
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.Report;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.sql.SQLException;
-import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.sqlite.SQLiteErrorCode;
 
 /**
  * Watches the free space on the disk of a database, and keeps a reserve for a full disk. Used only
@@ -44,12 +43,6 @@ final class DiskRoom {
   private static final int ROOMY_PART = 2;
 
   /**
-   * Longest time between two checks. A fast disk writes less in that time than is kept free. A
-   * guess.
-   */
-  static final Duration LOOK = Duration.ofMillis(200);
-
-  /**
    * Space that the WAL must leave free; on a small disk, half of the low limit. The database grows
    * by some pages when the WAL is copied into it; without space for them, neither file can ever
    * shrink (measured). More than one commit takes on a full disk. A guess.
@@ -62,34 +55,29 @@ final class DiskRoom {
   private static final int WRITTEN_AT_ONCE = 1 << 20;
   private static final Logger log = LoggerFactory.getLogger(DiskRoom.class);
 
-  /** The free space that the system reports; tests replace it. */
+  /** A number of bytes that the system reports; tests replace it. */
   interface Space {
-
-    /** Bytes that this program may still write. */
-    long usable() throws IOException;
-
-    /** Size of the disk in bytes. */
-    long total() throws IOException;
+    long bytes() throws IOException;
   }
 
   private final Path reserve;
   private final long reserveBytes;
-  private final Space space;
-  private long nextLookNanos = System.nanoTime();
-  private long usable = Long.MAX_VALUE;
-  private long lowBytes;
+  private final Space usable;
+  private final Space total;
   private volatile boolean low;
   private volatile DiskSpace latest;
 
   /**
    * @param database a file on the disk to watch; the reserve lies beside it
    * @param reserveBytes 0 for none
+   * @param usable the bytes that this program may still write
    */
-  DiskRoom(Path database, long reserveBytes, Space space) {
-    this.reserve = database.resolveSibling(database.getFileName() + ".reserve");
+  DiskRoom(Path database, long reserveBytes, Space usable, Space total) {
+    this.reserve = DiskFiles.beside(database, ".reserve");
     this.reserveBytes = reserveBytes;
-    this.space = space;
-    this.latest = DiskSpace.unknown(DiskFiles.folderOf(database));
+    this.usable = usable;
+    this.total = total;
+    this.latest = new DiskSpace(DiskFiles.folderOf(database), Long.MAX_VALUE, 0, 0);
   }
 
   /** The result of the last check. Any thread. */
@@ -97,88 +85,48 @@ final class DiskRoom {
     return latest;
   }
 
-  /** The disk of a file, which need not exist. */
-  static Space spaceOf(Path file) throws StoreException {
-    Path folder = DiskFiles.folderOf(file);
-    try {
-      FileStore store = Files.getFileStore(folder);
-      return new Space() {
-        @Override
-        public long usable() throws IOException {
-          return store.getUsableSpace();
-        }
-
-        @Override
-        public long total() throws IOException {
-          return store.getTotalSpace();
-        }
-      };
-    } catch (IOException e) {
-      throw new StoreException(
-          "folder " + folder + " cannot be read (" + e + "); check the disk", e);
-    }
-  }
-
   /**
    * Deletes the reserve if a start has no other space: a node that cannot start cannot drain its
    * outbox.
    */
-  void onStart() {
-    try {
-      if (space.usable() < START_BYTES) {
-        release();
-      }
-    } catch (IOException unreadable) {
-      // Opening the database reports the problem.
-    }
-  }
-
-  /** Checks the disk if the last check is too old, and empties the WAL if space is short. */
-  void lookIfDue(QueueTables open) {
-    if (System.nanoTime() - nextLookNanos >= 0) {
-      look();
-      if (isTight() && emptiedWal(open)) {
-        look();
-      }
+  void onStart() throws IOException {
+    if (usable.bytes() < START_BYTES) {
+      release();
     }
   }
 
   /** Checks the free space. */
   void look() {
-    nextLookNanos = System.nanoTime() + LOOK.toNanos();
     try {
-      usable = space.usable();
-      long total = space.total();
-      lowBytes = Math.min(LOW_BYTES, total / LOW_PART);
-      latest = new DiskSpace(latest.folder(), usable, total, lowBytes);
-      if (usable > Math.min(ROOMY_BYTES, total / ROOMY_PART)) {
-        keepReserve();
-      }
+      long size = total.bytes();
+      latest =
+          new DiskSpace(
+              latest.folder(), usable.bytes(), size, Math.min(LOW_BYTES, size / LOW_PART));
     } catch (IOException gone) {
       // The next commit detects and reports the problem.
       return;
     }
+    long free = latest.freeBytes();
+    if (free > Math.min(ROOMY_BYTES, latest.totalBytes() / ROOMY_PART) && missingBytes() > 0) {
+      writeReserve();
+    }
     // A missing reserve reduces the free space, or it could never be written again.
-    long missing = Files.exists(reserve) ? 0 : reserveBytes;
-    say(usable < lowBytes + missing || usable < headroom());
-  }
-
-  private long headroom() {
-    return Math.min(HEADROOM_BYTES, lowBytes / 2);
-  }
-
-  private void say(boolean nowLow) {
-    if (nowLow && !low) {
+    boolean isLow = free < latest.neededBytes() + missingBytes();
+    if (isLow && !low) {
       log.error(
           "DISK_LOW: {} bytes are free beside {} (expected: at least {}); the node refuses"
               + " submissions and does not store peers' transactions: free disk space",
-          usable,
+          free,
           reserve,
-          lowBytes);
-    } else if (low && !nowLow) {
-      log.info("enough disk space again: {} bytes are free beside {}", usable, reserve);
+          latest.neededBytes());
+    } else if (low && !isLow) {
+      log.info("enough disk space again: {} bytes are free beside {}", free, reserve);
     }
-    low = nowLow;
+    low = isLow;
+  }
+
+  private long missingBytes() {
+    return Files.exists(reserve) ? 0 : reserveBytes;
   }
 
   /** Whether the node must accept nothing new. Any thread. */
@@ -188,88 +136,44 @@ final class DiskRoom {
 
   /** Bytes to free while space is low. */
   long wantedBytes() {
-    return 2 * lowBytes + (Files.exists(reserve) ? 0 : reserveBytes);
+    return 2 * latest.neededBytes() + missingBytes();
   }
 
-  /** Whether the space is too small for a commit at this moment. */
+  /** Whether the last check found too little space for a commit. */
   boolean isTight() {
-    if (!low) {
-      return false;
-    }
-    try {
-      return space.usable() < headroom();
-    } catch (IOException gone) {
-      // The next commit detects and reports the problem.
-      return false;
-    }
+    return latest.freeBytes() < Math.min(HEADROOM_BYTES, latest.neededBytes() / 2);
   }
 
-  /** Checks whether this disk is full after SQLite ran out of space. */
+  /** Checks whether this disk is full after a write failed. */
   boolean isFull() {
     look();
     return low;
   }
 
-  /**
-   * Whether an error means that this disk is full. The file's own size limit has the same code, but
-   * does not concern the disk.
-   */
-  boolean isFull(SQLException failure) {
-    return Database.code(failure) == SQLiteErrorCode.SQLITE_FULL && isFull();
+  /** The answer to a body for which there is no space. */
+  Input refusal(Change.OfBody change) {
+    String detail =
+        "the disk is nearly full (" + latest.freeBytes() + " bytes are free); free disk space";
+    return new Input.SaveRefused(change, Report.Refusal.DISK_LOW, detail);
   }
 
-  /** The reason of a refusal. */
-  String words() {
-    return "the disk is nearly full (" + usable + " bytes are free); free disk space";
-  }
-
-  /**
-   * Makes space for entries to leave the outbox, which needs writes. Deletes the reserve, and
-   * empties a WAL that grew while another program read the file.
-   *
-   * @return whether there is more space than before
-   */
-  boolean free(QueueTables open) {
-    boolean isReleased = release();
-    return emptiedWal(open) || isReleased;
-  }
-
-  private static boolean emptiedWal(QueueTables open) {
+  /** Deletes the reserve, so that the outbox can drain. */
+  void release() {
     try {
-      return open.emptyWal();
-    } catch (SQLException stillFull) {
-      log.debug("the WAL could not be emptied", stillFull);
-      return false;
-    }
-  }
-
-  /**
-   * Deletes the reserve, so that the outbox can drain.
-   *
-   * @return whether there was one
-   */
-  boolean release() {
-    try {
-      boolean released = Files.deleteIfExists(reserve);
-      if (released) {
+      if (Files.deleteIfExists(reserve)) {
         log.warn(
             "disk full: deleted the reserve {} of {} bytes so that the outbox can drain; free"
                 + " disk space",
             reserve,
             reserveBytes);
       }
-      return released;
     } catch (IOException e) {
       log.error(
           "disk full: cannot delete the reserve {}: {}; free disk space", reserve, e.toString());
-      return false;
     }
   }
 
-  private void keepReserve() {
-    if (reserveBytes == 0 || Files.exists(reserve)) {
-      return;
-    }
+  private void writeReserve() {
     try (FileChannel file =
         FileChannel.open(reserve, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       // Written in full, because a sparse file reserves nothing.

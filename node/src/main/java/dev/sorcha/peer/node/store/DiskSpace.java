@@ -10,9 +10,4 @@ import java.nio.file.Path;
  * @param totalBytes size of the disk; 0 before the first check
  * @param neededBytes the node accepts nothing new below this value
  */
-public record DiskSpace(Path folder, long freeBytes, long totalBytes, long neededBytes) {
-
-  static DiskSpace unknown(Path folder) {
-    return new DiskSpace(folder, Long.MAX_VALUE, 0, 0);
-  }
-}
+public record DiskSpace(Path folder, long freeBytes, long totalBytes, long neededBytes) {}

@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.store;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
 import java.io.IOException;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,173 +11,106 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes waiting changes together, with one fsync or none: bodies to the log, and what an answer
- * promises of the outbox and the subscribers to the database.
+ * promises of the outbox and the subscribers to the database. Peers and chunks follow, because
+ * callers wait for the bodies.
  *
- * <p>After an I/O error both files are opened again, and the group is written once more.
+ * <p>After an I/O error log and database are opened again, and the group is written once more.
  *
  * <p>Used only by the store thread.
+ *
+ * @param committed receives new deliveries
  */
-final class GroupCommit {
+record GroupCommit(
+    StoreParts store, Retention retention, Rows rows, Consumer<List<Delivery>> committed) {
 
   private static final Logger log = LoggerFactory.getLogger(GroupCommit.class);
 
-  /** Where the results go. */
-  record Results(
-      Arrivals arrivals,
-      RecentBodies recent,
-      RecentChunks recentChunks,
-      Consumer<Input> sink,
-      Consumer<List<Delivery>> committed) {}
-
-  private final StoreConfig config;
-  private final QueueFile file;
-  private final TransactionLog transactions;
-  private final SequenceMark mark;
-  private final OutboxState outbox;
-  private final Retention retention;
-  private final Rows rows;
-  private final DiskRoom room;
-  private final Stages stages;
-  private final Refusals refusals;
-  private final Results results;
-
-  GroupCommit(
-      StoreConfig config,
-      QueueFile file,
-      TransactionLog transactions,
-      SequenceMark mark,
-      OutboxState outbox,
-      Retention retention,
-      Rows rows,
-      DiskRoom room,
-      Stages stages,
-      Refusals refusals,
-      Results results) {
-    this.config = config;
-    this.file = file;
-    this.transactions = transactions;
-    this.mark = mark;
-    this.outbox = outbox;
-    this.retention = retention;
-    this.rows = rows;
-    this.room = room;
-    this.stages = stages;
-    this.refusals = refusals;
-    this.results = results;
-  }
-
   /** Writes a group and the waiting edits, and answers all of them. */
-  void commit(List<Change> changes) throws InterruptedException {
+  void commit(List<Change> changes) {
     List<Change.OfBody> bodies = new ArrayList<>();
+    List<Runnable> later = new ArrayList<>();
     for (Change change : changes) {
       switch (change) {
+        case Change.OfPeers peers -> later.add(() -> PeersFile.save(store.peers, peers));
+        case Change.Large.Stage chunk -> later.add(() -> stage(chunk));
+        case Change.Large.Unstage(var id) -> later.add(() -> store.stages.leave(id));
         case Change.OfBody body -> bodies.add(body);
         // Of entries that an earlier group accepted: releases make room for these bodies.
-        case Change.Progress progress -> apply(progress);
+        case Change.Progress progress -> retention.released(store.outbox.apply(progress));
         case Change.OfOutbox letter -> {
           // The same bytes may be submitted again in this group.
-          write(List.copyOf(bodies), true);
+          write(bodies, true);
           bodies.clear();
-          apply(letter);
+          retention.released(store.outbox.apply(letter));
           rows.saveIfAsked();
         }
-        case Change.Large _, Change.OfPeers _ ->
-            throw new IllegalArgumentException("in another file: " + Refusals.inShort(change));
       }
     }
     write(bodies, true);
     rows.saveIfAsked();
+    later.forEach(Runnable::run);
   }
 
-  private void apply(Change.OfOutbox change) {
-    try {
-      retention.released(outbox.apply(change));
-    } catch (IOException e) {
-      log.error("cannot read the log: {}; check the disk", e.toString());
-    }
-  }
-
-  private void write(List<Change.OfBody> bodies, boolean mayRepeat) throws InterruptedException {
-    QueueTables open = file.tables();
-    if (bodies.isEmpty()) {
+  private void write(List<Change.OfBody> bodies, boolean mayRepeat) {
+    if (bodies.isEmpty() || !store.file.isOpen()) {
+      bodies.forEach(body -> refuse(body, store.file.failure()));
       return;
     }
-    if (open == null) {
-      refuse(bodies, file.failure());
-      return;
-    }
-    Group group =
-        new Group(
-            config, transactions, outbox, room, stages, results.recent(), results.recentChunks());
+    Group group = new Group(store);
+    List<Delivery> fresh = new ArrayList<>();
     try {
-      for (Change.OfBody body : bodies) {
-        group.apply(open, body);
+      for (LogRecord record : group.write(bodies)) {
+        retention.added(record);
+        if (!record.is(LogRecord.RETURNED)) {
+          fresh.add(record.delivery());
+        }
       }
-      if (!group.records().isEmpty()) {
-        mark.cover(group.records().getLast().place());
-      }
-      transactions.append(group.records(), group.isPromised());
     } catch (IOException e) {
       onFailure(bodies, mayRepeat, e);
       return;
-    } catch (SQLException e) {
-      QueueFile.Fault fault = QueueFile.undo(open, e);
-      if (fault == QueueFile.Fault.FILE) {
-        onFailure(bodies, mayRepeat, e);
-      } else {
-        refuse(bodies, fault.words(e));
-      }
-      return;
-    }
-    tell(group);
-  }
-
-  private void tell(Group group) {
-    group.written();
-    List<Delivery> fresh = new ArrayList<>();
-    for (LogRecord record : group.records()) {
-      retention.added(record);
-      if (!record.is(LogRecord.RETURNED)) {
-        fresh.add(record.delivery());
-      }
     }
     if (!fresh.isEmpty()) {
-      results.arrivals().advanceTo(fresh.getLast().sequence());
+      store.arrivals.advanceTo(fresh.getLast().sequence());
     }
-    boolean isFlushed = !transactions.isUnflushed();
-    group.answers(isFlushed).forEach(results.sink());
+    group.answer();
     if (!fresh.isEmpty()) {
-      results.committed().accept(fresh);
+      committed.accept(fresh);
     }
-    if (isFlushed) {
-      rows.flushed();
-    } else {
-      rows.times().unflushed(group.isUrgent());
-    }
+    rows.onAppend(bodies.stream().anyMatch(it -> it instanceof Change.Keep keep && keep.urgent()));
   }
 
-  private void onFailure(List<Change.OfBody> bodies, boolean mayRepeat, Exception failure)
-      throws InterruptedException {
-    room.look();
-    if (room.isLow()) {
+  private void onFailure(List<Change.OfBody> bodies, boolean mayRepeat, IOException failure) {
+    if (store.room.isFull()) {
       log.warn("cannot write to the log: {}", failure.toString());
     } else {
       log.error("I/O error in the log; the node opens it again: check the disk", failure);
     }
-    if (!file.reopen()) {
-      file.giveUp(failure);
-      refuse(bodies, file.failure());
-    } else if (mayRepeat && !room.isLow()) {
+    store.file.reopen(failure);
+    if (!store.file.isOpen() || (mayRepeat && !store.room.isLow())) {
       write(bodies, false);
     } else {
-      refuse(bodies, String.valueOf(failure.getMessage()));
+      bodies.forEach(body -> refuse(body, String.valueOf(failure.getMessage())));
     }
   }
 
-  /** Answers changes that are not written. */
-  void refuse(List<? extends Change> group, String detail) {
-    for (Change change : group) {
-      refusals.refuse(change, detail, file.tables() != null);
+  /** Writes a chunk that a peer sent. The commit of its body flushes it. */
+  private void stage(Change.Large.Stage change) {
+    if (store.room.isLow() || !store.file.isOpen()) {
+      refuse(change, store.file.failure());
+      return;
     }
+    try {
+      store.stages.write(store.stages.of(change.id()), change.place(), change.chunk());
+      store.sink.accept(new Input.Staged(change.id(), change.place()));
+    } catch (IOException e) {
+      store.room.look();
+      refuse(change, "its file cannot be written: " + e);
+    }
+  }
+
+  /** Answers a body that is not written. A lack of space is the reason if there is one. */
+  private void refuse(Change.OfBody body, String detail) {
+    boolean isFull = store.room.isLow() && store.file.isOpen();
+    store.sink.accept(isFull ? store.room.refusal(body) : new Input.SaveFailed(body, detail));
   }
 }

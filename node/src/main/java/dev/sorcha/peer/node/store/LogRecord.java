@@ -95,6 +95,11 @@ record LogRecord(
     return new Delivery(sequence, id, sizeBytes, at, from);
   }
 
+  /** This record as a body that came again after it was pruned. */
+  LogRecord returned(long firstSequence) {
+    return new LogRecord(flags | RETURNED, place, firstSequence, id, sizeBytes, at, from, content);
+  }
+
   /** This record without its body. */
   LogRecord gone() {
     return new LogRecord(flags | GONE, place, sequence, id, sizeBytes, at, from, new byte[0]);

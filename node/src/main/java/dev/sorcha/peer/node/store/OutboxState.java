@@ -2,16 +2,19 @@ package dev.sorcha.peer.node.store;
 
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.model.TxId;
-import java.sql.ResultSet;
+import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
@@ -33,6 +36,9 @@ final class OutboxState {
    */
   private static final int MOST = 1 << 16;
 
+  /** Most own transactions that a start returns to the outbox. Only a lost database has more. */
+  private static final int MOST_UNWRITTEN = 2 * Rows.MOST_AHEAD;
+
   private static final Logger log = LoggerFactory.getLogger(OutboxState.class);
 
   /** All entries and dead letters, with their sizes. */
@@ -50,17 +56,28 @@ final class OutboxState {
 
   private boolean isUrgent;
 
-  /** Reads the rows of the last run. */
-  void load(QueueTables open) throws SQLException {
-    try (Statement statement = open.connection().createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "SELECT unhex(tx_hash), size FROM transaction_queue"
-                    + " UNION ALL SELECT hash, size FROM dead_letters")) {
-      while (row.next()) {
-        count(TxId.ofDigest(row.getBytes(1)), row.getInt(2));
+  /** Reads the rows of the last run, and own transactions whose rows a crash prevented. */
+  void load(Connection on, LogCursor afterRows) throws SQLException, IOException {
+    String all =
+        "SELECT unhex(tx_hash), size FROM transaction_queue UNION ALL SELECT hash, size FROM"
+            + " dead_letters";
+    Sql.each(on, all, row -> count(TxId.ofDigest(row.getBytes(1)), row.getInt(2)));
+    Set<TxId> discarded =
+        Set.copyOf(
+            Sql.list(on, "SELECT hash FROM discarded", row -> TxId.ofDigest(row.getBytes(1))));
+    ArrayDeque<Delivery> unwritten = new ArrayDeque<>();
+    while (afterRows.next()) {
+      SegmentEntry entry = afterRows.entry();
+      boolean isSubmission =
+          entry.is(LogRecord.OWN) && !entry.is(LogRecord.RETURNED | LogRecord.GONE);
+      if (isSubmission && !has(entry.id()) && !discarded.contains(entry.id())) {
+        afterRows.head().ifPresent(head -> unwritten.add(head.delivery()));
+      }
+      if (unwritten.size() > MOST_UNWRITTEN) {
+        unwritten.remove();
       }
     }
+    unwritten.forEach(this::add);
   }
 
   private void count(TxId id, int sizeBytes) {
@@ -80,12 +97,13 @@ final class OutboxState {
    *
    * @return whether it had been discarded
    */
-  boolean takesBack(QueueTables open, Delivery discarded) throws SQLException {
-    boolean isTakenBack = open.takesBack(discarded);
-    if (isTakenBack) {
-      count(discarded.id(), discarded.sizeBytes());
+  boolean takesBack(QueueFile file, Delivery known) throws StoreException {
+    boolean wasDiscarded = file.query(on -> OutboxRows.isDiscarded(on, known.id()));
+    if (wasDiscarded) {
+      file.commit(true, on -> OutboxRows.takeBack(on, known));
+      count(known.id(), known.sizeBytes());
     }
-    return isTakenBack;
+    return wasDiscarded;
   }
 
   /** Whether a transaction waits for peers or is a dead letter: it must not be pruned. */
@@ -98,64 +116,30 @@ final class OutboxState {
     return bytes.get();
   }
 
-  /**
-   * Applies a change.
-   *
-   * @return the transactions that may be pruned from now on
-   */
+  /** Applies a change; returns the transactions that may be pruned afterwards. */
   List<TxId> apply(Change.OfOutbox change) {
+    Fresh entry = change instanceof Change.Progress progress ? fresh.get(progress.id()) : null;
+    if (entry != null) {
+      entry.changes().add(change);
+    } else if (!(change instanceof Change.Progress) || changes.size() < MOST) {
+      isUrgent |= !(change instanceof Change.Progress);
+      changes.add(change);
+    }
     return switch (change) {
       case Change.Release(var id) -> {
-        if (fresh.remove(id) == null) {
-          later(change);
-        }
+        fresh.remove(id);
         yield forget(List.of(id));
       }
-      case Change.Attempted attempted -> {
-        later(attempted.id(), attempted);
-        yield List.of();
-      }
-      case Change.Custody custody -> {
-        later(custody.id(), custody);
-        yield List.of();
-      }
-      case Change.Bury _, Change.Revive _ -> {
-        isUrgent = true;
-        changes.add(change);
-        yield List.of();
-      }
-      case Change.Discard discard -> {
-        isUrgent = true;
-        changes.add(change);
-        yield forget(discard.ids());
-      }
+      case Change.Discard discard -> forget(discard.ids());
+      case Change.Attempted _, Change.Custody _, Change.Bury _, Change.Revive _ -> List.of();
     };
   }
 
   private List<TxId> forget(List<TxId> ids) {
-    return ids.stream()
-        .filter(
-            id -> {
-              Optional<Integer> size = Optional.ofNullable(pending.remove(id));
-              bytes.addAndGet(-size.orElse(0));
-              return size.isPresent();
-            })
-        .toList();
-  }
-
-  private void later(TxId id, Change.OfOutbox change) {
-    Fresh entry = fresh.get(id);
-    if (entry == null) {
-      later(change);
-    } else {
-      entry.changes().add(change);
+    for (TxId id : ids) {
+      bytes.addAndGet(-Objects.requireNonNullElse(pending.remove(id), 0));
     }
-  }
-
-  private void later(Change.OfOutbox change) {
-    if (changes.size() < MOST) {
-      changes.add(change);
-    }
+    return ids;
   }
 
   /** Whether a change must be on disk soon. */
@@ -172,25 +156,19 @@ final class OutboxState {
    * Writes all changes within the open transaction; {@link #written} must follow its commit. A row
    * that the database refuses does not stop the others.
    */
-  void write(QueueTables open) throws SQLException {
-    open.add(fresh.values().stream().map(Fresh::accepted));
-    for (Fresh entry : fresh.values()) {
-      write(open, entry.changes());
-    }
-    write(open, changes);
-  }
-
-  private static void write(QueueTables open, List<Change.OfOutbox> changes) throws SQLException {
-    for (Change.OfOutbox change : changes) {
+  void write(Connection on) throws SQLException {
+    OutboxRows.add(on, fresh.values().stream().map(Fresh::accepted).toList());
+    Stream<Change.OfOutbox> ofFresh = fresh.values().stream().flatMap(it -> it.changes().stream());
+    for (Change.OfOutbox change : Stream.concat(ofFresh, changes.stream()).toList()) {
       try {
-        open.apply(change);
+        OutboxRows.apply(on, change);
       } catch (SQLException e) {
-        if (Database.code(e) != SQLiteErrorCode.SQLITE_CONSTRAINT
-            && Database.code(e) != SQLiteErrorCode.SQLITE_MISMATCH) {
+        SQLiteErrorCode code = Database.code(e);
+        if (code != SQLiteErrorCode.SQLITE_CONSTRAINT && code != SQLiteErrorCode.SQLITE_MISMATCH) {
           throw e;
         }
         // Harmless: the next start announces the entry again, or has the dead letter again.
-        log.warn("cannot save {}: {}", Refusals.inShort(change), e.getMessage());
+        log.warn("cannot save {}: {}", Writer.inShort(change), e.getMessage());
       }
     }
   }

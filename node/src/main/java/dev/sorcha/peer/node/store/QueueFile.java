@@ -7,13 +7,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.sqlite.SQLiteErrorCode;
 
 /**
- * The database of the store, opened for writing, and its recovery after an error. The log is
+ * The writing connection to {@code tx_queue.db}, and its recovery after an error. The log is
  * recovered with it: both are on the same disk.
  *
  * <pre>
@@ -21,7 +21,7 @@ import org.sqlite.SQLiteErrorCode;
  *                          └─failed──► STORAGE_FAILED: retries after 1 s, 2 s, ... 60 s ──► OPEN
  * </pre>
  *
- * <p>Used only by the store thread, except {@link #isFailed}.
+ * <p>Used only by the store thread, except {@link #isOpen} and {@link #displaced}.
  */
 final class QueueFile implements AutoCloseable {
 
@@ -35,190 +35,194 @@ final class QueueFile implements AutoCloseable {
     Connection reopenWriter() throws StoreException;
   }
 
-  /** The cause of an exception. */
-  enum Fault {
-    /** One of the changes is invalid or does not fit. The connection remains usable. */
-    CHANGE,
-    /** Another program holds the file. */
-    BUSY,
-    /** The file or the disk has failed. */
-    FILE;
-
-    /** The reason in the answer to a failed save. */
-    String words(SQLException cause) {
-      String words = String.valueOf(cause.getMessage());
-      return this == BUSY ? "another program holds the file: " + words : words;
-    }
-  }
-
   private static final int REOPENS = 3;
-  private static final Duration REOPEN_PAUSE = Duration.ofMillis(100);
-  private static final Duration LEAST_BACK_OFF = Duration.ofSeconds(1);
-  private static final Duration MOST_BACK_OFF = Duration.ofSeconds(60);
+  private static final long REOPEN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int MOST_BACK_OFF_SECONDS = 60;
+
+  /** Time between two checks of the disk. A fast disk writes less than is kept free. A guess. */
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
   private static final Logger log = LoggerFactory.getLogger(QueueFile.class);
 
   private final Source source;
   private final HeldPlace place;
   private final TransactionLog transactions;
-  private @Nullable QueueTables tables;
-  private long reopenAtNanos;
-  private Duration backOff = LEAST_BACK_OFF;
-  private String failure = "";
-  private volatile boolean failed;
-  private long lookAtNanos = System.nanoTime();
+  private final DiskRoom room;
+  private @Nullable Connection connection;
+  private int backOffSeconds;
+
+  /** The time of the next check of an open file, or of the next retry of a failed one. */
+  private long dueNanos = System.nanoTime();
+
+  private volatile String failure = "";
   private volatile Optional<Path> displaced = Optional.empty();
 
   /**
-   * Takes over the tables.
+   * Takes over the connection.
    *
-   * @param source opens later connections
    * @param place detects whether the file is still this node's
-   * @param transactions the log, which is opened again together with the database
    */
-  QueueFile(QueueTables opened, Source source, HeldPlace place, TransactionLog transactions) {
-    this.tables = opened;
+  QueueFile(
+      Connection opened,
+      Source source,
+      HeldPlace place,
+      TransactionLog transactions,
+      DiskRoom room) {
+    this.connection = opened;
     this.source = source;
     this.place = place;
     this.transactions = transactions;
+    this.room = room;
   }
 
-  /** The open tables; null while the file is closed, and new ones after it was reopened. */
-  @Nullable QueueTables tables() {
-    return tables;
+  /** False while the file cannot be reopened. */
+  boolean isOpen() {
+    return failure.isEmpty();
   }
 
-  /** Whether the file could not be reopened. Any thread. */
-  boolean isFailed() {
-    return failed;
+  /** The reason why the file is not open. */
+  String failure() {
+    return failure;
   }
 
-  /** The path that was deleted or replaced since the start, if any. Any thread. */
+  /** The path that was deleted or replaced since the start, if any. */
   Optional<Path> displaced() {
     return displaced;
   }
 
-  /** Closes the file if its folder was deleted or replaced, because later writes would be lost. */
-  void look() {
-    long now = System.nanoTime();
-    if (tables == null || now - lookAtNanos < 0) {
-      return;
+  /** Runs statements in one transaction; see {@link #query} for errors. */
+  void commit(boolean flushes, Sql.Work work) throws StoreException {
+    query(
+        on -> {
+          Sql.commit(on, flushes, work);
+          return true;
+        });
+  }
+
+  /**
+   * Runs statements.
+   *
+   * @throws StoreException after the file was reopened or space was freed, if the error needs that
+   */
+  <T> T query(Sql.Query<T> query) throws StoreException {
+    if (connection == null) {
+      throw new StoreException(failure);
     }
-    lookAtNanos = now + DiskRoom.LOOK.toNanos();
-    if (isDisplaced()) {
-      giveUp(displacement());
+    try {
+      return query.on(connection);
+    } catch (SQLException e) {
+      String detail = String.valueOf(e.getMessage());
+      switch (Database.code(e)) {
+        case SQLITE_CONSTRAINT, SQLITE_TOOBIG, SQLITE_MISMATCH -> {}
+        case SQLITE_FULL -> {
+          // The file's own size limit has the same code. Entries need writes to leave the outbox.
+          if (room.isFull()) {
+            room.release();
+            emptyWal();
+          }
+        }
+        case SQLITE_BUSY, SQLITE_LOCKED -> {
+          log.warn("another program holds the database: {}", detail);
+          detail = "another program holds the database; try again";
+        }
+        default -> {
+          log.error("I/O error in the database; the node opens it again: check the disk", e);
+          reopen(e);
+        }
+      }
+      throw new StoreException(detail, e);
     }
   }
 
-  /** Checks whether a path of the file was deleted or replaced. */
-  boolean isDisplaced() {
+  /** Copies the WAL into the file and truncates it, unless another program reads an older state. */
+  private void emptyWal() {
+    try {
+      Sql.Row<Boolean> isCopied =
+          row -> row.getLong("log") > 0 && row.getLong("checkpointed") >= row.getLong("log");
+      if (connection != null
+          && Sql.first(connection, "PRAGMA wal_checkpoint(PASSIVE)", isCopied).orElse(false)) {
+        Sql.execute(connection, "PRAGMA wal_checkpoint(TRUNCATE)");
+        room.look();
+      }
+    } catch (SQLException stillFull) {
+      log.debug("the WAL could not be emptied", stillFull);
+    }
+  }
+
+  /**
+   * Checks the place and the free space of an open file, or retries a failed one, if that is due.
+   */
+  void look() {
+    if (!untilDue().isZero()) {
+      return;
+    }
+    dueNanos = System.nanoTime() + LOOK_NANOS;
+    if (!isOpen() && !reopened("after " + backOffSeconds + " s")) {
+      backOff(Math.min(2 * backOffSeconds, MOST_BACK_OFF_SECONDS));
+    } else if (isDisplaced()) {
+      // Later writes would be lost.
+      giveUp(displacement());
+    } else {
+      room.look();
+      if (room.isTight()) {
+        emptyWal();
+      }
+    }
+  }
+
+  /** The time until {@link #look} does something. */
+  Duration untilDue() {
+    return Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime()));
+  }
+
+  private boolean isDisplaced() {
     displaced = place.lost();
     return displaced.isPresent();
   }
 
   private String displacement() {
-    return displaced.map(Path::toString).orElse("")
-        + " was deleted or replaced while this node runs";
+    return displaced.orElseThrow() + " was deleted or replaced while this node runs";
   }
 
-  /** Why saves fail while the file is closed. */
-  String failure() {
-    return failure;
-  }
-
-  /** Rolls back the open transaction, unless the file must be reopened. */
-  static Fault undo(QueueTables open, SQLException failure) {
-    SQLiteErrorCode code = Database.code(failure);
-    Fault fault =
-        switch (code) {
-          // A smaller change, or one that frees space, may still succeed.
-          case SQLITE_CONSTRAINT, SQLITE_TOOBIG, SQLITE_MISMATCH, SQLITE_FULL -> Fault.CHANGE;
-          case SQLITE_BUSY, SQLITE_LOCKED -> Fault.BUSY;
-          default -> Fault.FILE;
-        };
-    if (fault != Fault.FILE) {
-      try {
-        open.rollback();
-      } catch (SQLException notEvenThat) {
-        failure.addSuppressed(notEvenThat);
-        return Database.code(notEvenThat) == SQLiteErrorCode.SQLITE_BUSY ? fault : Fault.FILE;
-      }
-    }
-    return fault;
-  }
-
-  /** Handles a {@link Fault#FILE}. */
-  void reopenOrGiveUp(Exception cause) throws InterruptedException {
-    if (!reopen()) {
-      giveUp(cause);
-    }
-  }
-
-  /** Closes and reopens the file; returns whether that succeeded. */
-  boolean reopen() throws InterruptedException {
+  /** Opens database and log again after an I/O error. If that fails, {@link #look} retries. */
+  void reopen(Exception cause) {
     close();
-    for (int attempt = 1; attempt <= REOPENS; attempt++) {
-      if (attempt > 1) {
-        TimeUnit.MILLISECONDS.sleep(REOPEN_PAUSE.toMillis());
+    for (int attempt = 1; !reopened("attempt " + attempt + " of " + REOPENS); attempt++) {
+      if (attempt == REOPENS) {
+        giveUp(String.valueOf(cause.getMessage()));
+        return;
       }
-      if (reopened("attempt " + attempt + " of " + REOPENS)) {
-        return true;
-      }
+      LockSupport.parkNanos(REOPEN_PAUSE_NANOS);
     }
-    return false;
-  }
-
-  /** Closes the file until {@link #retry} opens it. */
-  void giveUp(Exception cause) {
-    giveUp(String.valueOf(cause.getMessage()));
   }
 
   private void giveUp(String cause) {
     close();
-    failed = true;
     failure = "the store has failed (" + cause + "); the node retries";
-    reopenAtNanos = System.nanoTime() + backOff.toNanos();
+    backOff(1);
     log.error(
         "STORAGE_FAILED: {}; every save fails until the node can reopen the database: check the"
             + " disk",
         cause);
   }
 
-  /** The time until {@link #retry} tries again after a failure. */
-  Duration untilRetry() {
-    return Duration.ofNanos(Math.max(0, reopenAtNanos - System.nanoTime()));
-  }
-
-  /** Tries to reopen a failed file, if that is due. */
-  void retry() {
-    if (!failed || !untilRetry().isZero()) {
-      return;
-    }
-    if (reopened("after " + backOff)) {
-      failed = false;
-      backOff = LEAST_BACK_OFF;
-    } else {
-      Duration doubled = backOff.multipliedBy(2);
-      backOff = doubled.compareTo(MOST_BACK_OFF) < 0 ? doubled : MOST_BACK_OFF;
-      reopenAtNanos = System.nanoTime() + backOff.toNanos();
-    }
+  private void backOff(int seconds) {
+    backOffSeconds = seconds;
+    dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
   }
 
   private boolean reopened(String attempt) {
-    Connection connection = null;
     try {
       if (isDisplaced()) {
         throw new StoreException(displacement());
       }
       connection = source.reopenWriter();
-      QueueTables open = new QueueTables(connection);
       transactions.recover();
-      connection = null;
-      tables = open;
+      failure = "";
       log.warn("the transaction store is open again ({}) and passed quick_check", attempt);
       return true;
-    } catch (StoreException | SQLException | IOException e) {
+    } catch (StoreException | IOException e) {
       log.error("cannot reopen the transaction store ({}): {}", attempt, e.getMessage());
-      DiskFiles.close(connection);
       close();
       return false;
     }
@@ -226,10 +230,7 @@ final class QueueFile implements AutoCloseable {
 
   @Override
   public void close() {
-    QueueTables open = tables;
-    tables = null;
-    if (open != null) {
-      open.close();
-    }
+    DiskFiles.close(connection);
+    connection = null;
   }
 }

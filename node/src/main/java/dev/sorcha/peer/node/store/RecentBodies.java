@@ -37,13 +37,9 @@ final class RecentBodies {
     if (bodies.putIfAbsent(committed.id(), new Recent(sequence, committed)) == null) {
       bytes += committed.size();
       while (bytes > MAX_BYTES || bodies.size() > MOST) {
-        dropOldest();
+        bytes -= bodies.pollFirstEntry().getValue().transaction().size();
       }
     }
-  }
-
-  private void dropOldest() {
-    bytes -= bodies.pollFirstEntry().getValue().transaction().size();
   }
 
   /** Finds a body; empty also if bodies of its age may have been pruned. */

@@ -3,12 +3,14 @@ package dev.sorcha.peer.node.store;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which bodies and IDs to prune, and moves the {@link Horizon}: bodies by size, number and
@@ -20,119 +22,87 @@ import java.util.function.LongSupplier;
  */
 final class Retention {
 
-  /**
-   * Pruning continues this fraction below a limit, so that the next group does not trigger it
-   * again.
-   */
+  /** Pruning continues this fraction below a limit, so that the next group does not trigger it. */
   private static final int PRUNE_PART = 64;
 
   /** Most records to pass at a time: more than a group may add, so that pruning keeps up. */
   private static final int BATCH = 4_096;
 
-  /**
-   * Most periods of suspected partitions to distinguish; beyond that, the two oldest are merged. A
-   * guess.
-   */
+  /** Most suspected partitions to distinguish; beyond that, the two oldest are merged. A guess. */
   private static final int MOST_PARTITIONS = 8;
 
-  /** A subscriber whose unacknowledged transactions are pruned. */
-  record Suspension(String name, long after, long through) {}
+  private static final Logger log = LoggerFactory.getLogger(Retention.class);
 
   private record Limits(Keep peers, Keep own) {}
 
-  /** The unit in which a step counts until it has pruned enough. */
-  private enum Unit {
-    RECORDS,
-    BYTES
+  /** The marks that a step moves. */
+  private record Kind(boolean ids, boolean own, boolean peers) {
+    static final Kind IDS = new Kind(true, true, true);
+    static final Kind BODIES = new Kind(false, true, true);
+    static final Kind OWN = new Kind(false, true, false);
+    static final Kind PEERS = new Kind(false, false, true);
+
+    long from(Horizon.Marks marks) {
+      return ids
+          ? marks.ids()
+          : Math.min(own ? marks.own() : Long.MAX_VALUE, peers ? marks.peers() : Long.MAX_VALUE);
+    }
   }
 
-  /** The records that a step may prune. */
-  private enum What {
-    OWN_BODIES,
-    PEERS_BODIES,
-    BODIES,
-    IDS
-  }
-
-  private final StoreConfig config;
-  private final TransactionLog log;
+  private final StoreParts store;
   private final Horizon horizon;
-  private final OutboxState outbox;
-  private final Arrivals arrivals;
-  private final DiskRoom room;
-  private final Stages stages;
-  private final Consumer<Input> sink;
-  private final LongSupplier nanos;
-  private final Ages peers;
-  private final Ages own;
+  private final Ages peers = new Ages();
+  private final Ages own = new Ages();
 
   private volatile LogSums sums = LogSums.NONE;
-  private boolean toGoalRows;
-  private boolean toGoalBytes;
-  private boolean expiring;
-
-  /** Another thread writes it. */
+  private volatile int suspended;
   private volatile Limits limits;
-
-  /** Whether a partition is suspected. Another thread writes it. */
   private volatile boolean partition;
-
   private long partitionAfter = -1;
 
-  /**
-   * @param nanos a monotonic clock
-   */
-  Retention(
-      StoreConfig config,
-      TransactionLog log,
-      Horizon horizon,
-      OutboxState outbox,
-      Arrivals arrivals,
-      DiskRoom room,
-      Stages stages,
-      Consumer<Input> sink,
-      LongSupplier nanos) {
-    this.config = config;
-    this.log = log;
-    this.horizon = horizon;
-    this.outbox = outbox;
-    this.arrivals = arrivals;
-    this.room = room;
-    this.stages = stages;
-    this.sink = sink;
-    this.nanos = nanos;
-    this.limits = new Limits(config.peers(), config.own());
-    this.peers = new Ages(config.peers().age());
-    this.own = new Ages(config.own().age());
+  /** Whether the last step ended before its goal. */
+  private boolean isBusy;
+
+  /** Whether pruning for the limits of all IDs, or of all bytes, is on the way to its goal. */
+  private boolean toGoalRows;
+
+  private boolean toGoalBytes;
+
+  Retention(StoreParts store) {
+    this.store = store;
+    this.horizon = store.horizon;
+    this.limits = new Limits(store.config.peers(), store.config.own());
   }
 
   /** Sums what the log has, and spares pending transactions behind the marks. */
-  void load() throws IOException {
-    Horizon.Marks marks = horizon.marks();
-    long reached = Math.max(marks.ids(), Math.max(marks.own(), marks.peers()));
-    for (Map.Entry<Long, LogPart> part : log.reads().parts().entrySet()) {
-      if (part.getKey() > reached
-          && part.getValue() instanceof Segment whole
-          && whole.sums().large() == 0) {
-        sums = sums.plus(whole.sums());
-      } else {
-        for (LogCursor at = new LogCursor(part.getValue(), part.getKey() - 1); at.next(); ) {
-          load(at);
+  void load() throws StoreException {
+    store.file.query(this::countSuspended);
+    long reached = Math.max(horizon.marks().own(), horizon.marks().peers());
+    try {
+      for (Map.Entry<Long, LogPart> part : store.log.reads().parts().entrySet()) {
+        if (part.getKey() > reached
+            && part.getValue() instanceof Segment whole
+            && whole.sums().large() == 0) {
+          sums = sums.plus(whole.sums());
+        } else {
+          load(new LogCursor(part.getValue(), part.getKey() - 1));
         }
       }
+    } catch (IOException e) {
+      throw StoreException.unreadable("the log", e);
     }
   }
 
   private void load(LogCursor at) throws IOException {
-    SegmentEntry entry = at.entry();
-    if (outbox.has(entry.id())) {
-      horizon.spare(entry);
-    }
-    sums = sums.plusId(entry, horizon.hasId(entry) ? 1 : 0);
-    if (horizon.hasBody(entry)) {
-      sums = sums.plusBody(entry, 1);
-      if (entry.is(LogRecord.LARGE)) {
-        at.read().ifPresent(record -> stages.use(record.stage()));
+    while (at.next()) {
+      SegmentEntry entry = at.entry();
+      if (store.outbox.has(entry.id())) {
+        horizon.spare(entry);
+      }
+      sums = sums.plusId(entry, horizon.hasId(entry) ? 1 : 0);
+      sums = sums.plusBody(entry, horizon.hasBody(entry) ? 1 : 0);
+      if (entry.is(LogRecord.LARGE) && horizon.hasBody(entry)) {
+        at.read().ifPresent(record -> store.stages.use(record.stage()));
       }
     }
   }
@@ -142,40 +112,17 @@ final class Retention {
     return sums;
   }
 
-  /** Counts a new record. */
-  void added(LogRecord record) {
-    sums = sums.plus(SegmentEntry.of(record, 0));
+  /** Number of suspended subscribers. Any thread. */
+  int suspended() {
+    return suspended;
   }
 
-  /** Prunes released transactions that only the outbox kept. */
-  void released(List<TxId> ids) throws IOException {
-    for (TxId id : ids) {
-      SegmentEntry entry = horizon.drop(id).orElse(null);
-      if (entry != null && !horizon.hasBody(entry)) {
-        arrivals.prunedThrough(entry.place());
-        prunedBody(entry);
-        if (!horizon.hasId(entry)) {
-          sums = sums.plusId(entry, -1);
-        }
-      }
-    }
+  int countSuspended(Connection on) throws SQLException {
+    suspended = SubscriberRows.suspended(on);
+    return suspended;
   }
 
-  private void prunedBody(SegmentEntry entry) throws IOException {
-    if (!entry.is(LogRecord.GONE)) {
-      sums = sums.plusBody(entry, -1);
-      // Looked up again, because compaction moves records within their file.
-      LogCursor at = log.reads().after(entry.place() - 1);
-      if (entry.is(LogRecord.LARGE) && at.next() && at.entry().place() == entry.place()) {
-        at.read().ifPresent(record -> stages.release(record.stage()));
-      }
-    }
-  }
-
-  /**
-   * Sets whether a partition is suspected: bodies that arrive during one are kept for longer. Any
-   * thread.
-   */
+  /** Sets whether a partition is suspected: its bodies are kept for longer. Any thread. */
   void partition(boolean suspected) {
     partition = suspected;
   }
@@ -185,193 +132,154 @@ final class Retention {
     limits = new Limits(peersBodies, ownBodies);
   }
 
+  /** Counts a new record. */
+  void added(LogRecord record) {
+    sums = sums.plus(SegmentEntry.of(record, 0));
+  }
+
+  /** Prunes released transactions that only the outbox kept. */
+  void released(List<TxId> ids) {
+    for (TxId id : ids) {
+      SegmentEntry entry = horizon.drop(id).orElse(null);
+      if (entry != null && !horizon.hasBody(entry)) {
+        store.arrivals.prunedThrough(entry.place());
+        forget(entry, !entry.is(LogRecord.GONE), !horizon.hasId(entry));
+      }
+    }
+  }
+
+  private void forget(SegmentEntry entry, boolean body, boolean id) {
+    sums = sums.plusBody(entry, body ? -1 : 0).plusId(entry, id ? -1 : 0);
+    if (body && entry.is(LogRecord.LARGE)) {
+      try {
+        // Looked up again, because compaction moves records within their file.
+        LogCursor at = store.log.reads().after(entry.place() - 1);
+        if (at.next() && at.entry().place() == entry.place()) {
+          at.read().ifPresent(record -> store.stages.release(record.stage()));
+        }
+      } catch (IOException e) {
+        log.error("cannot read the log: {}; check the disk", e.toString());
+      }
+    }
+  }
+
   /** Whether another batch is due at once. */
   boolean isBusy() {
-    return toGoalRows || toGoalBytes || expiring;
+    return isBusy;
   }
 
-  /** Delays pruning after an error. */
-  void rest() {
-    toGoalRows = false;
-    toGoalBytes = false;
-    expiring = false;
+  /** Prunes one batch, if any is due. */
+  void prune() {
+    isBusy = false;
+    try {
+      if (store.file.isOpen()) {
+        step();
+      }
+    } catch (IOException | StoreException e) {
+      isBusy = false;
+      log.error(
+          "cannot prune old transactions: {}; the node retries: check the disk", e.toString());
+    }
   }
 
-  /**
-   * Prunes one batch, if any is due.
-   *
-   * @return whether a subscriber was suspended
-   */
-  boolean prune(QueueTables open) throws SQLException, IOException {
-    long nowNanos = nanos.getAsLong();
-    Limits now = limits;
-    peers.limit(now.peers().age());
-    own.limit(now.own().age());
-    peers.note(log.last(), nowNanos);
-    own.note(log.last(), nowNanos);
+  private void step() throws IOException, StoreException {
+    Limits keep = limits;
+    long now = store.nanos.getAsLong();
+    long peersExpired = peers.expiredThrough(keep.peers().age(), store.log.last(), now);
+    long ownExpired = own.expiredThrough(keep.own().age(), store.log.last(), now);
     lookAtPartition();
-    toGoalRows = sums.ids() > (toGoalRows ? goalRows() : config.maxRows());
-    toGoalBytes = room.isLow() || sums.bytes() > (toGoalBytes ? goalBytes() : config.maxBytes());
-    if (toGoalRows) {
-      return pass(open, What.IDS, Long.MAX_VALUE, sums.ids() - goalRows(), Unit.RECORDS);
+    long overRows = over(sums.ids(), store.config.maxRows(), toGoalRows);
+    long overBytes =
+        store.room.isLow()
+            ? store.room.wantedBytes()
+            : over(sums.bytes(), store.config.maxBytes(), toGoalBytes);
+    toGoalRows = overRows > 0 && pass(Kind.IDS, Long.MAX_VALUE, overRows, _ -> 1);
+    toGoalBytes =
+        overRows == 0
+            && overBytes > 0
+            && pass(Kind.BODIES, Long.MAX_VALUE, overBytes, SegmentEntry::sizeBytes);
+    if (!toGoalRows && !toGoalBytes) {
+      fit(Kind.PEERS, keep.peers(), sums.peers(), sums.peerBytes(), peersExpired);
+      fit(Kind.OWN, keep.own(), sums.own(), sums.ownBytes(), ownExpired);
     }
-    if (toGoalBytes) {
-      return pass(open, What.BODIES, Long.MAX_VALUE, sums.bytes() - goalBytes(), Unit.BYTES);
-    }
-    LogSums all = sums;
-    return fit(open, What.PEERS_BODIES, now.peers(), all.peers(), all.peerBytes())
-        || fit(open, What.OWN_BODIES, now.own(), all.own(), all.ownBytes())
-        || expire(open, nowNanos);
   }
 
-  /** Prunes bodies of one kind above its limits; returns whether a subscriber was suspended. */
-  private boolean fit(QueueTables open, What what, Keep keep, long count, long bytes)
-      throws SQLException, IOException {
+  /** The amount to prune for a limit; 0 for none. */
+  private static long over(long used, long limit, boolean hasBegun) {
+    return used > limit || hasBegun ? Math.max(0, used - limit + limit / PRUNE_PART) : 0;
+  }
+
+  /** Prunes bodies of one kind above its limits of number, size and age. */
+  private void fit(Kind kind, Keep keep, long count, long bytes, long expired)
+      throws IOException, StoreException {
     if (count > keep.count()) {
-      long over = count - keep.count() + keep.count() / PRUNE_PART;
-      return pass(open, what, Long.MAX_VALUE, over, Unit.RECORDS);
+      pass(kind, Long.MAX_VALUE, over(count, keep.count(), true), _ -> 1);
+    } else if (bytes > keep.bytes()) {
+      pass(kind, Long.MAX_VALUE, over(bytes, keep.bytes(), true), SegmentEntry::sizeBytes);
     }
-    if (bytes > keep.bytes()) {
-      long over = bytes - keep.bytes() + keep.bytes() / PRUNE_PART;
-      return pass(open, what, Long.MAX_VALUE, over, Unit.BYTES);
+    if (!partition && expired > kind.from(horizon.marks())) {
+      pass(kind, Math.min(expired, store.file.query(SubscriberRows::neededAfter)), 1, _ -> 0);
     }
-    return false;
-  }
-
-  private long goalRows() {
-    return config.maxRows() - config.maxRows() / PRUNE_PART;
-  }
-
-  private long goalBytes() {
-    return room.isLow()
-        ? Math.max(0, sums.bytes() - room.wantedBytes())
-        : config.maxBytes() - config.maxBytes() / PRUNE_PART;
-  }
-
-  private boolean expire(QueueTables open, long now) throws SQLException, IOException {
-    expiring = false;
-    Horizon.Marks marks = horizon.marks();
-    long peersExpired = peers.expiredThrough(now);
-    long ownExpired = own.expiredThrough(now);
-    if (partition || (peersExpired <= marks.peers() && ownExpired <= marks.own())) {
-      return false;
-    }
-    long needed = open.neededAfter();
-    if (Math.min(peersExpired, needed) > marks.peers()) {
-      return pass(
-          open, What.PEERS_BODIES, Math.min(peersExpired, needed), Long.MAX_VALUE, Unit.BYTES);
-    }
-    return Math.min(ownExpired, needed) > marks.own()
-        && pass(open, What.OWN_BODIES, Math.min(ownExpired, needed), Long.MAX_VALUE, Unit.BYTES);
   }
 
   /**
-   * Moves marks forward until enough is pruned, or a batch has passed.
+   * Moves marks forward until the pruned records weigh enough, or a batch has passed.
    *
-   * @param enough records or bytes to prune
-   * @return whether a subscriber was suspended
+   * @return whether something was pruned; otherwise only pending transactions were left
    */
-  private boolean pass(QueueTables open, What what, long through, long enough, Unit unit)
-      throws SQLException, IOException {
+  private boolean pass(Kind kind, long through, long enough, ToLongFunction<SegmentEntry> weight)
+      throws IOException, StoreException {
     Horizon.Marks marks = horizon.marks();
-    Pass pass = new Pass(what, marks, enough, unit);
-    long from =
-        switch (what) {
-          case OWN_BODIES -> marks.own();
-          case PEERS_BODIES -> marks.peers();
-          case BODIES -> Math.min(marks.own(), marks.peers());
-          case IDS -> marks.ids();
-        };
-    long end = Math.min(through, log.last());
-    LogCursor at = log.reads().after(from);
-    while (at.next() && at.entry().place() <= end && pass.visit(at.entry())) {}
-    long reached = pass.isCut ? pass.reached : end;
-    List<Suspension> suspended = List.of();
-    if (!pass.pruned.isEmpty()) {
-      long last = pass.pruned.getLast().place();
-      // Before the marks move, so that no reader skips transactions without learning of it.
-      arrivals.prunedThrough(last);
-      suspended = open.suspend(last);
-    }
-    for (SegmentEntry entry : pass.pruned) {
-      if (horizon.hasBody(entry)) {
-        prunedBody(entry);
-      }
-      if (what == What.IDS) {
-        sums = sums.plusId(entry, -1);
+    long reached = Math.min(through, store.log.last());
+    List<SegmentEntry> pruned = new ArrayList<>();
+    long amount = 0;
+    LogCursor at = store.log.reads().after(kind.from(marks));
+    for (int passed = 0;
+        kind.from(marks) < reached && at.next() && at.entry().place() <= reached;
+        passed++) {
+      SegmentEntry entry = at.entry();
+      boolean isMeant =
+          kind.ids()
+              || (horizon.hasBody(entry) && (marks.countsAsOwn(entry) ? kind.own() : kind.peers()));
+      if (passed == BATCH || amount >= enough) {
+        reached = entry.place() - 1;
+        isBusy = true;
+        break;
+      } else if (isMeant && store.outbox.has(entry.id())) {
+        horizon.spare(entry);
+      } else if (isMeant) {
+        pruned.add(entry);
+        amount += weight.applyAsLong(entry);
       }
     }
+    List<Input.Suspended> gaps = pruned.isEmpty() ? List.of() : suspend(pruned.getLast().place());
+    pruned.forEach(entry -> forget(entry, horizon.hasBody(entry), kind.ids()));
     horizon.move(
-        switch (what) {
-          case OWN_BODIES -> marks.through(0, reached, 0);
-          case PEERS_BODIES -> marks.through(0, 0, reached);
-          case BODIES -> marks.through(0, reached, reached);
-          case IDS -> marks.through(reached, 0, 0);
-        });
-    expiring = pass.isCut;
-    // Only pending transactions may be left.
-    toGoalRows &= !pass.pruned.isEmpty();
-    toGoalBytes &= !pass.pruned.isEmpty();
-    suspended.forEach(
-        gap -> sink.accept(new Input.Suspended(gap.name(), gap.after(), gap.through())));
-    return !suspended.isEmpty();
+        marks.through(
+            kind.ids() ? reached : 0, kind.own() ? reached : 0, kind.peers() ? reached : 0));
+    gaps.forEach(store.sink);
+    return !pruned.isEmpty();
   }
 
-  /** One step through the log. */
-  private final class Pass {
-    private final What what;
-    private final Horizon.Marks marks;
-    private final long enough;
-    private final Unit unit;
-    private final List<SegmentEntry> pruned = new ArrayList<>();
-    private int passed;
-    private long amount;
-    private long reached;
-    private boolean isCut;
-
-    Pass(What what, Horizon.Marks marks, long enough, Unit unit) {
-      this.unit = unit;
-      this.what = what;
-      this.marks = marks;
-      this.enough = enough;
+  /** Runs before the marks move, so that no reader skips transactions without learning of it. */
+  private List<Input.Suspended> suspend(long through) throws StoreException {
+    store.arrivals.prunedThrough(through);
+    List<Input.Suspended> gaps = new ArrayList<>();
+    if (store.file.query(on -> SubscriberRows.isAnyBehind(on, through))) {
+      store.file.commit(true, on -> gaps.addAll(SubscriberRows.suspend(on, through)));
+      store.file.query(this::countSuspended);
     }
-
-    boolean visit(SegmentEntry entry) {
-      if (passed >= BATCH || amount >= enough) {
-        isCut = true;
-        return false;
-      }
-      passed++;
-      reached = entry.place();
-      if (isMeant(entry)) {
-        if (outbox.has(entry.id())) {
-          horizon.spare(entry);
-        } else {
-          pruned.add(entry);
-          amount += unit == Unit.RECORDS ? 1 : entry.sizeBytes();
-        }
-      }
-      return true;
-    }
-
-    private boolean isMeant(SegmentEntry entry) {
-      return switch (what) {
-        case OWN_BODIES -> marks.countsAsOwn(entry) && horizon.hasBody(entry);
-        case PEERS_BODIES -> !marks.countsAsOwn(entry) && horizon.hasBody(entry);
-        case BODIES -> horizon.hasBody(entry);
-        case IDS -> true;
-      };
-    }
+    return gaps;
   }
 
   private void lookAtPartition() {
     if (partition && partitionAfter < 0) {
-      partitionAfter = log.last();
+      partitionAfter = store.log.last();
     } else if (!partition && partitionAfter >= 0) {
       Horizon.Marks marks = horizon.marks();
       List<Horizon.Range> kept = new ArrayList<>(marks.kept());
-      if (log.last() > partitionAfter) {
-        kept.add(new Horizon.Range(partitionAfter, log.last()));
+      if (store.log.last() > partitionAfter) {
+        kept.add(new Horizon.Range(partitionAfter, store.log.last()));
       }
       if (kept.size() > MOST_PARTITIONS) {
         kept.addFirst(new Horizon.Range(kept.removeFirst().after(), kept.removeFirst().through()));

@@ -2,10 +2,15 @@ package dev.sorcha.peer.node.store;
 
 import dev.sorcha.peer.core.boundary.Input;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +18,10 @@ import org.slf4j.LoggerFactory;
  * Writes that nobody waits for: the fsync of the log, and the rows of the outbox with the marks of
  * retention. Edits of subscribers and dead letters take the rows with them at once.
  *
- * <p>Used only by the store thread. Failed writes are repeated.
+ * <p>The log is flushed once a second. The node fetches bodies again that a power cut took, and
+ * acknowledges a body to peers only after its fsync, many at a time.
+ *
+ * <p>Used only by the store thread, except {@link #offer}. Failed writes are repeated.
  */
 final class Rows {
 
@@ -23,161 +31,158 @@ final class Rows {
    */
   static final int MOST_AHEAD = 1 << 16;
 
+  /** Most waiting edits: two per subscriber. A guess. */
+  private static final int MOST_EDITS = 2 * SubscriberRows.MOST;
+
+  /** Shortest time between a record and its fsync, so that further records share it. */
+  private static final Duration BEFORE_FLUSH = Duration.ofMillis(100);
+
+  private static final Duration BETWEEN_FLUSHES = Duration.ofSeconds(1);
+
+  /** Most transactions leave the outbox in this time, and need no row. */
+  private static final Duration BETWEEN_ROWS = Duration.ofSeconds(2);
+
+  /** Time between two checks whether another thread has written a segment. */
+  private static final Duration POLL = Duration.ofMillis(20);
+
   private static final Logger log = LoggerFactory.getLogger(Rows.class);
 
-  private final QueueFile file;
-  private final TransactionLog transactions;
-  private final Horizon horizon;
-  private final OutboxState outbox;
-  private final Arrivals arrivals;
-  private final SubscriberEdits edits;
-  private final DiskRoom room;
-  private final Stages stages;
-  private final Upgrade upgrade;
+  /** An edit of the subscribers, which is answered after the fsync of its commit. */
+  record Edit<T>(Sql.Query<T> query, CompletableFuture<T> answer) {
+
+    Runnable apply(Connection on) throws SQLException {
+      T result = query.on(on);
+      return () -> answer.complete(result);
+    }
+
+    /** The edit may be on disk nevertheless; the caller may repeat it. */
+    void fail(@Nullable String reason) {
+      answer.completeExceptionally(new StoreException("not saved: " + reason));
+    }
+  }
+
+  private final StoreParts store;
+  private final Retention retention;
   private final Compaction compaction;
-  private final Consumer<Input> sink;
-  private final WriteTimes times;
+  private final BlockingQueue<Edit<?>> edits = new ArrayBlockingQueue<>(MOST_EDITS);
+  private final Deadline flush;
+  private final Deadline rows;
   private Horizon.Marks saved;
 
   /** The last record when the rows were written. */
   private long rowsThrough;
 
-  /**
-   * @param nanos a monotonic clock
-   */
-  Rows(
-      QueueFile file,
-      TransactionLog transactions,
-      Horizon horizon,
-      OutboxState outbox,
-      Arrivals arrivals,
-      SubscriberEdits edits,
-      DiskRoom room,
-      Stages stages,
-      Upgrade upgrade,
-      Consumer<Input> sink,
-      LongSupplier nanos) {
-    this.file = file;
-    this.transactions = transactions;
-    this.horizon = horizon;
-    this.outbox = outbox;
-    this.arrivals = arrivals;
-    this.edits = edits;
-    this.room = room;
-    this.stages = stages;
-    this.upgrade = upgrade;
-    this.compaction = new Compaction(transactions, horizon);
-    this.sink = sink;
-    this.times = new WriteTimes(nanos);
-    this.saved = horizon.marks();
+  Rows(StoreParts store, Retention retention) {
+    this.store = store;
+    this.retention = retention;
+    this.compaction = new Compaction(store.log, store.horizon);
+    this.flush = new Deadline(BETWEEN_FLUSHES, store.nanos);
+    this.rows = new Deadline(BETWEEN_ROWS, store.nanos);
+    this.saved = store.horizon.marks();
   }
 
-  WriteTimes times() {
-    return times;
-  }
-
-  /** Records that the whole log is flushed to disk. */
-  void flushed() {
-    if (times.flushed()) {
-      sink.accept(new Input.Flushed());
+  /** Adds an edit to the next commit; never blocks. */
+  void offer(Edit<?> edit) {
+    if (!edits.offer(edit)) {
+      edit.fail(MOST_EDITS + " edits of subscribers wait for the disk; try again later");
     }
   }
 
-  /** The time until the next write is due; at most {@code most}. */
-  Duration until(Duration most) {
-    return compaction.isRunning() || upgrade.isRunning()
-        ? Duration.ofMillis(20)
-        : times.until(most);
+  /**
+   * Plans the fsync of appended records, or reports that it took place.
+   *
+   * @param isUrgent whether a submitter elsewhere waits for it
+   */
+  void onAppend(boolean isUrgent) {
+    if (store.log.isUnflushed() && isUrgent) {
+      flush.hurry();
+    } else if (store.log.isUnflushed()) {
+      flush.plan(BEFORE_FLUSH);
+    } else if (flush.clear()) {
+      store.sink.accept(new Input.Flushed());
+    }
+  }
+
+  /** Nanoseconds until the next write is due. */
+  long untilNanos() {
+    long until = Math.min(flush.untilNanos(), rows.untilNanos());
+    return compaction.isRunning() || store.upgrade.isRunning()
+        ? Math.min(until, POLL.toNanos())
+        : until;
   }
 
   /** Saves at once what somebody waits for. */
-  void saveIfAsked() throws InterruptedException {
-    if (outbox.isUrgent() || edits.areWaiting()) {
+  void saveIfAsked() {
+    if (store.outbox.isUrgent() || !edits.isEmpty()) {
       save(true);
     }
   }
 
-  /** Does the writes that are due, and frees space. */
-  void later() throws InterruptedException {
-    if (transactions.isUnflushed() && times.isFlushDue()) {
+  /** Does the writes that are due, and frees space. The files must be open. */
+  void later() {
+    if (flush.untilNanos() == 0) {
       try {
-        transactions.flush();
-        flushed();
+        store.log.flush();
+        onAppend(false);
       } catch (IOException e) {
         log.error("cannot flush the log; the node opens it again: check the disk", e);
-        file.reopenOrGiveUp(e);
+        store.file.reopen(e);
+        return;
       }
     }
-    if (outbox.isAhead() || !saved.equals(horizon.marks()) || stages.isUntidy()) {
-      times.ahead();
+    boolean isUntidy = store.stages.isUntidy();
+    if (isUntidy || store.outbox.isAhead() || !saved.equals(store.horizon.marks())) {
+      rows.plan(Duration.ZERO);
     }
-    if (times.areRowsDue() || transactions.last() - rowsThrough > MOST_AHEAD) {
-      rowsThrough = transactions.last();
-      times.saved();
-      if (save(stages.isUntidy()) && stages.isUntidy()) {
-        stages.sweep();
+    if (rows.untilNanos() == 0 || store.log.last() - rowsThrough > MOST_AHEAD) {
+      rowsThrough = store.log.last();
+      rows.clear();
+      if (save(isUntidy) && isUntidy) {
+        store.stages.sweep();
       }
     }
-    compact();
-  }
-
-  private void compact() {
-    if (file.tables() == null) {
-      return;
-    }
-    upgrade.step(transactions.reads());
+    store.upgrade.step(store.log.reads());
     compaction.step(saved);
   }
 
   /**
-   * Writes all rows in one commit.
+   * Writes all rows in one commit; returns whether that succeeded.
    *
-   * @param flushes whether the commit waits for its fsync
+   * @param flushes whether the commit waits for its fsync, and has the waiting edits
    */
-  boolean save(boolean flushes) throws InterruptedException {
-    QueueTables open = file.tables();
-    if (open == null) {
-      edits.failAll(file.failure());
-      return false;
-    }
-    Horizon.Marks marks = horizon.marks();
+  boolean save(boolean flushes) {
+    List<Edit<?>> taken = new ArrayList<>();
+    edits.drainTo(taken, flushes ? MOST_EDITS : 0);
+    List<Runnable> answers = new ArrayList<>();
+    Horizon.Marks marks = store.horizon.marks();
+    LogState state =
+        new LogState(marks, store.arrivals.first() - 1, store.log.last(), store.log.last());
     try {
       // Compaction deletes the records behind saved marks.
-      open.begin(flushes || !marks.equals(saved));
-      outbox.write(open);
-      open.write(
-          new QueueTables.Log(
-              marks, arrivals.first() - 1, transactions.last(), transactions.last()));
-      if (flushes) {
-        open.apply(edits);
-      }
-      open.commit();
-    } catch (SQLException e) {
-      edits.failApplied(String.valueOf(e.getMessage()));
-      onFailure(open, e);
+      store.file.commit(
+          flushes || !marks.equals(saved),
+          on -> {
+            store.outbox.write(on);
+            state.write(on);
+            for (Edit<?> edit : taken) {
+              answers.add(edit.apply(on));
+            }
+            retention.countSuspended(on);
+          });
+    } catch (StoreException e) {
+      taken.forEach(edit -> edit.fail(e.getMessage()));
       return false;
     }
-    outbox.written();
+    store.outbox.written();
     saved = marks;
-    edits.tell();
+    answers.forEach(Runnable::run);
     return true;
   }
 
-  private void onFailure(QueueTables open, SQLException cause) throws InterruptedException {
-    switch (QueueFile.undo(open, cause)) {
-      case CHANGE -> {
-        if (room.isFull(cause)) {
-          room.free(open);
-        }
-      }
-      case BUSY -> {
-        log.warn("another program holds the database: {}", cause.getMessage());
-        edits.failAll("another program holds the database; try again");
-      }
-      case FILE -> {
-        log.error("I/O error in the database; the node opens it again: check the disk", cause);
-        file.reopenOrGiveUp(cause);
-      }
+  /** Fails the waiting edits. */
+  void refuse(String reason) {
+    for (Edit<?> edit = edits.poll(); edit != null; edit = edits.poll()) {
+      edit.fail(reason);
     }
   }
 }

@@ -74,7 +74,7 @@ final class SaveQueue {
   private boolean closed;
 
   /** Bodies in the last group. */
-  private int bodies;
+  private long bodies;
 
   /** Whether the reader returns within {@link #GATHERING} without a request. */
   private volatile boolean isGathering;
@@ -97,9 +97,8 @@ final class SaveQueue {
       boolean hasSize = change instanceof Change.OfBody || change instanceof Change.Peers;
       boolean fits =
           hasSize
-              ? waiting.size() + bulk.size() < maxBodies
-                  && (waitingBytes == 0 || waitingBytes + bytes <= maxBytes)
-              : waiting.size() + bulk.size() < 2L * maxBodies;
+              ? size() < maxBodies && (waitingBytes == 0 || waitingBytes + bytes <= maxBytes)
+              : size() < 2L * maxBodies;
       if (!fits) {
         return Verdict.FULL;
       }
@@ -122,7 +121,7 @@ final class SaveQueue {
     List<Change> group = new ArrayList<>();
     long bytes = move(waiting, group, GROUP, GROUP_BYTES);
     left += group.size();
-    bodies = count(group);
+    bodies = group.stream().filter(Change.OfBody.class::isInstance).count();
     int chunks = group.isEmpty() ? BULK_ALONE : BULK_BESIDE;
     bytes += move(bulk, group, group.size() + chunks, Long.MAX_VALUE);
     waitingBytes -= bytes;
@@ -152,14 +151,6 @@ final class SaveQueue {
     // Set before the reader checks for waiting changes: one that it misses then wakes it.
     isGathering = bodies >= SEVERAL && size() < GROUP / 2;
     return isGathering ? GATHERING : Duration.ZERO;
-  }
-
-  private static int count(List<Change> group) {
-    int bodies = 0;
-    for (Change change : group) {
-      bodies += change instanceof Change.OfBody ? 1 : 0;
-    }
-    return bodies;
   }
 
   /** Number of changes added so far, without chunks. */

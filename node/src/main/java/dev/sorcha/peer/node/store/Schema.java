@@ -148,8 +148,7 @@ record Schema(String content, int applicationId, int before, List<String> steps)
               ALTER TABLE peers ADD COLUMN source TEXT NOT NULL DEFAULT '';
               ALTER TABLE peers ADD COLUMN reached_at INTEGER;
               ALTER TABLE peers ADD COLUMN anchor INTEGER NOT NULL DEFAULT 0;
-              -- Separate from the original services' table, which holds only peers to ask and
-              -- dial.
+              -- Separate from the original services' table, which holds only peers to ask and dial.
               CREATE TABLE departed_peers (
                 peer_id TEXT PRIMARY KEY,
                 address TEXT NOT NULL,
@@ -185,8 +184,7 @@ record Schema(String content, int applicationId, int before, List<String> steps)
               ) STRICT;
               """,
               """
-              -- One row per peer, also for bans, so that a ban and the score behind it change
-              -- together.
+              -- One row per peer, also for bans, so that a ban and the score behind it change together.
               CREATE TABLE reputations (
                 peer_id TEXT PRIMARY KEY,
                 deliveries INTEGER NOT NULL,

@@ -199,8 +199,8 @@ final class Segment implements LogPart {
     long at = end;
     buffer.clear();
     for (LogRecord record : records) {
-      at = put(record.head(), buffer, at);
-      at = put(ByteBuffer.wrap(record.content()), buffer, at);
+      at = put(record.head().array(), buffer, at);
+      at = put(record.content(), buffer, at);
     }
     DiskFiles.drain(channel, buffer, at);
     if (flushes) {
@@ -214,16 +214,13 @@ final class Segment implements LogPart {
     end = offset;
   }
 
-  private long put(ByteBuffer bytes, ByteBuffer buffer, long at) throws IOException {
+  private long put(byte[] bytes, ByteBuffer buffer, long at) throws IOException {
     long position = at;
-    while (bytes.hasRemaining()) {
-      if (!buffer.hasRemaining()) {
-        position = DiskFiles.drain(channel, buffer, position);
-      }
-      int part = Math.min(buffer.remaining(), bytes.remaining());
-      buffer.put(buffer.position(), bytes, bytes.position(), part);
-      buffer.position(buffer.position() + part);
-      bytes.position(bytes.position() + part);
+    for (int done = 0; done < bytes.length; ) {
+      int part = Math.min(buffer.remaining(), bytes.length - done);
+      buffer.put(bytes, done, part);
+      done += part;
+      position = buffer.hasRemaining() ? position : DiskFiles.drain(channel, buffer, position);
     }
     return position;
   }

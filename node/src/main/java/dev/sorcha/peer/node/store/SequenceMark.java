@@ -60,7 +60,7 @@ final class SequenceMark implements AutoCloseable {
           file, FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), isNew);
     } catch (IOException e) {
       throw new StoreException(
-          file + " cannot be written (" + e + "); make it writable for this user, and keep it", e);
+          file, "cannot be written", e, "make it writable for this user, and keep it");
     }
   }
 
@@ -121,10 +121,6 @@ final class SequenceMark implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      channel.close();
-    } catch (IOException written) {
-      // Each mark was flushed to disk.
-    }
+    DiskFiles.close(channel);
   }
 }

@@ -12,35 +12,33 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.facts.SubscriberVerdict;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
 
 /**
  * The node's storage. Acknowledged data survives kill -9, and also a power cut if the disk honours
- * flushes (guarantee D1). Returned bodies match their IDs (guarantee D10).
+ * flushes (guarantee D1). Returned bodies match their IDs (guarantee D10). Thread-safe.
  *
- * <p>{@link #save} and {@link #load} serve the event loop and never block; their results go to the
- * sink. Any number of virtual threads may call the blocking reads. Thread-safe.
+ * <ul>
+ *   <li>{@link #save} and the loads serve the event loop and never block; their results go to the
+ *       sink.
+ *   <li>Any number of virtual threads may call the blocking reads. They throw a {@link
+ *       StoreException} if a file cannot be read or too many reads wait.
+ *   <li>Edits of subscribers complete after their fsync. They fail with a {@link StoreException},
+ *       and may have taken effect nevertheless.
+ * </ul>
  */
 public final class SqliteStore implements AutoCloseable {
 
-  /**
-   * Name of the file with bodies, delivery log and outbox. It is in the data folder unless the
-   * operator chose another place.
-   */
+  /** Name of the database beside the log, in the data folder unless the operator chose a place. */
   public static final String QUEUE_FILE = "tx_queue.db";
 
   /** Name of the file with known peers, in the data folder. */
@@ -52,27 +50,32 @@ public final class SqliteStore implements AutoCloseable {
   /** Most named subscribers. */
   public static final int MOST_SUBSCRIBERS = SubscriberRows.MOST;
 
-  private final StoreConfig config;
-  private final GroupCommit.Results results;
-  private final Optional<LockFile> queueLock;
+  /** Most rejected IDs to read at a start: as many as the core remembers. */
+  private static final int MOST_REJECTED = 65_536;
+
+  private final StoreParts store;
   private final Writer writer;
   private final Reader reader;
+  private final LogReads records;
+  private final BodyReads bodies;
 
-  private SqliteStore(
-      StoreConfig config,
-      GroupCommit.Results results,
-      Optional<LockFile> queueLock,
-      Writer writer,
-      Reader reader) {
-    this.config = config;
-    this.results = results;
-    this.queueLock = queueLock;
-    this.writer = writer;
-    this.reader = reader;
+  /** Takes over the files, and starts the threads. */
+  SqliteStore(StoreParts store, Consumer<List<Delivery>> committed) throws StoreException {
+    this.store = store;
+    this.writer = new Writer(store, committed);
+    this.reader = new Reader(store.queue, store.config.maxWaitingReads());
+    this.records = store.log.reads();
+    this.bodies = new BodyReads(records, store.large);
+    try {
+      writer.start();
+    } catch (StoreException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
   }
 
   /**
-   * Opens both files, creates or migrates them if needed, and starts the threads.
+   * Opens all files, creates or migrates them if needed, and starts the threads.
    *
    * @param dataDir held by a {@link DataDirectory} of the caller, which closes it after this store
    * @param queueFile the place of {@value #QUEUE_FILE}; outside the data folder it has its own lock
@@ -88,123 +91,9 @@ public final class SqliteStore implements AutoCloseable {
       Consumer<Input> sink,
       Consumer<List<Delivery>> committed)
       throws StoreException {
-    return open(
-        dataDir,
-        queueFile,
-        config,
-        sink,
-        committed,
-        Database.ofQueue(queueFile),
-        Segment.Disk.REAL,
-        System::nanoTime);
-  }
-
-  /**
-   * Opens the store with replaceable parts, for tests.
-   *
-   * @param source opens connections
-   * @param disk flushes the log
-   * @param nanos a monotonic clock
-   */
-  static SqliteStore open(
-      Path dataDir,
-      Path queueFile,
-      StoreConfig config,
-      Consumer<Input> sink,
-      Consumer<List<Delivery>> committed,
-      QueueFile.Source source,
-      Segment.Disk disk,
-      LongSupplier nanos)
-      throws StoreException {
-    Path peersFile = dataDir.resolve(PEERS_FILE);
-    Deque<Runnable> undo = new ArrayDeque<>();
-    boolean isOpen = false;
-    try {
-      Optional<LockFile> queueLock = lockOutside(dataDir, queueFile);
-      queueLock.ifPresent(lock -> undo.push(lock::close));
-      DiskRoom.Space space = DiskRoom.spaceOf(queueFile);
-      DiskRoom room = new DiskRoom(queueFile, config.reserveBytes(), space);
-      room.onStart();
-      Upgrade upgrade = Upgrade.of(queueFile);
-      boolean isWithoutDatabase = Files.notExists(queueFile) && StoreFiles.hadLife(dataDir);
-      QueueTables tables = new QueueTables(Salvage.open(queueFile, source));
-      undo.push(tables::close);
-      Horizon horizon = new Horizon(tables.log().marks());
-      LargeFiles large = LargeFiles.of(queueFile);
-      if (Files.notExists(TransactionLog.folderOf(queueFile)) && !Upgrade.isUnfinished(queueFile)) {
-        large.requireNone();
-      }
-      TransactionLog transactions =
-          TransactionLog.open(
-              TransactionLog.folderOf(queueFile),
-              config.segmentBytes(space.total()),
-              horizon,
-              disk);
-      undo.push(transactions::close);
-      upgrade.join(transactions);
-      SequenceMark mark = SequenceMark.open(dataDir);
-      undo.push(mark::close);
-      BestEffortFile peers = PeersFile.open(peersFile);
-      undo.push(peers::close);
-      large.create();
-      Arrivals arrivals = new Arrivals();
-      GroupCommit.Results results =
-          new GroupCommit.Results(
-              arrivals, new RecentBodies(arrivals), new RecentChunks(arrivals), sink, committed);
-      StoreFiles files =
-          new StoreFiles(
-              peers,
-              transactions,
-              horizon,
-              large,
-              room,
-              () -> placeOf(dataDir, queueFile),
-              mark,
-              upgrade,
-              isWithoutDatabase);
-      Writer writer = new Writer(tables, new Writer.Parts(files, source, config, results, nanos));
-      Reader reader =
-          new Reader(
-              Database.ofQueue(queueFile),
-              queueFile,
-              transactions.reads(),
-              peersFile,
-              config.maxWaitingReads());
-      upgrade.start(TransactionLog.folderOf(queueFile), horizon);
-      writer.start();
-      isOpen = true;
-      return new SqliteStore(config, results, queueLock, writer, reader);
-    } catch (SQLException | IOException e) {
-      throw new StoreException(
-          queueFile
-              + " cannot be read ("
-              + e.getMessage()
-              + "); keep it, check the disk, and start again",
-          e);
-    } finally {
-      if (!isOpen) {
-        undo.forEach(Runnable::run);
-      }
-    }
-  }
-
-  private static HeldPlace placeOf(Path dataDir, Path queueFile) {
-    return HeldPlace.of(dataDir.resolve(DataDirectory.LOCK), lockOf(queueFile), queueFile);
-  }
-
-  private static Path lockOf(Path queueFile) {
-    return queueFile.resolveSibling(queueFile.getFileName() + ".lock");
-  }
-
-  /** Two nodes with different data folders may be configured with the same queue file. */
-  private static Optional<LockFile> lockOutside(Path dataDir, Path queueFile)
-      throws StoreException {
-    Path folder = DiskFiles.folderOf(queueFile);
-    if (dataDir.toAbsolutePath().normalize().equals(folder)) {
-      return Optional.empty();
-    }
-    LocalDisk.create("folder", folder);
-    return Optional.of(LockFile.take(lockOf(queueFile), "queue file " + queueFile));
+    var real =
+        new StoreParts.Machine(Database.ofQueue(queueFile), Segment.Disk.REAL, System::nanoTime);
+    return new SqliteStore(new StoreParts(dataDir, queueFile, config, sink, real), committed);
   }
 
   /**
@@ -222,77 +111,55 @@ public final class SqliteStore implements AutoCloseable {
     writer.save(change);
   }
 
-  /** Reads a body; ends in a Loaded, or in a LoadFailed if the read fails or too many wait. */
+  /** Reads a body up to 1 MiB; ends in a Loaded, or in a LoadFailed if that is not possible. */
   public void load(TxId id, LoadFor waiting) {
-    reader.load(
-        id,
-        body -> results.sink().accept(new Input.Loaded(id, body, waiting)),
-        () -> results.sink().accept(new Input.LoadFailed(id, waiting)));
+    reader.later(
+        () -> new Input.Loaded(id, bodies.small(List.of(id)).stream().findFirst(), waiting),
+        new Input.LoadFailed(id, waiting),
+        store.sink);
   }
 
-  /** Reads bodies; ends in a BodiesLoaded, which is empty if too many reads wait. */
+  /** Reads bodies up to 1 MiB; ends in a BodiesLoaded with those that could be read. */
   public void loadBodies(List<TxId> ids) {
-    reader.load(ids, bodies -> results.sink().accept(new Input.BodiesLoaded(ids, bodies)));
+    Function<TxId, List<Transaction>> one =
+        id -> Reader.orElse(() -> bodies.small(List.of(id)), List.of());
+    reader.later(
+        () -> new Input.BodiesLoaded(ids, ids.stream().map(one).flatMap(List::stream).toList()),
+        new Input.BodiesLoaded(ids, List.of()),
+        store.sink);
   }
 
-  /**
-   * Reads a chunk; ends in a ChunkLoaded, which is empty if the chunk is missing or too many reads
-   * wait.
-   */
+  /** Reads a chunk; ends in a ChunkLoaded, which is empty if the chunk could not be read. */
   public void loadChunk(TxId id, int place, PieceFor waiting) {
-    readPiece(
-        id,
-        place,
-        piece ->
-            results
-                .sink()
-                .accept(
-                    new Input.ChunkLoaded(id, place, piece.sizeBytes(), piece.chunk(), waiting)));
+    reader.later(
+        () -> bodies.piece(id, place),
+        BodyReads.Piece.NONE,
+        it ->
+            store.sink.accept(
+                new Input.ChunkLoaded(id, place, it.sizeBytes(), it.chunk(), waiting)));
   }
 
-  private void readPiece(TxId id, int place, Consumer<LargeReads.Piece> then) {
-    results
-        .recentChunks()
-        .piece(id, place)
-        .ifPresentOrElse(then, () -> reader.loadChunk(id, place, then));
-  }
-
-  /** Reads a chunk later and passes it on; empty if it is missing or too many reads wait. */
+  /** Reads a chunk later and passes it on; empty if it could not be read. */
   public void readChunk(TxId id, int place, Consumer<Optional<Chunk>> then) {
-    readPiece(id, place, piece -> then.accept(piece.chunk()));
+    reader.later(() -> bodies.piece(id, place).chunk(), Optional.empty(), then);
   }
 
-  /**
-   * Reads a manifest; ends in a ContentsLoaded, which is empty if the body is missing or too many
-   * reads wait.
-   */
+  /** Reads a manifest; ends in a ContentsLoaded, which is empty if the body could not be read. */
   public void loadContents(TxId id, PieceFor waiting) {
-    Consumer<Optional<Manifest>> then =
-        manifest -> results.sink().accept(new Input.ContentsLoaded(id, manifest, waiting));
-    Optional<Manifest> recent = results.recentChunks().contents(id);
-    if (recent.isPresent()) {
-      then.accept(recent);
-    } else {
-      reader.loadContents(id, then);
-    }
+    reader.later(
+        () -> new Input.ContentsLoaded(id, bodies.contents(id), waiting),
+        new Input.ContentsLoaded(id, Optional.empty(), waiting),
+        store.sink);
   }
 
-  /**
-   * The manifest of a body; empty if the body is not stored.
-   *
-   * @throws StoreException if the file cannot be read or too many reads wait
-   */
+  /** The manifest of a body; empty if the body is not stored. */
   public Optional<Manifest> contents(TxId id) throws StoreException {
-    return reader.contents(id);
+    return reader.ask(() -> bodies.contents(id));
   }
 
-  /**
-   * A chunk of a body; empty if it is missing or damaged.
-   *
-   * @throws StoreException if the file cannot be read or too many reads wait
-   */
+  /** A chunk of a body; empty if it is missing or damaged. */
   public Optional<Chunk> chunk(TxId id, int place) throws StoreException {
-    return reader.chunk(id, place);
+    return reader.ask(() -> bodies.piece(id, place)).chunk();
   }
 
   /**
@@ -300,91 +167,73 @@ public final class SqliteStore implements AutoCloseable {
    * is deleted after {@link #dropStage} or at the next start.
    */
   public long newStage() {
-    return writer.stages().next();
+    return store.stages.next();
   }
 
   /**
-   * Writes a chunk of an application's large body; fails with a {@link StoreException}. The chunk
-   * survives a power cut once its body is a transaction. The caller limits the number of concurrent
-   * writes.
+   * Writes chunks of an application's large body from a place on; fails with a {@link
+   * StoreException}. They survive a power cut once their body is a transaction. The caller limits
+   * the number of concurrent writes.
    */
-  public CompletableFuture<Boolean> stage(long stage, int place, Chunk chunk) {
+  public CompletableFuture<Boolean> stage(long stage, int first, List<Chunk> chunks) {
     return CompletableFuture.supplyAsync(
-        () -> write(stage, place, chunk), Thread::startVirtualThread);
+        () -> write(stage, first, chunks), Thread::startVirtualThread);
   }
 
-  /** Writes all chunks of a body, in order. */
-  public CompletableFuture<Boolean> stage(long stage, List<Chunk> body) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          for (int place = 0; place < body.size(); place++) {
-            write(stage, place, body.get(place));
-          }
-          return true;
-        },
-        Thread::startVirtualThread);
-  }
-
-  private boolean write(long stage, int place, Chunk chunk) {
-    if (writer.isDiskLow()) {
-      throw new CompletionException(new StoreException("the disk is nearly full; free disk space"));
-    }
-    if (writer.displaced().isPresent()) {
-      throw new CompletionException(
-          new StoreException(writer.displaced().get() + " was deleted or replaced"));
+  private boolean write(long stage, int first, List<Chunk> chunks) {
+    if (store.room.isLow() || store.file.displaced().isPresent()) {
+      String reason =
+          store
+              .file
+              .displaced()
+              .map(it -> it + " was deleted or replaced")
+              .orElse("the disk is nearly full; free disk space");
+      throw new CompletionException(new StoreException(reason));
     }
     try {
-      writer.stages().write(stage, place, chunk);
+      for (int i = 0; i < chunks.size(); i++) {
+        store.stages.write(stage, first + i, chunks.get(i));
+      }
+      return true;
     } catch (IOException e) {
       throw new CompletionException(new StoreException("not saved: " + e, e));
     }
-    results.recentChunks().add(stage, place, chunk);
-    return true;
   }
 
   /** Deletes a staging file, unless it has become a transaction. */
   public void dropStage(long stage) {
-    writer.dropStage(stage);
+    store.stages.leave(stage);
+    writer.turns.wake();
   }
 
-  /**
-   * Reads everything that a starting node needs; must run before the first save. A million rows
-   * took three seconds on a busy machine.
-   */
+  /** Reads everything that a starting node needs; must run before the first save. */
   public StoredState storedState() throws StoreException {
-    return reader.storedState(config.heldIds());
+    PeersFile.Known known = reader.ask(() -> PeersFile.load(store.peersFile));
+    return new StoredState(
+        reader.rows(OutboxRows::waiting),
+        reader.rows(OutboxRows::dead),
+        reader.ask(() -> records.newest(store.config.heldIds())),
+        known.pins(),
+        known.peers(),
+        known.tableKey(),
+        known.reputations(),
+        reader.rows(on -> VerdictRows.rejected(on, MOST_REJECTED)));
   }
 
-  /**
-   * Reads a transaction; empty if it is missing, pruned or damaged.
-   *
-   * @throws StoreException if the file cannot be read or too many reads wait
-   */
+  /** Reads a transaction; empty if it is missing, pruned or damaged. */
   public Optional<Transaction> find(TxId id) throws StoreException {
-    Optional<Transaction> recent = results.recent().find(id);
-    if (recent.isPresent()) {
-      return recent;
-    }
-    Optional<Transaction> large = results.recentChunks().whole(id);
-    return large.isPresent() ? large : reader.find(id);
+    Optional<Transaction> recent = store.recent.find(id);
+    return recent.isPresent() ? recent : reader.ask(() -> bodies.whole(id));
   }
 
-  /**
-   * Reads several transactions up to 1 MiB; missing, pruned and damaged ones are left out.
-   *
-   * @throws StoreException if the file cannot be read or too many reads wait
-   */
+  /** Reads several transactions up to 1 MiB; missing, pruned and damaged ones are left out. */
   public List<Transaction> find(List<TxId> ids) throws StoreException {
-    List<Transaction> recent = new ArrayList<>();
+    List<Transaction> found = new ArrayList<>();
     List<TxId> older = new ArrayList<>();
     for (TxId id : ids) {
-      results.recent().find(id).ifPresentOrElse(recent::add, () -> older.add(id));
+      store.recent.find(id).ifPresentOrElse(found::add, () -> older.add(id));
     }
-    List<Transaction> found = new ArrayList<>(ids.size());
-    if (!older.isEmpty()) {
-      found.addAll(reader.find(older));
-    }
-    found.addAll(recent);
+    found.addAll(0, older.isEmpty() ? List.of() : reader.ask(() -> bodies.small(older)));
     return found;
   }
 
@@ -393,17 +242,12 @@ public final class SqliteStore implements AutoCloseable {
    *
    * @param cursor the caller's last sequence; 0 for none
    * @param most 1 to {@value #MOST_DELIVERIES}
-   * @throws StoreException if the file cannot be read or too many reads wait
    */
   public List<Delivery> deliveriesAfter(long cursor, int most) throws StoreException {
     return deliveriesAfter(cursor, 0, most);
   }
 
-  /**
-   * The next deliveries, with those whose bodies were pruned up to a sequence.
-   *
-   * @param goneThrough that sequence; 0 for none
-   */
+  /** The next deliveries, with those whose bodies were pruned up to {@code goneThrough}. */
   public List<Delivery> deliveriesAfter(long cursor, long goneThrough, int most)
       throws StoreException {
     if (most < 1 || most > MOST_DELIVERIES) {
@@ -411,8 +255,8 @@ public final class SqliteStore implements AutoCloseable {
           "most: " + most + " (expected: 1.." + MOST_DELIVERIES + ")");
     }
     // The log also has transactions whose fsync is not complete.
-    long last = results.arrivals().last();
-    return reader.deliveriesAfter(cursor, goneThrough, most).stream()
+    long last = lastSequence();
+    return reader.ask(() -> records.deliveriesAfter(cursor, goneThrough, most)).stream()
         .filter(delivery -> delivery.sequence() <= last)
         .toList();
   }
@@ -423,12 +267,12 @@ public final class SqliteStore implements AutoCloseable {
    * that an application has seen, and their sequences are not reused.
    */
   public long givenThrough() {
-    return Math.max(writer.lastGiven(), results.arrivals().last());
+    return Math.max(store.lastGiven, lastSequence());
   }
 
   /** The newest sequence in the delivery log; 0 before the first. */
   public long lastSequence() {
-    return results.arrivals().last();
+    return store.arrivals.last();
   }
 
   /**
@@ -436,91 +280,78 @@ public final class SqliteStore implements AutoCloseable {
    * was. Pending transactions below it are still stored.
    */
   public long firstSequence() {
-    return results.arrivals().first();
+    return store.arrivals.first();
   }
 
-  /**
-   * Waits for a delivery after the cursor, without a thread of the store.
-   *
-   * @return whether there is one; false if the time ends or the store closes first
-   */
+  /** Waits for a delivery after the cursor; false if the time ends or the store closes first. */
   public boolean awaitAfter(long cursor, Duration patience) throws InterruptedException {
-    return results.arrivals().awaitAfter(cursor, patience);
+    return store.arrivals.awaitAfter(cursor, patience);
   }
 
   /**
-   * Opens the subscriber of this name, and creates it if needed; completes after the commit.
+   * Opens the subscriber of this name, and creates it with the cursor {@code start} if needed.
    *
-   * @param start the cursor of a new subscriber
-   * @return empty if there are already {@value #MOST_SUBSCRIBERS}; fails with a {@link
-   *     StoreException}
+   * @return empty if there are already {@value #MOST_SUBSCRIBERS}
    */
   public CompletableFuture<Optional<Subscriber>> openSubscriber(String name, long start) {
-    return writer.edit(on -> SubscriberRows.open(on, name, start, now()));
+    return writer.edit(on -> SubscriberRows.open(on, name, start));
   }
 
-  /**
-   * Moves a subscriber's cursor forward, never back; completes after the commit.
-   *
-   * @return the cursor; empty if the subscriber does not exist. Fails with a {@link
-   *     StoreException}, after which the cursor may have moved
-   */
+  /** Moves a cursor forward, never back; returns it, or empty if the subscriber does not exist. */
   public CompletableFuture<OptionalLong> acknowledge(String name, long sequence) {
-    return writer.edit(on -> SubscriberRows.acknowledge(on, name, sequence, now()));
+    return writer.edit(on -> SubscriberRows.acknowledge(on, name, sequence));
   }
 
-  /**
-   * Resumes a suspended subscriber without its pruned transactions; completes after the commit.
-   *
-   * @return the subscriber; empty if it does not exist; fails with a {@link StoreException}
-   */
+  /** Resumes a suspended subscriber without its pruned transactions; empty if it does not exist. */
   public CompletableFuture<Optional<Subscriber>> resumeSubscriber(String name) {
-    return writer.edit(on -> SubscriberRows.resume(on, name, now()));
+    return writer.edit(on -> SubscriberRows.resume(on, name));
+  }
+
+  /** Removes a subscriber; returns whether it existed. */
+  public CompletableFuture<Boolean> removeSubscriber(String name) {
+    return writer.edit(on -> SubscriberRows.remove(on, name));
+  }
+
+  /** All subscribers, by name. */
+  public List<Subscriber> subscribers() throws StoreException {
+    return reader.rows(SubscriberRows::all);
   }
 
   /**
-   * Stores a subscriber's validation result in place of its earlier one; completes after the
-   * commit, which is also reported to the sink.
+   * Stores a subscriber's validation result in place of its earlier one, and reports it to the
+   * sink.
    *
    * @param reason reason of a rejection, or empty
    * @return whether any subscriber rejects the transaction; empty if there is no such transaction
-   *     or subscriber; fails with a {@link StoreException}
+   *     or subscriber
    */
   public CompletableFuture<Optional<Boolean>> judge(
       String subscriber, TxId id, boolean accepted, String reason) {
-    Optional<LogReads.Known> known;
+    LogReads.Known known;
     try {
-      known = reader.known(id);
+      known = reader.ask(() -> records.known(id)).orElse(null);
     } catch (StoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    if (known.isEmpty()) {
+    if (known == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    SubscriberVerdict verdict =
-        new SubscriberVerdict(subscriber, accepted, reason, System.currentTimeMillis());
-    int sizeBytes = known.get().hasBody() ? known.get().sizeBytes() : 0;
+    var verdict = new SubscriberVerdict(subscriber, accepted, reason, System.currentTimeMillis());
+    int size = known.hasBody() ? known.sizeBytes() : 0;
+    Consumer<Boolean> report =
+        any -> store.sink.accept(new Input.Judged(id, size, subscriber, accepted, reason, any));
     return writer
-        .edit(on -> VerdictRows.write(on, id, known.get().sequence(), verdict))
+        .edit(on -> VerdictRows.write(on, id, known.sequence(), verdict))
         .thenApply(
             rejected -> {
-              rejected.ifPresent(
-                  it ->
-                      results
-                          .sink()
-                          .accept(
-                              new Input.Judged(id, sizeBytes, subscriber, accepted, reason, it)));
+              rejected.ifPresent(report);
               return rejected;
             });
   }
 
-  /**
-   * The validation results of a transaction, by subscriber.
-   *
-   * @throws StoreException if the file cannot be read or too many reads wait
-   */
+  /** The validation results of a transaction, by subscriber. */
   public List<SubscriberVerdict> verdicts(TxId id) throws StoreException {
-    return reader.verdicts(id);
+    return reader.rows(on -> VerdictRows.of(on, id));
   }
 
   /**
@@ -533,54 +364,52 @@ public final class SqliteStore implements AutoCloseable {
 
   /** Changes how much to keep of the transactions of peers, and of own ones. */
   public void keep(Keep peers, Keep own) {
-    writer.keep(peers, own);
+    writer.retention.keep(peers, own);
   }
 
   /** Sets whether a partition is suspected: bodies that arrive during one are kept for longer. */
   public void partition(boolean isSuspected) {
-    writer.partition(isSuspected);
-  }
-
-  /** Removes a subscriber; returns whether it existed. Fails with a {@link StoreException}. */
-  public CompletableFuture<Boolean> removeSubscriber(String name) {
-    return writer.edit(on -> SubscriberRows.remove(on, name));
-  }
-
-  /**
-   * All subscribers, by name.
-   *
-   * @throws StoreException if the file cannot be read or too many reads wait
-   */
-  public List<Subscriber> subscribers() throws StoreException {
-    return reader.subscribers();
-  }
-
-  private static Instant now() {
-    return Instant.ofEpochMilli(System.currentTimeMillis());
+    writer.retention.partition(isSuspected);
   }
 
   /** The current gauges. */
   public StoreStatus status() {
-    return writer.status(config, reader.waiting());
+    LogSums sums = writer.retention.sums();
+    return new StoreStatus(
+        writer.saves.size(),
+        store.config.maxWaiting(),
+        writer.saves.bytes(),
+        store.config.maxWaitingBytes(),
+        reader.waiting(),
+        sums.ids(),
+        sums.bytes(),
+        store.outbox.bytes(),
+        records.damaged(),
+        writer.retention.suspended(),
+        records.falsePositiveRate(),
+        store.room.isLow(),
+        writer.failure.isDone() || !store.file.isOpen(),
+        store.room.latest(),
+        store.file.displaced(),
+        store.lostThrough);
   }
 
   /** Whether the store thread runs. */
   public boolean isAlive() {
-    return writer.isAlive();
+    return writer.turns.isWorking();
   }
 
   /** Completes if a defect ends the store thread, and never otherwise. */
   public CompletableFuture<Throwable> failure() {
-    return writer.failure();
+    return writer.failure;
   }
 
   /** Commits and answers waiting changes, for at most ten seconds, and closes the files. */
   @Override
   public void close() {
-    results.arrivals().close();
+    store.arrivals.close();
     reader.close();
     // The writer must close last: the last connection copies the WAL into the file.
     writer.close();
-    queueLock.ifPresent(LockFile::close);
   }
 }

@@ -4,15 +4,15 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,41 +27,52 @@ final class Stages {
 
   private static final Logger log = LoggerFactory.getLogger(Stages.class);
 
+  private record Written(TxId digest, int size) {}
+
   private final LargeFiles files;
-  private final AtomicLong last;
 
   /** Stages of bodies that arrive from peers; the core limits their number. */
-  private final Map<TxId, Long> arriving = new LinkedHashMap<>();
+  private final Map<TxId, Long> arriving = new HashMap<>();
 
   /** The written chunks of each stage, by place. */
-  private final Map<Long, TreeMap<Integer, Written>> written = new LinkedHashMap<>();
+  private final Map<Long, Map<Integer, Written>> written = new HashMap<>();
 
   /** Stages of transactions. */
   private final Set<Long> used = new HashSet<>();
 
-  /** Whether files without a transaction may exist. */
-  private boolean isUntidy = true;
+  private long last;
 
-  private record Written(TxId digest, int size) {}
+  /** Whether files without a transaction may exist. */
+  private volatile boolean isUntidy = true;
 
   /**
-   * @param last the largest number ever used for a transaction
+   * Creates the folder if it is missing.
+   *
+   * @throws StoreException if files exist without a log: a new log needs none, so the node would
+   *     delete them
    */
-  Stages(LargeFiles files, long last) {
+  Stages(LargeFiles files, boolean hasLog) throws IOException, StoreException {
     this.files = files;
-    this.last = new AtomicLong(last);
+    NavigableSet<Long> present = files.present();
+    if (!hasLog && !present.isEmpty()) {
+      throw new StoreException(
+          files.folder()
+              + " holds large transactions, and the log beside it is missing; put the log back, or"
+              + " give a new node its own folder");
+    }
+    DiskFiles.createFolder("folder", files.folder());
+    this.last = present.isEmpty() ? 0 : present.last();
   }
 
   /** Creates a stage, which lasts until {@link #leave}. */
   synchronized long next() {
-    long stage = last.incrementAndGet();
-    written.put(stage, new TreeMap<>());
-    return stage;
+    written.put(++last, new HashMap<>());
+    return last;
   }
 
   /** The stage of an arriving body; created with its first chunk. */
   synchronized long of(TxId id) {
-    return arriving.computeIfAbsent(id, first -> next());
+    return arriving.computeIfAbsent(id, _ -> next());
   }
 
   /** Writes a chunk of an open stage. */
@@ -77,40 +88,34 @@ final class Stages {
     }
   }
 
-  /** The manifest of a stage; empty unless its chunks form a complete body of this size. */
-  synchronized Optional<Manifest> contents(long stage, int sizeBytes) {
-    Map<Integer, Written> all = written.getOrDefault(stage, new TreeMap<>());
+  /**
+   * Flushes a stage to disk, and returns its manifest.
+   *
+   * @throws StoreException also unless its chunks form a complete body of this size
+   */
+  Manifest flushed(long stage, int sizeBytes) throws StoreException {
     List<TxId> digests = new ArrayList<>();
-    for (Map.Entry<Integer, Written> chunk : all.entrySet()) {
-      int place = digests.size();
-      if (chunk.getKey() != place || chunk.getValue().size() != Chunk.sizeAt(place, sizeBytes)) {
-        return Optional.empty();
+    synchronized (this) {
+      Map<Integer, Written> all = written.getOrDefault(stage, Map.of());
+      for (int place = 0; place < Math.max(all.size(), Chunk.countOf(sizeBytes)); place++) {
+        Written chunk = all.get(place);
+        if (chunk == null || chunk.size() != Chunk.sizeAt(place, sizeBytes)) {
+          throw new StoreException("not all chunks are on disk");
+        }
+        digests.add(chunk.digest());
       }
-      digests.add(chunk.getValue().digest());
     }
-    return !digests.isEmpty() && digests.size() == Chunk.countOf(sizeBytes)
-        ? Optional.of(new Manifest(sizeBytes, digests))
-        : Optional.empty();
+    try {
+      files.flush(stage);
+      return new Manifest(sizeBytes, digests);
+    } catch (IOException e) {
+      throw new StoreException("its file cannot be written: " + e, e);
+    }
   }
 
-  /** Flushes all chunks of a stage to disk. */
-  void flush(long stage) throws IOException {
-    files.flush(stage);
-  }
-
-  /** Drops an unwanted body, so that other bytes can follow under its ID. */
+  /** Ends the stage of an arriving body, so that other bytes can follow under its ID. */
   synchronized void leave(TxId id) {
-    Long stage = arriving.remove(id);
-    if (stage != null) {
-      leave(stage);
-    }
-  }
-
-  /** Ends the stage of a body that was committed as a transaction. */
-  synchronized void kept(TxId id, long stage) {
-    // The body may have begun to arrive again, in another stage.
-    arriving.remove(id, stage);
-    leave(stage);
+    Optional.ofNullable(arriving.remove(id)).ifPresent(this::leave);
   }
 
   /** Ends a stage. Its file is deleted unless it belongs to a transaction. */
@@ -131,7 +136,7 @@ final class Stages {
   }
 
   /** Whether {@link #sweep} has something to do. */
-  synchronized boolean isUntidy() {
+  boolean isUntidy() {
     return isUntidy;
   }
 
@@ -140,23 +145,19 @@ final class Stages {
    * power cut before: otherwise a transaction could return without its file.
    */
   void sweep() {
-    synchronized (this) {
-      isUntidy = false;
-    }
+    isUntidy = false;
     try {
-      for (long stage : files.present()) {
-        boolean isNeeded;
-        synchronized (this) {
-          isNeeded = used.contains(stage) || written.containsKey(stage);
-        }
-        if (!isNeeded) {
-          files.delete(stage);
-        }
+      Set<Long> unneeded = files.present();
+      synchronized (this) {
+        unneeded.removeIf(stage -> used.contains(stage) || written.containsKey(stage));
+      }
+      for (long stage : unneeded) {
+        Files.deleteIfExists(files.file(stage));
       }
     } catch (IOException e) {
       log.warn(
           "cannot delete files of pruned large bodies in {}: {}; check disk and permissions",
-          files,
+          files.folder(),
           e.toString());
     }
   }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store;
 
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.node.facts.Subscriber;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -15,9 +16,6 @@ final class SubscriberRows {
   /** More than a machine has applications. A guess. */
   static final int MOST = 64;
 
-  private static final String COLUMNS =
-      "name, acknowledged, created_at, last_seen, suspended_at, gap_after, gap_through, gap_since";
-
   private SubscriberRows() {}
 
   /**
@@ -26,32 +24,29 @@ final class SubscriberRows {
    * @param start cursor of a new subscriber; ignored for an existing one
    * @return empty if the table is full
    */
-  static Optional<Subscriber> open(Connection on, String name, long start, Instant at)
-      throws SQLException {
+  static Optional<Subscriber> open(Connection on, String name, long start) throws SQLException {
     return Sql.first(
         on,
         "INSERT INTO subscribers (name, acknowledged, created_at, last_seen)"
             + " SELECT ?1, ?2, ?3, ?3 WHERE (SELECT count(*) FROM subscribers) < "
             + MOST
             + " OR EXISTS (SELECT 1 FROM subscribers WHERE name = ?1)"
-            + " ON CONFLICT (name) DO UPDATE SET last_seen = excluded.last_seen"
-            + " RETURNING "
-            + COLUMNS,
+            + " ON CONFLICT (name) DO UPDATE SET last_seen = excluded.last_seen RETURNING *",
         SubscriberRows::subscriber,
         name,
         start,
-        at);
+        Instant.now());
   }
 
   /** Moves a cursor forward, never back; returns it, or empty if the subscriber does not exist. */
-  static OptionalLong acknowledge(Connection on, String name, long sequence, Instant at)
-      throws SQLException {
+  static OptionalLong acknowledge(Connection on, String name, long sequence) throws SQLException {
     // A subscriber that has read beyond its gap has missed nothing.
     String move =
         "UPDATE subscribers SET acknowledged = max(acknowledged, ?1), last_seen = ?2,"
             + " suspended_at = CASE WHEN gap_through <= ?1 THEN NULL ELSE suspended_at END"
             + " WHERE name = ?3 RETURNING acknowledged";
-    return Sql.first(on, move, row -> OptionalLong.of(row.getLong(1)), sequence, at, name)
+    return Sql.first(
+            on, move, row -> OptionalLong.of(row.getLong(1)), sequence, Instant.now(), name)
         .orElse(OptionalLong.empty());
   }
 
@@ -61,8 +56,7 @@ final class SubscriberRows {
    *
    * @return the newly suspended subscribers
    */
-  static List<Retention.Suspension> suspend(Connection on, long through, Instant at)
-      throws SQLException {
+  static List<Input.Suspended> suspend(Connection on, long through) throws SQLException {
     Sql.update(
         on,
         "UPDATE subscribers SET gap_through = ?1"
@@ -74,20 +68,24 @@ final class SubscriberRows {
             + " acknowledged), gap_since = coalesce(gap_since, ?2), gap_through = ?1"
             + " WHERE suspended_at IS NULL AND acknowledged < ?1"
             + " AND coalesce(gap_through, -1) < ?1 RETURNING name, gap_after",
-        row -> new Retention.Suspension(row.getString(1), row.getLong(2), through),
+        row -> new Input.Suspended(row.getString(1), row.getLong(2), through),
         through,
-        at);
+        Instant.now());
   }
 
   /** Resumes a subscriber after its gap; returns it, or empty if it does not exist. */
-  static Optional<Subscriber> resume(Connection on, String name, Instant at) throws SQLException {
+  static Optional<Subscriber> resume(Connection on, String name) throws SQLException {
     return Sql.first(
         on,
-        "UPDATE subscribers SET suspended_at = NULL, last_seen = ? WHERE name = ? RETURNING "
-            + COLUMNS,
+        "UPDATE subscribers SET suspended_at = NULL, last_seen = ? WHERE name = ? RETURNING *",
         SubscriberRows::subscriber,
-        at,
+        Instant.now(),
         name);
+  }
+
+  /** Whether a subscriber has not acknowledged this sequence. */
+  static boolean isAnyBehind(Connection on, long sequence) throws SQLException {
+    return Sql.number(on, "SELECT count(*) FROM subscribers WHERE acknowledged < ?", sequence) > 0;
   }
 
   /** Number of suspended subscribers. */
@@ -111,8 +109,7 @@ final class SubscriberRows {
 
   /** All subscribers, by name. */
   static List<Subscriber> all(Connection on) throws SQLException {
-    return Sql.list(
-        on, "SELECT " + COLUMNS + " FROM subscribers ORDER BY name", SubscriberRows::subscriber);
+    return Sql.list(on, "SELECT * FROM subscribers ORDER BY name", SubscriberRows::subscriber);
   }
 
   private static Subscriber subscriber(ResultSet row) throws SQLException {

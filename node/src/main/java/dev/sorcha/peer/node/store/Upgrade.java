@@ -151,7 +151,7 @@ final class Upgrade {
   /** Backups of older versions have the chunks of large bodies in rows. */
   private static void chunksToFiles(Connection queue, LargeFiles files)
       throws SQLException, IOException, StoreException {
-    files.create();
+    DiskFiles.createFolder("folder", files.folder());
     for (long stage :
         Sql.list(queue, "SELECT stage FROM large WHERE digests IS NULL", row -> row.getLong(1))) {
       String ofStage = " FROM chunks WHERE stage = ? ORDER BY place";

@@ -95,7 +95,7 @@ final class BackupTest {
       keepFilm(open);
     }
     LargeFiles files = LargeFiles.of(data.resolve(SqliteStore.QUEUE_FILE));
-    files.delete(files.last());
+    Files.delete(files.file(files.present().last()));
     assertThatExceptionOfType(StoreException.class)
         .isThrownBy(this::backUp)
         .withMessageContaining("the bytes of transaction " + FILM.id() + " are missing");

@@ -17,24 +17,15 @@ final class DiskRoomTest {
   private final Disk disk = new Disk();
   private DiskRoom room;
 
-  private static final class Disk implements DiskRoom.Space {
+  private static final class Disk {
     long usable = 10_000 * MIB;
     long total = 10_000 * MIB;
-
-    @Override
-    public long usable() {
-      return usable;
-    }
-
-    @Override
-    public long total() {
-      return total;
-    }
   }
 
   @BeforeEach
   void room() {
-    room = new DiskRoom(folder.resolve("tx_queue.db"), RESERVE, disk);
+    room =
+        new DiskRoom(folder.resolve("tx_queue.db"), RESERVE, () -> disk.usable, () -> disk.total);
   }
 
   private Path reserve() {
@@ -87,6 +78,7 @@ final class DiskRoomTest {
     assertThat(room.isTight()).isTrue();
 
     disk.usable = 8 * MIB;
+    room.look();
     assertThat(room.isTight()).isFalse();
   }
 
@@ -95,9 +87,8 @@ final class DiskRoomTest {
     room.look();
     disk.usable = 0;
     assertThat(room.isFull()).isTrue();
-    assertThat(room.release()).isTrue();
+    room.release();
     assertThat(reserve()).doesNotExist();
-    assertThat(room.release()).isFalse();
 
     disk.usable = 513 * MIB;
     room.look();
@@ -116,7 +107,7 @@ final class DiskRoomTest {
   }
 
   @Test
-  void startWithoutSpaceDeletesTheReserve() {
+  void startWithoutSpaceDeletesTheReserve() throws Exception {
     room.look();
     room.onStart();
     assertThat(reserve()).exists();

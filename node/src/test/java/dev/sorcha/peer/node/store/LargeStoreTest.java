@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,10 @@ final class LargeStoreTest {
   private static long stageFromAnApplication(OpenStore open) throws Exception {
     long stage = open.store.newStage();
     for (int place = 0; place < COUNT; place++) {
-      assertThat(open.store.stage(stage, place, Pieces.of(FILM, place)).get(10, TimeUnit.SECONDS))
+      assertThat(
+              open.store
+                  .stage(stage, place, List.of(Pieces.of(FILM, place)))
+                  .get(10, TimeUnit.SECONDS))
           .isTrue();
     }
     return stage;
@@ -161,7 +165,7 @@ final class LargeStoreTest {
       assertThat(open.next()).isEqualTo(new Input.Kept(FILM.id()));
     }
     damage(3);
-    try (LogLines log = LogLines.of(LargeReads.class);
+    try (LogLines log = LogLines.of(BodyReads.class);
         OpenStore open = OpenStore.in(folder)) {
       assertThat(open.store.chunk(FILM.id(), 3)).isEmpty();
       // An older copy of the database would lack accepted transactions.
@@ -171,6 +175,21 @@ final class LargeStoreTest {
           .endsWith("check the disk. Other transactions are not affected");
       assertThat(open.store.chunk(FILM.id(), 4)).contains(Pieces.of(FILM, 4));
       assertThat(open.store.find(FILM.id())).isEmpty();
+    }
+  }
+
+  @Test
+  void onlyTheNewestChunksComeFromMemory() throws Exception {
+    try (OpenStore open = OpenStore.in(folder)) {
+      stageFromAPeer(open, COUNT);
+      open.answerTo(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+      damage(3);
+      assertThat(open.store.chunk(FILM.id(), 3)).contains(Pieces.of(FILM, 3));
+
+      List<Chunk> others = Chunk.allOf(Pieces.body(LargeFiles.MOST_RECENT, 2));
+      open.store.stage(open.store.newStage(), 0, others).get();
+
+      assertThat(open.store.chunk(FILM.id(), 3)).isEmpty();
     }
   }
 

@@ -22,14 +22,7 @@ public final class LooseStore {
       Consumer<List<Delivery>> committed)
       throws StoreException {
 
-    return SqliteStore.open(
-        dataDir,
-        queueFile,
-        config,
-        sink,
-        committed,
-        Database.ofQueue(queueFile),
-        file -> {},
-        System::nanoTime);
+    var loose = new StoreParts.Machine(Database.ofQueue(queueFile), _ -> {}, System::nanoTime);
+    return new SqliteStore(new StoreParts(dataDir, queueFile, config, sink, loose), committed);
   }
 }

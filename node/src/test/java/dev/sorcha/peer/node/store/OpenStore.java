@@ -75,15 +75,14 @@ final class OpenStore implements AutoCloseable {
     BlockingQueue<Input> said = new LinkedBlockingQueue<>();
     List<Delivery> committed = new CopyOnWriteArrayList<>();
     SqliteStore store =
-        SqliteStore.open(
-            folder,
-            file,
-            config,
-            input -> said(input, said),
-            committed::addAll,
-            source,
-            disk,
-            nanos);
+        new SqliteStore(
+            new StoreParts(
+                folder,
+                file,
+                config,
+                input -> said(input, said),
+                new StoreParts.Machine(source, disk, nanos)),
+            committed::addAll);
     return new OpenStore(file, store, said, committed);
   }
 

@@ -281,7 +281,7 @@ final class PeersFileTest {
 
   @Test
   void logsRefusedChangesBrieflyAndWithoutTheKey() throws Exception {
-    try (LogLines log = LogLines.of(Refusals.class)) {
+    try (LogLines log = LogLines.of(Writer.class)) {
       OpenStore open = OpenStore.in(folder);
       open.close();
       open.store.save(new Change.TableKey(123_456_789));

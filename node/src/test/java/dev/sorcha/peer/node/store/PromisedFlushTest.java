@@ -32,18 +32,14 @@ final class PromisedFlushTest {
   /** The clock stands still, so that no flush is due. */
   private SqliteStore open() throws StoreException {
     Path file = folder.resolve(SqliteStore.QUEUE_FILE);
-    return SqliteStore.open(
-        folder,
-        file,
-        StoreConfig.DEFAULT,
-        said::add,
-        committed -> {},
-        OpenStore.database(file),
+    Segment.Disk counting =
         log -> {
           log.force(false);
           flushes.incrementAndGet();
-        },
-        () -> 0);
+        };
+    var machine = new StoreParts.Machine(OpenStore.database(file), counting, () -> 0);
+    return new SqliteStore(
+        new StoreParts(folder, file, StoreConfig.DEFAULT, said::add, machine), _ -> {});
   }
 
   private Input next() throws InterruptedException {

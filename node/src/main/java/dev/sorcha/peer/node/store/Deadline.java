@@ -1,0 +1,49 @@
+package dev.sorcha.peer.node.store;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+
+/** The time of a write that nobody waits for: the next beat of a period. */
+final class Deadline {
+
+  private final LongSupplier nanos;
+  private final long periodNanos;
+
+  /** All nodes receive a body at the same moment, and must not all flush it together. */
+  private final long offsetNanos;
+
+  private OptionalLong at = OptionalLong.empty();
+
+  Deadline(Duration period, LongSupplier nanos) {
+    this.nanos = nanos;
+    this.periodNanos = period.toNanos();
+    this.offsetNanos = ThreadLocalRandom.current().nextLong(periodNanos);
+  }
+
+  /** Plans the write for the first beat after a pause, unless it is planned. */
+  void plan(Duration pause) {
+    if (at.isEmpty()) {
+      long after = nanos.getAsLong() + pause.toNanos();
+      at = OptionalLong.of(after + Math.floorMod(offsetNanos - after, periodNanos));
+    }
+  }
+
+  /** Makes the write due at once. */
+  void hurry() {
+    at = OptionalLong.of(nanos.getAsLong());
+  }
+
+  /** Drops the plan; returns whether there was one. */
+  boolean clear() {
+    boolean wasPlanned = at.isPresent();
+    at = OptionalLong.empty();
+    return wasPlanned;
+  }
+
+  /** Nanoseconds until the write: 0 if it is due, the largest number if none is planned. */
+  long untilNanos() {
+    return at.isEmpty() ? Long.MAX_VALUE : Math.max(0, at.getAsLong() - nanos.getAsLong());
+  }
+}
