@@ -20,15 +20,21 @@ public final class ReleasedData {
   public static final String ID =
       "aefd8f72845f4dbefc9856edd62fe1f84f7315677ee97b52e25734c04b45acde";
 
-  private static final Path ARCHIVES = Path.of("src/test/data/0fdb649");
+  private static final Path ARCHIVES = Path.of("src/test/data");
 
   private ReleasedData() {}
 
   /** Unpacks {@code killed}, {@code stopped} or {@code backup} into a folder of that name. */
   public static Path unpack(String name, Path root) throws IOException, InterruptedException {
+    return unpack("0fdb649", name, root);
+  }
+
+  /** Unpacks data that another commit wrote. */
+  public static Path unpack(String commit, String name, Path root)
+      throws IOException, InterruptedException {
+    Path archive = ARCHIVES.resolve(commit, name + ".tar.gz").toAbsolutePath();
     Process tar =
-        new ProcessBuilder(
-                "tar", "-xzf", ARCHIVES.resolve(name + ".tar.gz").toAbsolutePath().toString())
+        new ProcessBuilder("tar", "-xzf", archive.toString())
             .directory(root.toFile())
             .inheritIO()
             .start();
@@ -48,7 +54,7 @@ public final class ReleasedData {
 
   /** Sequence, hash and size of each delivery. */
   public static List<String> deliveries() throws IOException {
-    return Files.readAllLines(ARCHIVES.resolve("deliveries.txt")).stream()
+    return Files.readAllLines(ARCHIVES.resolve("0fdb649/deliveries.txt")).stream()
         .map(line -> line.split("\\s+"))
         .map(parts -> parts[0] + " " + TxId.parse(parts[1]).hex() + " " + parts[2])
         .toList();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.StoredState;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -109,6 +111,23 @@ final class StoreFailureTest {
       assertThat(open.store.deliveriesAfter(0, 10))
           .extracting(Delivery::id)
           .containsExactly(ONE.id(), TWO.id());
+    }
+  }
+
+  /** The answer makes the core announce the transaction. The clock stands still. */
+  @Test
+  void discardedTransactionReturnsAlsoInARepeatedGroup() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, StoreConfig.DEFAULT, disk, disk, () -> 0)) {
+      Instant at = Instant.EPOCH;
+      open.accept(ONE);
+      open.store.save(new Change.Bury(new DeadLetter(ONE.id(), 3, 1, at, 5, at, at, "refused", 0)));
+      open.store.save(new Change.Discard(List.of(ONE.id()), at));
+      open.keep(TWO, ALICE);
+      disk.failedFlushes.set(1);
+
+      assertThat(open.answerTo(new Change.Accept(ONE)))
+          .isEqualTo(new Input.Accepted(ONE.id(), 1, true));
+      assertThat(disk.reopens).hasValue(1);
     }
   }
 
