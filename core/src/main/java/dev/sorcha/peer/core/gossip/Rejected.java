@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.gossip;
 
 import dev.sorcha.peer.core.model.TxId;
-import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Transactions rejected by a local subscriber: they are known here, but this node neither announces
@@ -9,30 +9,52 @@ import java.util.LinkedHashSet;
  */
 final class Rejected {
 
-  /** 40 bytes each; as many as the limit of announced IDs. A guess. */
+  /** 44 bytes each; as many as the limit of announced IDs. A guess. */
   static final int MOST = 65_536;
 
-  private final LinkedHashSet<TxId> ids = new LinkedHashSet<>();
+  /** Revoked rejections are in the set as gone. Null before the first rejection. */
+  private @Nullable SeenSet ids;
+
+  private int revoked;
 
   /** Returns whether the rejection is new. */
   boolean add(TxId id) {
-    boolean added = ids.add(id);
-    if (ids.size() > MOST) {
-      ids.removeFirst();
+    if (contains(id)) {
+      return false;
     }
-    return added;
+    if (ids == null) {
+      ids = new SeenSet(MOST);
+    } else if (revoked > 0 && (ids.size() == MOST || ids.contains(id))) {
+      ids = withoutRevoked(ids);
+      revoked = 0;
+    }
+    return ids.add(id, 1);
+  }
+
+  private static SeenSet withoutRevoked(SeenSet all) {
+    SeenSet left = new SeenSet(MOST);
+    left.reserve(all.size());
+    for (long number = all.first(); number < all.end(); number++) {
+      all.numbered(number).ifPresent(kept -> left.add(kept.id(), 1));
+    }
+    return left;
   }
 
   /** Returns whether the transaction was rejected. */
   boolean remove(TxId id) {
-    return ids.remove(id);
+    if (ids == null || !contains(id)) {
+      return false;
+    }
+    ids.gone(id);
+    revoked++;
+    return true;
   }
 
   int size() {
-    return ids.size();
+    return ids == null ? 0 : ids.size() - revoked;
   }
 
   boolean contains(TxId id) {
-    return ids.contains(id);
+    return ids != null && ids.sizeOf(id) > 0;
   }
 }

@@ -95,13 +95,14 @@ final class Relay {
     }
     Collection<Neighbour> hearers =
         defer ? neighbours.wantingAll() : few ? withWitnesses() : neighbours.all();
+    Optional<Pushed> pushed = body.map(transaction -> pushed(transaction, path));
     List<Neighbour> rest = new ArrayList<>();
     for (Neighbour neighbour : hearers) {
       if (!neighbour.takesPushes() || informed.contains(neighbour.id())) {
         continue;
       }
       boolean wanted = neighbour.wantsAll() && what.sizeBytes() <= config.pushBytes();
-      if (!wanted || !push(neighbour, body, own, path)) {
+      if (!wanted || !push(neighbour, pushed, own)) {
         rest.add(neighbour);
       }
     }
@@ -113,7 +114,7 @@ final class Relay {
         rest.set(i, swapped);
       }
       Neighbour neighbour = rest.get(i);
-      if (early > 0 && push(neighbour, body, own, path)) {
+      if (early > 0 && push(neighbour, pushed, own)) {
         early--;
       } else {
         neighbour.announce(what, own);
@@ -130,15 +131,17 @@ final class Relay {
     return hearers;
   }
 
-  private boolean push(Neighbour neighbour, Optional<Transaction> body, boolean own, Path path) {
-    return body.isPresent()
-        && neighbour.push(
-            new Pushed(
-                body.get().id(),
-                body.get(),
-                Math.min(path.hops() + 1, Pushed.OLD),
-                path.hops() == 0 ? neighbours.size() : 0),
-            own);
+  /** One object serves all neighbours, each of which keeps it until the batch ends. */
+  private Pushed pushed(Transaction body, Path path) {
+    return new Pushed(
+        body.id(),
+        body,
+        Math.min(path.hops() + 1, Pushed.OLD),
+        path.hops() == 0 ? neighbours.size() : 0);
+  }
+
+  private static boolean push(Neighbour neighbour, Optional<Pushed> pushed, boolean own) {
+    return pushed.isPresent() && neighbour.push(pushed.get(), own);
   }
 
   /** In a full mesh, an origin pushes to every link. */

@@ -14,8 +14,8 @@ import java.util.Optional;
  *
  * <p>A ring holds the IDs in order of arrival. An open-addressing table of ring positions has
  * linear probing and backward-shift deletion. IDs are hashes, so one of their words serves as the
- * hash. Each ID takes 36 bytes in the ring and 8 to 16 in the table, both grown by doubling; in a
- * set of objects it takes about 110.
+ * hash. Each ID takes 36 bytes in the ring and 8 to 16 in the table; in a set of objects it takes
+ * about 110. The ring grows by pages: a copy of a million IDs would need 32 MB of free heap.
  *
  * <p>IDs keep their number of arrival, so that callers can iterate in order.
  */
@@ -24,11 +24,19 @@ final class SeenSet {
   private static final int FREE = 0;
   private static final int WORDS = 4;
 
+  /** A full page has 8,192 IDs, 256 KiB. */
+  private static final int PAGE_BITS = 13;
+
+  private static final int PAGE = 1 << PAGE_BITS;
+
   /** Instead of a size: the body was pruned or is not served. */
   private static final int GONE = -1;
 
   private final int capacity;
-  private long[] ring;
+
+  /** Pages of the ring. Only the last one may be shorter. */
+  private long[][] ring;
+
   private int[] sizes;
 
   /**
@@ -45,7 +53,7 @@ final class SeenSet {
   SeenSet(int capacity) {
     this.capacity = capacity;
     int places = Math.min(capacity, 64);
-    this.ring = new long[places * WORDS];
+    this.ring = new long[][] {new long[places * WORDS]};
     this.sizes = new int[places];
     this.table = new int[tableLength(places)];
   }
@@ -148,10 +156,12 @@ final class SeenSet {
       resize(2L * size);
     }
     int place = (oldest + size) % places();
-    ring[place * WORDS] = id.a();
-    ring[place * WORDS + 1] = id.b();
-    ring[place * WORDS + 2] = id.c();
-    ring[place * WORDS + 3] = id.d();
+    long[] page = pageOf(place);
+    int at = inPage(place);
+    page[at] = id.a();
+    page[at + 1] = id.b();
+    page[at + 2] = id.c();
+    page[at + 3] = id.d();
     sizes[place] = sizeBytes;
     size++;
     added++;
@@ -160,7 +170,15 @@ final class SeenSet {
   }
 
   private int places() {
-    return ring.length / WORDS;
+    return sizes.length;
+  }
+
+  private long[] pageOf(int place) {
+    return ring[place >>> PAGE_BITS];
+  }
+
+  private static int inPage(int place) {
+    return (place & (PAGE - 1)) * WORDS;
   }
 
   private static int tableLength(int places) {
@@ -178,16 +196,18 @@ final class SeenSet {
   }
 
   private boolean isAt(int place, TxId id) {
-    int at = place * WORDS;
-    return ring[at] == id.a()
-        && ring[at + 1] == id.b()
-        && ring[at + 2] == id.c()
-        && ring[at + 3] == id.d();
+    long[] page = pageOf(place);
+    int at = inPage(place);
+    return page[at] == id.a()
+        && page[at + 1] == id.b()
+        && page[at + 2] == id.c()
+        && page[at + 3] == id.d();
   }
 
   private TxId at(int place) {
-    int at = place * WORDS;
-    return new TxId(ring[at], ring[at + 1], ring[at + 2], ring[at + 3]);
+    long[] page = pageOf(place);
+    int at = inPage(place);
+    return new TxId(page[at], page[at + 1], page[at + 2], page[at + 3]);
   }
 
   private void dropOldest() {
@@ -201,7 +221,8 @@ final class SeenSet {
     int mask = table.length - 1;
     int hole = slot;
     for (int next = (hole + 1) & mask; table[next] != FREE; next = (next + 1) & mask) {
-      int home = (int) ring[(table[next] - 1) * WORDS + 1] & mask;
+      int place = table[next] - 1;
+      int home = (int) pageOf(place)[inPage(place) + 1] & mask;
       boolean mayMove = ((next - home) & mask) >= ((next - hole) & mask);
       if (mayMove) {
         table[hole] = table[next];
@@ -221,7 +242,12 @@ final class SeenSet {
   /** Enlarges the ring. It was never full at its capacity, so it begins at position 0. */
   private void resize(long wanted) {
     int places = (int) Math.min(capacity, wanted);
-    ring = Arrays.copyOf(ring, places * WORDS);
+    int last = ring.length - 1;
+    ring = Arrays.copyOf(ring, Math.ceilDiv(places, PAGE));
+    for (int page = last; page < ring.length; page++) {
+      int words = Math.min(PAGE, places - page * PAGE) * WORDS;
+      ring[page] = page == last ? Arrays.copyOf(ring[page], words) : new long[words];
+    }
     sizes = Arrays.copyOf(sizes, places);
     table = new int[tableLength(places)];
     for (int place = 0; place < size; place++) {

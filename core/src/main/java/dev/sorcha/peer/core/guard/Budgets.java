@@ -19,7 +19,7 @@ import java.util.Optional;
  *
  * <p>The table is bounded. A peer keeps its row for at least the period of the limits; meanwhile
  * all peers without a row share the limits of one, so that new identities give an attacker nothing
- * either.
+ * either. A new row removes those that have been idle for a period.
  */
 public final class Budgets {
 
@@ -156,7 +156,7 @@ public final class Budgets {
   private Budget of(PeerId peer, long at) {
     Budget known = peers.get(peer);
     if (known == null) {
-      if (peers.size() >= config.maxPeers() && peers.firstEntry().getValue().isFresh(at)) {
+      while (!peers.isEmpty() && peers.firstEntry().getValue().isFresh(at)) {
         peers.pollFirstEntry();
       }
       if (peers.size() >= config.maxPeers()) {

@@ -4,13 +4,20 @@ package dev.sorcha.peer.core.guard;
  * Counts the events of the last period in slots. A slot counts until all of it is older than the
  * period, so no period of any position has more events than the limit. In the long run it may have
  * 0.8 % fewer.
+ *
+ * <p>Only slots with events take memory, 8 bytes each: most counted peers call seldom.
  */
 final class Window {
 
   private static final int SLOTS = 120;
 
   private final long slotNanos;
-  private final int[] counts = new int[SLOTS + 1];
+
+  /** A ring of the slots with events: the low bits of a slot's number, then its count. */
+  private int[] used = new int[2];
+
+  private int first;
+  private int size;
   private long newest;
   private long total;
 
@@ -27,23 +34,46 @@ final class Window {
   long take(long atNanos, long limit) {
     advance(atNanos / slotNanos);
     if (total < limit) {
-      counts[(int) (newest % counts.length)]++;
+      if (size == 0 || ageOf(size - 1) > 0) {
+        append();
+      }
+      used[placeOf(size - 1) + 1]++;
       total++;
       return 0;
     }
-    long oldest = newest - SLOTS;
-    while (oldest < newest && counts[Math.floorMod(oldest, counts.length)] == 0) {
-      oldest++;
-    }
+    long oldest = size == 0 ? newest : newest - ageOf(0);
     return (oldest + SLOTS + 1) * slotNanos - atNanos;
   }
 
-  private void advance(long slot) {
-    for (long next = Math.max(newest + 1, slot - SLOTS); next <= slot; next++) {
-      int place = (int) (next % counts.length);
-      total -= counts[place];
-      counts[place] = 0;
+  private int placeOf(int index) {
+    return (first + 2 * index) % used.length;
+  }
+
+  /** The number of slots from a used one to the newest. */
+  private int ageOf(int index) {
+    return (int) newest - used[placeOf(index)];
+  }
+
+  private void append() {
+    if (2 * size == used.length) {
+      int[] larger = new int[2 * used.length];
+      System.arraycopy(used, first, larger, 0, used.length - first);
+      System.arraycopy(used, 0, larger, used.length - first, first);
+      used = larger;
+      first = 0;
     }
-    newest = Math.max(newest, slot);
+    int place = placeOf(size++);
+    used[place] = (int) newest;
+    used[place + 1] = 0;
+  }
+
+  private void advance(long slot) {
+    long passed = Math.max(0, slot - newest);
+    while (size > 0 && ageOf(0) + passed > SLOTS) {
+      total -= used[first + 1];
+      first = placeOf(1);
+      size--;
+    }
+    newest += passed;
   }
 }

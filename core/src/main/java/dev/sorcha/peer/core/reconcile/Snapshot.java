@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.reconcile.sketch.ShortIds;
 import dev.sorcha.peer.core.reconcile.sketch.Sketch;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /** This node's set in one round, as it was when the round began. */
@@ -15,16 +16,19 @@ final class Snapshot {
   private final Held held;
   private final Sketch sketch;
 
-  /** The position of each ID of the sketch relative to {@link #cut}, in the sketch's order. */
-  private final int[] places;
+  /** The positions of the sketch's IDs after {@link #start}, in the sketch's order. */
+  private final BitSet places;
+
+  private final long start;
 
   /** The end of the set in this node's delivery log. */
   private final long cut;
 
-  private Snapshot(Held held, Sketch sketch, int[] places, long cut) {
+  private Snapshot(Held held, Sketch sketch, BitSet places, long start, long cut) {
     this.held = held;
     this.sketch = sketch;
     this.places = places;
+    this.start = start;
     this.cut = cut;
   }
 
@@ -39,7 +43,7 @@ final class Snapshot {
     long from = Math.max(Math.max(held.first(), since.cut()), end - window);
     int most = (int) (end - from);
     long[] names = new long[most];
-    int[] places = new int[most];
+    BitSet places = new BitSet(most);
     int size = 0;
     for (long place = from; place < end; place++) {
       var what = held.at(place);
@@ -48,12 +52,12 @@ final class Snapshot {
       }
       if (isIn(slice, what.get().id())) {
         names[size] = shortIds.of(what.get().id());
-        places[size] = (int) (place - end);
+        places.set((int) (place - from));
         size++;
       }
     }
-    Sketch sketch = new Sketch(Arrays.copyOf(names, size));
-    return new Snapshot(held, sketch, Arrays.copyOf(places, size), end);
+    Sketch sketch = new Sketch(size == most ? names : Arrays.copyOf(names, size));
+    return new Snapshot(held, sketch, places, from, end);
   }
 
   /**
@@ -94,9 +98,11 @@ final class Snapshot {
   List<Announcement> named(long[] sorted) {
     List<Announcement> entries = new ArrayList<>();
     long from = Math.max(held.first(), held.offeredFrom());
+    int place = -1;
     for (int i = 0; i < sketch.size() && entries.size() < sorted.length; i++) {
-      if (cut + places[i] >= from && Arrays.binarySearch(sorted, sketch.shortId(i)) >= 0) {
-        held.at(cut + places[i]).ifPresent(entries::add);
+      place = places.nextSetBit(place + 1);
+      if (start + place >= from && Arrays.binarySearch(sorted, sketch.shortId(i)) >= 0) {
+        held.at(start + place).ifPresent(entries::add);
       }
     }
     return entries;

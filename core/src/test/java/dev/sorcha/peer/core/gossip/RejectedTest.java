@@ -1,8 +1,8 @@
 package dev.sorcha.peer.core.gossip;
 
+import static dev.sorcha.peer.core.Samples.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.core.model.TxId;
 import org.junit.jupiter.api.Test;
 
 final class RejectedTest {
@@ -11,11 +11,45 @@ final class RejectedTest {
   void furtherRejectionReplacesTheOldest() {
     Rejected rejected = new Rejected();
     for (int i = 0; i <= Rejected.MOST; i++) {
-      assertThat(rejected.add(new TxId(i, 0, 0, 0))).isTrue();
+      assertThat(rejected.add(id(i))).isTrue();
     }
 
     assertThat(rejected.size()).isEqualTo(Rejected.MOST);
-    assertThat(rejected.contains(new TxId(0, 0, 0, 0))).isFalse();
-    assertThat(rejected.contains(new TxId(1, 0, 0, 0))).isTrue();
+    assertThat(rejected.contains(id(0))).isFalse();
+    assertThat(rejected.contains(id(1))).isTrue();
+  }
+
+  @Test
+  void revokedRejectionFreesItsPlace() {
+    Rejected rejected = new Rejected();
+    for (int i = 0; i < Rejected.MOST; i++) {
+      rejected.add(id(i));
+    }
+
+    assertThat(rejected.remove(id(7))).isTrue();
+    assertThat(rejected.remove(id(7))).isFalse();
+    assertThat(rejected.size()).isEqualTo(Rejected.MOST - 1);
+    rejected.add(id(-1));
+
+    assertThat(rejected.size()).isEqualTo(Rejected.MOST);
+    assertThat(rejected.contains(id(7))).isFalse();
+    assertThat(rejected.contains(id(0))).isTrue();
+  }
+
+  @Test
+  void renewedRejectionIsTheNewest() {
+    Rejected rejected = new Rejected();
+    rejected.add(id(0));
+    rejected.add(id(1));
+    rejected.remove(id(0));
+
+    assertThat(rejected.add(id(0))).isTrue();
+    assertThat(rejected.add(id(0))).isFalse();
+    for (int i = 2; i <= Rejected.MOST; i++) {
+      rejected.add(id(i));
+    }
+
+    assertThat(rejected.contains(id(0))).isTrue();
+    assertThat(rejected.contains(id(1))).isFalse();
   }
 }

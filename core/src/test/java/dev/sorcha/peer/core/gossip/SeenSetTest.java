@@ -50,6 +50,23 @@ final class SeenSetTest {
   }
 
   @Test
+  void keepsItsIdsAcrossPages() {
+    SeenSet seen = new SeenSet(30_000);
+    seen.reserve(9_000);
+    for (int i = 0; i < 50_000; i++) {
+      assertThat(seen.add(id(i), i)).isTrue();
+      assertThat(seen.contains(id(i / 2))).isTrue();
+    }
+
+    for (int i = 0; i < 50_000; i++) {
+      assertThat(seen.numberOf(id(i))).isEqualTo(i < 20_000 ? -1 : i);
+    }
+    for (int i = 20_000; i < 50_000; i++) {
+      assertThat(seen.numbered(i)).contains(new Announcement(id(i), i));
+    }
+  }
+
+  @Test
   void acceptsIdOfZeroes() {
     SeenSet seen = new SeenSet(2);
     TxId zero = new TxId(0, 0, 0, 0);

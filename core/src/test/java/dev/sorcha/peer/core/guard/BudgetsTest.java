@@ -152,6 +152,18 @@ final class BudgetsTest {
   }
 
   @Test
+  void newPeerRemovesThoseIdleForAPeriod() {
+    for (int number = 3; number < 1_000; number++) {
+      calls(peer(number), START);
+    }
+    calls(A, START.plusSeconds(30));
+
+    calls(B, START.plus(MINUTE).plusSeconds(2));
+
+    assertThat(budgets.usage().used()).isEqualTo(2);
+  }
+
+  @Test
   void requestedBytesDoNotCount() {
     long most = LimitsConfig.DEFAULT.bytes();
     budgets.expect(A, 3 * most, START);

@@ -13,6 +13,9 @@ final class Places {
   /** 2 to the power of -53: turns a long without its 11 lowest bits into a fraction of 1. */
   private static final double FRACTION = 0x1.0p-53;
 
+  /** The increment of SplitMix64. */
+  private static final long STEP = 0x9e3779b97f4a7c15L;
+
   private Places() {}
 
   /** The state before the first step. */
@@ -22,7 +25,12 @@ final class Places {
 
   /** The state after a step. */
   static long step(long state) {
-    return state + 0x9e3779b97f4a7c15L;
+    return state + STEP;
+  }
+
+  /** The state after this number of steps. */
+  static long stepped(long shortId, int steps) {
+    return begin(shortId) + steps * STEP;
   }
 
   /**

@@ -4,12 +4,18 @@ import java.util.Arrays;
 
 /**
  * The first coded symbols of a set, and its short IDs. A row can be extended without changing its
- * symbols. It takes 20 bytes per ID and 12 per symbol.
+ * symbols. It takes 13 bytes per ID and 12 per symbol.
  */
 final class Row {
 
   private long[] ids;
-  private long[] states;
+
+  /**
+   * The steps that each ID has made, without a sign. It makes about 43 in the longest row; the
+   * chance of 256 is far below that of one in all 64-bit IDs.
+   */
+  private byte[] steps;
+
   private int[] places;
   private int size;
 
@@ -18,7 +24,7 @@ final class Row {
 
   Row(int expected) {
     ids = new long[expected];
-    states = new long[expected];
+    steps = new byte[expected];
     places = new int[expected];
   }
 
@@ -47,11 +53,11 @@ final class Row {
     if (size == ids.length) {
       int room = Math.max(16, size * 2);
       ids = Arrays.copyOf(ids, room);
-      states = Arrays.copyOf(states, room);
+      steps = Arrays.copyOf(steps, room);
       places = Arrays.copyOf(places, room);
     }
     ids[size] = id;
-    states[size] = Places.begin(id);
+    steps[size] = 0;
     places[size] = 0;
     fall(size);
     size++;
@@ -79,14 +85,14 @@ final class Row {
     }
     long id = ids[index];
     int check = Places.check(id);
-    long state = states[index];
+    int made = Byte.toUnsignedInt(steps[index]);
     while (place < sums.length) {
       sums[place] ^= id;
       checks[place] ^= check;
-      state = Places.step(state);
-      place = Places.after(place, state);
+      made++;
+      place = Places.after(place, Places.stepped(id, made));
     }
-    states[index] = state;
+    steps[index] = (byte) made;
     places[index] = place;
   }
 }

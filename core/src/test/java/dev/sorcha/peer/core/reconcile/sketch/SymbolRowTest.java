@@ -33,6 +33,16 @@ final class SymbolRowTest {
   }
 
   @Test
+  void sketchThatGrowsInStepsHasTheSameSymbols() {
+    SymbolRow row = row(65_536, ids(1, 2_000));
+    Sketch sketch = new Sketch(ids(1, 2_000).toArray());
+
+    for (int place = 1; place < row.length(); place *= 3) {
+      assertThat(sketch.symbols(place, place + 1)).containsExactly(row.at(place));
+    }
+  }
+
+  @Test
   void differenceOfLargeSetsIsDecoded() {
     SymbolRow ours = row(8_192, LongStream.concat(ids(1, 50_000), ids(2, 3_000)));
     SymbolRow theirs = row(8_192, LongStream.concat(ids(1, 50_000), ids(3, 2_000)));
