@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param recent age up to which an archive node offers transactions by reconciliation, as all nodes
  *     do; default 7 days, for which nodes keep their own ones
  * @param readers limit for peers that read from this node at the same time; default 4: each holds
- *     up to 4 MiB of memory
+ *     up to 4 MiB of memory, or 2 MiB beside two others
  * @param ahead pages requested and not complete; default 4 (see {@code HistoryPage})
  * @param inLink frames handed to the link of a reader and not sent; default 4: 256 KiB, which other
  *     messages overtake

@@ -14,39 +14,80 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
  * The archive node's end of transfers: reads pages of its delivery log for peers, and sends the
  * bodies that they lack.
  *
- * <p>A reader has at most {@link HistoryConfig#ahead} pages in memory, requested or not. Bodies go
- * to a link a few frames at a time, and the link sends all other messages first.
+ * <p>A reader has at most {@link HistoryConfig#ahead} pages in memory, requested or not. More than
+ * {@value #AT_FULL_PACE} readers share the memory of that many: a page that had to leave is read
+ * again at the request for its bodies. Bodies go to a link a few frames at a time, and the link
+ * sends all other messages first.
  */
 public final class HistoryServer {
 
   /** Large transactions per reader that may be fetched in chunks. A guess; a page has few. */
   private static final int MOST_LARGE = 1_000;
 
+  /** Readers that have all their pages in memory. Two keep two processors busy. */
+  private static final int AT_FULL_PACE = 2;
+
   private final HistoryConfig config;
   private final LinkedHashMap<PeerId, Reader> readers = new LinkedHashMap<>();
+
+  /**
+   * A page to read from disk.
+   *
+   * @param wanted the requested bodies, if the page is read again
+   */
+  private record Load(long after, Optional<List<TxId>> wanted) {}
 
   /** A peer that reads from this node. */
   private static final class Reader {
 
-    /** Bodies of the last pages, by the position after which each page begins. */
+    /**
+     * Bodies of the last pages, by the position after which each page begins. A page without bodies
+     * has left the memory.
+     */
     final LinkedHashMap<Long, LinkedHashMap<TxId, Transaction>> pages = new LinkedHashMap<>();
 
     /** Requested frames that the link has not taken, by page. */
     final ArrayDeque<ArrayDeque<Frame.History.Bodies>> waiting = new ArrayDeque<>();
 
     final LinkedHashSet<TxId> large = new LinkedHashSet<>();
-    boolean loading;
+
+    /** The page that is being read, and those that follow it. */
+    Optional<Load> loading = Optional.empty();
+
+    final ArrayDeque<Load> loads = new ArrayDeque<>();
+
+    /** Whether the peer waits for the names of a page. */
+    boolean isAsking;
+
     int inLink;
     Instant heard;
 
     Reader(Instant now) {
       this.heard = now;
+    }
+
+    /** Pages whose requested bodies are not sent. */
+    int requested() {
+      int toRead = loads.size() + (loading.isPresent() ? 1 : 0) - (isAsking ? 1 : 0);
+      return waiting.size() + toRead;
+    }
+
+    /** Drops the bodies of pages that are not requested, the oldest first. */
+    void shrinkTo(int mostPages) {
+      int kept = waiting.size();
+      for (LinkedHashMap<TxId, Transaction> page : pages.sequencedValues().reversed()) {
+        if (!page.isEmpty() && ++kept > mostPages) {
+          page.clear();
+        }
+      }
     }
   }
 
@@ -58,7 +99,7 @@ public final class HistoryServer {
   public void onAsk(PeerId from, long after, Instant now, Effects out) {
     Reader reader = readers.get(from);
     boolean isFull = reader == null && readers.size() >= config.readers();
-    boolean isAhead = reader != null && (reader.loading || reader.waiting.size() >= config.ahead());
+    boolean isAhead = reader != null && (reader.isAsking || reader.requested() >= config.ahead());
     if (!config.serves() || isFull || isAhead) {
       out.send(from, new Frame.History.Refused());
       return;
@@ -66,13 +107,38 @@ public final class HistoryServer {
     if (reader == null) {
       reader = new Reader(now);
       readers.put(from, reader);
+      readers.values().forEach(other -> other.shrinkTo(share()));
     }
-    if (reader.pages.size() + reader.waiting.size() >= config.ahead()) {
+    if (reader.pages.size() + reader.requested() >= config.ahead()) {
       reader.pages.pollFirstEntry();
     }
     reader.heard = now;
-    reader.loading = true;
-    out.loadHistory(from, after);
+    reader.isAsking = true;
+    reader.loads.add(new Load(after, Optional.empty()));
+    loadNext(from, reader, out);
+  }
+
+  /** The pages that a reader may have in memory. */
+  private int share() {
+    return Math.clamp(AT_FULL_PACE * config.ahead() / readers.size(), 1, config.ahead());
+  }
+
+  /** Reads the next page once the reader has room for it. */
+  private void loadNext(PeerId to, Reader reader, Effects out) {
+    if (reader.loading.isEmpty() && !reader.loads.isEmpty() && reader.waiting.size() < share()) {
+      reader.shrinkTo(share() - 1);
+      Load next = reader.loads.remove();
+      reader.loading = Optional.of(next);
+      out.loadHistory(to, next.after());
+    }
+  }
+
+  /** Ends the load in progress, and returns the bodies that were requested of it. */
+  private static Optional<List<TxId>> endLoad(Reader reader) {
+    Optional<List<TxId>> wanted = reader.loading.flatMap(Load::wanted);
+    reader.isAsking &= wanted.isPresent();
+    reader.loading = Optional.empty();
+    return wanted;
   }
 
   /**
@@ -82,10 +148,11 @@ public final class HistoryServer {
    */
   public void onLoaded(PeerId to, HistoryPage page, Predicate<TxId> isRecent, Effects out) {
     Reader reader = readers.get(to);
-    if (reader == null) {
+    // A page may be left over from an earlier link.
+    if (reader == null || reader.loading.filter(load -> load.after() == page.after()).isEmpty()) {
       return;
     }
-    reader.loading = false;
+    Optional<List<TxId>> wanted = endLoad(reader);
     LinkedHashMap<TxId, Transaction> ready = new LinkedHashMap<>();
     List<Announcement> old = new ArrayList<>();
     List<Announcement> recent = new ArrayList<>();
@@ -105,18 +172,24 @@ public final class HistoryServer {
     while (reader.large.size() > MOST_LARGE) {
       reader.large.removeFirst();
     }
-    if (!ready.isEmpty()) {
-      reader.pages.put(page.after(), ready);
+    if (wanted.isPresent()) {
+      serve(to, reader, ready, wanted.get(), out);
+    } else {
+      if (!ready.isEmpty()) {
+        reader.pages.put(page.after(), ready);
+      }
+      out.send(to, new Frame.History.Page(page.after(), old, recent, page.next(), page.end()));
     }
-    out.send(to, new Frame.History.Page(page.after(), old, recent, page.next(), page.end()));
+    loadNext(to, reader, out);
   }
 
   /** A page could not be read; the peer may ask again. */
   public void onUnread(PeerId to, Effects out) {
     Reader reader = readers.get(to);
-    if (reader != null) {
-      reader.loading = false;
+    if (reader != null && reader.loading.isPresent()) {
+      var _ = endLoad(reader);
       out.send(to, new Frame.History.Refused());
+      loadNext(to, reader, out);
     }
   }
 
@@ -129,6 +202,16 @@ public final class HistoryServer {
       return;
     }
     reader.heard = now;
+    if (page.isEmpty()) {
+      reader.loads.add(new Load(after, Optional.of(ids)));
+      loadNext(from, reader, out);
+    } else {
+      serve(from, reader, page, ids, out);
+    }
+  }
+
+  private void serve(
+      PeerId to, Reader reader, Map<TxId, Transaction> page, List<TxId> ids, Effects out) {
     ArrayDeque<Frame.History.Bodies> frames = new ArrayDeque<>();
     List<Transaction> together = new ArrayList<>();
     long bytes = 0;
@@ -151,7 +234,7 @@ public final class HistoryServer {
       frames.add(new Frame.History.Bodies(together));
       reader.waiting.add(frames);
     }
-    send(from, reader, out);
+    send(to, reader, out);
   }
 
   private void send(PeerId to, Reader reader, Effects out) {
@@ -171,6 +254,7 @@ public final class HistoryServer {
       reader.inLink--;
       reader.heard = now;
       send(peer, reader, out);
+      loadNext(peer, reader, out);
     }
   }
 

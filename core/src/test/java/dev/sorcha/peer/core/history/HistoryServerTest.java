@@ -33,6 +33,7 @@ final class HistoryServerTest {
 
   private HistoryServer server = new HistoryServer(ARCHIVE);
   private final List<Effect.LoadHistory> loads = new ArrayList<>();
+  private List<Frame> sent = List.of();
 
   private List<Frame> then(Consumer<Effects> happens) {
     Effects out = new Effects(who -> new Router.Route.Stream(new LinkId(1), Dialect.OURS));
@@ -84,7 +85,7 @@ final class HistoryServerTest {
     asks(A, 7);
     HistoryPage page = new HistoryPage(7, two, List.of(large), 12, 40);
 
-    List<Frame> sent = then(out -> server.onLoaded(A, page, two.getLast().id()::equals, out));
+    sent = then(out -> server.onLoaded(A, page, two.getLast().id()::equals, out));
 
     assertThat(sent)
         .containsExactly(
@@ -147,6 +148,67 @@ final class HistoryServerTest {
 
     assertThat(then(out -> server.onGet(A, 0, ids, START, out)))
         .containsExactly(new History.Refused());
+  }
+
+  private void loaded(long after, List<Transaction> bodies) {
+    HistoryPage page = new HistoryPage(after, bodies, List.of(), after + 1, 99);
+    sent = then(out -> server.onLoaded(A, page, tx -> false, out));
+  }
+
+  private void othersRead() {
+    for (int i = 2; i <= ARCHIVE.readers(); i++) {
+      asks(peer(i), 0);
+    }
+    loads.clear();
+  }
+
+  @Test
+  void pageThatLeftForOtherReadersIsReadAgain() {
+    for (int page = 0; page < ARCHIVE.ahead(); page++) {
+      asks(A, page);
+      loaded(page, bodies(1, 10 + page));
+    }
+    othersRead();
+    List<Transaction> oldest = bodies(1, 10);
+    List<Transaction> newest = bodies(1, 13);
+
+    assertThat(then(out -> server.onGet(A, 3, List.of(newest.getFirst().id()), START, out)))
+        .containsExactly(new History.Bodies(newest));
+    assertThat(then(out -> server.onGet(A, 0, List.of(oldest.getFirst().id()), START, out)))
+        .isEmpty();
+    assertThat(asks(A, 4)).isEmpty();
+    assertThat(loads).containsExactly(new Effect.LoadHistory(A, 0));
+    loaded(0, oldest);
+
+    assertThat(sent).containsExactly(new History.Bodies(oldest));
+    assertThat(loads).endsWith(new Effect.LoadHistory(A, 4));
+  }
+
+  @Test
+  void thirdPageWaitsBesideOtherReaders() {
+    othersRead();
+    gets(A, 0, bodies(640, 1_024));
+    gets(A, 1, bodies(640, 1_024));
+
+    assertThat(asks(A, 2)).isEmpty();
+    assertThat(loads).hasSize(2);
+    for (int frame = 0; frame < 640 / 64; frame++) {
+      then(out -> server.onLeft(A, START, out));
+    }
+
+    assertThat(loads).hasSize(3);
+  }
+
+  @Test
+  void pageOfAnEarlierLinkIsIgnored() {
+    asks(A, 0);
+    server.onLinkGone(A);
+    asks(A, 5);
+
+    loaded(0, bodies(1, 10));
+    assertThat(sent).isEmpty();
+    loaded(5, bodies(1, 10));
+    assertThat(sent).hasSize(1);
   }
 
   @Test
