@@ -57,6 +57,9 @@ final class Streams {
   private final LinkedHashMap<LinkId, Link> links = new LinkedHashMap<>();
   private final LinkedHashMap<PeerId, Link> primary = new LinkedHashMap<>();
 
+  /** Number of links of each peer, so that a pass over the peer table searches no links. */
+  private final LinkedHashMap<PeerId, Integer> counts = new LinkedHashMap<>();
+
   Streams(LinkConfig config, PeerId self) {
     this.config = config;
     this.self = self;
@@ -69,6 +72,7 @@ final class Streams {
   /** A stream is open: sends a hello and waits for the peer's. */
   void onUp(Link link, PeerInfo selfInfo, Effects out) {
     links.put(link.id, link);
+    counts.merge(link.peer, 1, Integer::sum);
     if (link.peer.equals(self)) {
       close(link, CloseReason.SELF, out);
       return;
@@ -244,7 +248,11 @@ final class Streams {
   /** A link ended. Another one to the same peer becomes primary. */
   LinkOutcome onDown(LinkId id) {
     Link gone = links.remove(id);
-    if (gone == null || primary.get(gone.peer) != gone) {
+    if (gone == null) {
+      return LinkOutcome.UNCHANGED;
+    }
+    counts.computeIfPresent(gone.peer, (_, count) -> count == 1 ? null : count - 1);
+    if (primary.get(gone.peer) != gone) {
       return LinkOutcome.UNCHANGED;
     }
     primary.remove(gone.peer);
@@ -362,8 +370,7 @@ final class Streams {
 
   /** Whether there is a link to this peer, ready or not. */
   boolean isEngaged(PeerId peer) {
-    return primary.containsKey(peer)
-        || links.values().stream().anyMatch(link -> link.peer.equals(peer) && !link.closing);
+    return primary.containsKey(peer) || (counts.containsKey(peer) && openLinksTo(peer) > 0);
   }
 
   /** Whether there is a link for which this node dialled the address. */

@@ -90,6 +90,17 @@ final class LinksTest {
   }
 
   @Test
+  void peerIsEngagedUntilItsLastLinkEnds() {
+    LinkId first = up(1, A, Direction.INBOUND);
+    LinkId second = up(2, A, Direction.INBOUND);
+
+    links.onLinkDown(first, now, out);
+    assertThat(links.isEngaged(A)).isTrue();
+    links.onLinkDown(second, now, out);
+    assertThat(links.isEngaged(A)).isFalse();
+  }
+
+  @Test
   void fifthLinkOfOnePeerIsClosed() {
     for (int i = 1; i <= 4; i++) {
       up(i, A, Direction.INBOUND);
