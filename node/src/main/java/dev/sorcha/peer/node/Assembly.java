@@ -108,6 +108,12 @@ final class Assembly {
 
   private static final long MOST_ROWS = 1L << 32;
 
+  /**
+   * Bytes of bodies that wait for the disk. Streams of submissions pause at 16 MiB, and so do
+   * requests to peers. The default heap has no room for more beside the other bounds.
+   */
+  private static final long MOST_WAITING_BYTES = 32L << 20;
+
   private final NodeSettings settings;
   private final StartupLog log;
   private final StoreOpening stores;
@@ -528,6 +534,7 @@ final class Assembly {
     return StoreConfig.DEFAULT
         .withMaxBytes(retention.archive() ? MOST_BYTES : StoreConfig.DEFAULT.maxBytes())
         .withMaxRows(retention.archive() ? MOST_ROWS : StoreConfig.DEFAULT.maxRows())
+        .withMaxWaitingBytes(MOST_WAITING_BYTES)
         .with(limits -> limits.peers(peers).own(own))
         // The demo runs many short-lived nodes on one disk, so they reserve no space.
         .withReserveBytes(settings.localListeners() ? StoreConfig.RESERVE_BYTES : 0)

@@ -28,6 +28,12 @@ final class BodyIntake {
   /** The slowest honest peer: 64 KiB/s (threat U2). */
   private static final int SLOWEST_BYTES_PER_SECOND = 64 << 10;
 
+  /**
+   * Bytes on their way to the disk at which requests pause: more than peers may push. With a slow
+   * disk the store would otherwise refuse the answers.
+   */
+  static final long MOST_SAVING_BYTES = 16 << 20;
+
   private final GossipConfig config;
   private final Neighbours neighbours;
   private final Holdings holdings;
@@ -84,6 +90,10 @@ final class BodyIntake {
 
   /** Ends a batch: sends the requests that the bounds allow. */
   void onBatchEnded(Instant now, Effects out) {
+    if (holdings.savingBytes() >= MOST_SAVING_BYTES) {
+      pulls.wake(now);
+      return;
+    }
     for (Pulls.Ask ask : pulls.toAsk(now)) {
       TxId id = ask.wanted().id();
       neighbours.get(ask.peer()).get(id);

@@ -30,6 +30,8 @@ final class Holdings {
   /** Verified and being saved: these may be served and announced, but do not count as known. */
   private final LinkedHashMap<TxId, Saving> saving = new LinkedHashMap<>();
 
+  private long savingBytes;
+
   /**
    * A body on its way to the disk.
    *
@@ -84,7 +86,9 @@ final class Holdings {
       Optional<Neighbour> pushedBy,
       boolean urgent,
       Effects out) {
-    saving.put(transaction.id(), new Saving(transaction, pushedBy));
+    if (saving.put(transaction.id(), new Saving(transaction, pushedBy)) == null) {
+      savingBytes += transaction.size();
+    }
     pool.put(transaction);
     out.save(new Change.Keep(transaction, from, urgent));
   }
@@ -94,7 +98,9 @@ final class Holdings {
    * also if it is known: its bytes may have been pruned.
    */
   void onImported(Transaction transaction, PeerId from, boolean urgent, Effects out) {
-    saving.putIfAbsent(transaction.id(), new Saving(transaction, Optional.empty()));
+    if (saving.putIfAbsent(transaction.id(), new Saving(transaction, Optional.empty())) == null) {
+      savingBytes += transaction.size();
+    }
     out.save(new Change.Keep(transaction, from, urgent));
   }
 
@@ -103,6 +109,7 @@ final class Holdings {
     Saving saved = saving.remove(id);
     if (saved != null) {
       saved.settle();
+      savingBytes -= saved.transaction().size();
       seen.add(id, saved.transaction().size());
     }
     return saved != null;
@@ -113,6 +120,7 @@ final class Holdings {
     Saving failed = saving.remove(id);
     if (failed != null) {
       failed.settle();
+      savingBytes -= failed.transaction().size();
     }
     return failed != null;
   }
@@ -142,6 +150,11 @@ final class Holdings {
   /** Number of bodies on their way to the disk. */
   int saving() {
     return saving.size();
+  }
+
+  /** Size of the bodies on their way to the disk. */
+  long savingBytes() {
+    return savingBytes;
   }
 
   boolean isSaving(TxId id) {

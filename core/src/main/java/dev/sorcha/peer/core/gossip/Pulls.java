@@ -269,7 +269,7 @@ final class Pulls {
   }
 
   /** Queues the transactions whose wait is over, in order of their waits. */
-  private void wake(Instant now) {
+  void wake(Instant now) {
     if (!restOver.isAfter(now)) {
       worthALook = true;
       restOver =

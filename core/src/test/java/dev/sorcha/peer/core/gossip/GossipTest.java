@@ -127,6 +127,26 @@ final class GossipTest {
   }
 
   @Test
+  void requestsPauseWhileManyBytesWaitForTheDisk() {
+    up(A);
+    List<Transaction> saving = new ArrayList<>();
+    for (long bytes = 0; bytes < BodyIntake.MOST_SAVING_BYTES; bytes += saving.getLast().size()) {
+      Transaction body = txOf(1_000_000 - saving.size());
+      announces(A, body);
+      assertThat(asked(body.id())).containsExactly(A);
+      serves(A, body);
+      saving.add(body);
+    }
+    Transaction next = tx("next");
+    announces(A, next);
+    assertThat(asked(next.id())).isEmpty();
+
+    kept(saving.getFirst().id());
+
+    assertThat(asked(next.id())).containsExactly(A);
+  }
+
+  @Test
   void announcesAndServesAnAcceptedTransaction() {
     Transaction t = tx("t");
     up(A, B);
