@@ -46,7 +46,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,8 +62,7 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
   private final GrpcDeliveries deliveries;
   private final OpenStreams streams;
 
-  /** Bytes on streams of submissions that have no answer. */
-  private final AtomicLong streamed = new AtomicLong();
+  private final SubmissionStream.Together streamed = new SubmissionStream.Together();
 
   NodeRpc(LocalNode node, OpenStreams streams, Subscriptions subscriptions, BodyMemory memory) {
     this.node = node;
@@ -138,7 +136,9 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
   @Override
   public StreamObserver<SubmitRequest> submitStream(StreamObserver<SubmitStreamResponse> observer) {
     var caller = (ServerCallStreamObserver<SubmitStreamResponse>) observer;
-    SubmissionStream stream = new SubmissionStream(answers, streamed, maxBytes, caller);
+    SubmissionStream stream =
+        new SubmissionStream(
+            answers, streamed, maxBytes, GrpcGate.grant().name(), GrpcGate.traceparent(), caller);
     GrpcStream.open(streams, caller, stream::answer);
     return stream;
   }

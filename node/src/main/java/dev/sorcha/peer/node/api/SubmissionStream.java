@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api;
 
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.wire.node.v1.Refusal;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import dev.sorcha.peer.wire.node.v1.SubmitStreamResponse;
@@ -7,6 +8,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -17,6 +19,9 @@ import java.util.function.Supplier;
  *
  * <p>The node stops reading while {@value #MOST} transactions or 8 MiB have no answer, also if the
  * caller does not read the answers. While all streams together have 16 MiB, each may have 1 MiB.
+ *
+ * <p>It also stops while all streams together have {@value #MOST} transactions that the core has
+ * not answered. More would fill the mailbox, delay the inputs of peers, and be refused.
  */
 final class SubmissionStream implements StreamObserver<SubmitRequest> {
 
@@ -40,16 +45,21 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
   private final Answers answers;
   private final int maxTransactionBytes;
   private final ServerCallStreamObserver<SubmitStreamResponse> caller;
-  private final String application = GrpcGate.grant().name();
-  private final Optional<String> traceparent = GrpcGate.traceparent();
+  private final String application;
+  private final Optional<String> traceparent;
   private final LinkedBlockingQueue<Optional<Submitted>> submitted = new LinkedBlockingQueue<>();
 
   private final ReentrantLock lock = new ReentrantLock();
   private int waiting;
   private long waitingBytes;
 
-  /** Bytes without an answer of all streams. */
-  private final AtomicLong all;
+  /** Transactions that the core has not answered. */
+  private int inCore;
+
+  private final Together all;
+
+  /** Messages to request next. */
+  private int ahead = AHEAD;
 
   /** Requested messages that have not come. */
   private int requested;
@@ -63,17 +73,28 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
    */
   private record Submitted(int sizeBytes, Supplier<Taken> outcome) {}
 
-  /**
-   * @param all bytes without an answer of all streams
-   */
+  /** The counts of all streams. */
+  static final class Together {
+
+    /** Bytes without an answer. */
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** Transactions that the core has not answered. */
+    private final AtomicInteger inCore = new AtomicInteger();
+  }
+
   SubmissionStream(
       Answers answers,
-      AtomicLong all,
+      Together all,
       int maxTransactionBytes,
+      String application,
+      Optional<String> traceparent,
       ServerCallStreamObserver<SubmitStreamResponse> caller) {
     this.answers = answers;
     this.all = all;
     this.maxTransactionBytes = maxTransactionBytes;
+    this.application = application;
+    this.traceparent = traceparent;
     this.caller = caller;
     caller.disableAutoRequest();
   }
@@ -81,7 +102,7 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
   @Override
   public void onNext(SubmitRequest request) {
     int size = request.getData().size();
-    boolean fits = size <= SMALL || all.get() + size <= 2 * MOST_OF_ALL;
+    boolean fits = size <= SMALL || all.bytes.get() + size <= 2 * MOST_OF_ALL;
     Supplier<Taken> outcome =
         fits ? submit(MessageBytes.of(request.getData()), request) : SubmissionStream::refuse;
     int counted = Math.max(LEAST_BYTES, fits ? size : 0);
@@ -97,7 +118,14 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
   private Supplier<Taken> submit(byte[] bytes, SubmitRequest request) {
     try {
       CopyWait wait = CopyWait.of(request);
-      return answers.take(bytes, maxTransactionBytes, application, traceparent, wait, () -> {});
+      Supplier<Taken> outcome =
+          answers.take(
+              bytes, maxTransactionBytes, application, traceparent, wait, () -> countInCore(-1));
+      // A larger body goes to the core only when its turn comes.
+      if (bytes.length <= Frame.MAX_WHOLE) {
+        countInCore(1);
+      }
+      return outcome;
     } catch (ApiException refused) {
       return () -> {
         throw refused;
@@ -111,8 +139,7 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
    * @param change 1 if one came, -1 if one was answered, 0 at the beginning
    */
   private void count(int change, int sizeBytes) {
-    int ahead = sizeBytes > SMALL ? 1 : AHEAD;
-    boolean hasRoom;
+    int more;
     lock.lock();
     try {
       if (over) {
@@ -120,15 +147,52 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
       }
       waiting += change;
       waitingBytes += (long) change * sizeBytes;
-      long most = all.addAndGet((long) change * sizeBytes) < MOST_OF_ALL ? MOST_BYTES : SHARE;
+      all.bytes.addAndGet((long) change * sizeBytes);
       requested -= Math.max(0, change);
-      hasRoom = requested == 0 && waiting < MOST && waitingBytes < most;
-      requested += hasRoom ? ahead : 0;
+      ahead = sizeBytes > SMALL ? 1 : AHEAD;
+      more = takeRoom();
     } finally {
       lock.unlock();
     }
-    if (hasRoom) {
-      caller.request(ahead);
+    request(more);
+  }
+
+  /**
+   * Counts transactions that the core has not answered.
+   *
+   * @param change 1 if one went to the core, -1 at its answer, in either order
+   */
+  private void countInCore(int change) {
+    all.inCore.addAndGet(change);
+    int more;
+    lock.lock();
+    try {
+      inCore += change;
+      more = over ? 0 : takeRoom();
+    } finally {
+      lock.unlock();
+    }
+    request(more);
+  }
+
+  /**
+   * Returns the number of messages to request. A stream with nothing in the core does not wait for
+   * other streams, because no answer would wake it.
+   */
+  private int takeRoom() {
+    long most = all.bytes.get() < MOST_OF_ALL ? MOST_BYTES : SHARE;
+    boolean hasRoom =
+        requested == 0
+            && waiting < MOST
+            && waitingBytes < most
+            && (inCore <= 0 || all.inCore.get() < MOST);
+    requested += hasRoom ? ahead : 0;
+    return hasRoom ? ahead : 0;
+  }
+
+  private void request(int messages) {
+    if (messages > 0) {
+      caller.request(messages);
     }
   }
 
@@ -149,7 +213,7 @@ final class SubmissionStream implements StreamObserver<SubmitRequest> {
       lock.lock();
       try {
         over = true;
-        all.addAndGet(-waitingBytes);
+        all.bytes.addAndGet(-waitingBytes);
       } finally {
         lock.unlock();
       }
