@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api;
 
+import dev.sorcha.peer.node.sockets.Buffers;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -9,6 +10,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -123,6 +125,7 @@ public final class GrpcApi implements AutoCloseable {
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(binding.address(), binding.port()),
                 InternalNettyServerCredentials.create(connections))
+            .withChildOption(ChannelOption.ALLOCATOR, Buffers.SHARED)
             .executor(handlers)
             .callExecutor(DIRECT)
             .intercept(new GrpcGate(names::get, tokens))

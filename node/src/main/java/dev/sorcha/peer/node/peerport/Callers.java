@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -26,6 +27,7 @@ final class Callers implements ServerInterceptor {
 
   private static final Context.Key<Caller> CALLER = Context.key("caller");
   private static final Context.Key<SSLSession> SESSION = Context.key("session");
+  private static final Context.Key<SocketAddress> ADDRESS = Context.key("address");
 
   /** Key of the peer ID in a TLS session. */
   private static final String ID = "dev.sorcha.peer.id";
@@ -51,6 +53,11 @@ final class Callers implements ServerInterceptor {
     return Objects.requireNonNull(SESSION.get(), "no session");
   }
 
+  /** The remote address of the call's connection. */
+  static Optional<SocketAddress> address() {
+    return Optional.ofNullable(ADDRESS.get());
+  }
+
   /** The certificate that the caller showed in its TLS handshake. */
   static X509Certificate certificate() throws SSLPeerUnverifiedException {
     return (X509Certificate) session().getPeerCertificates()[0];
@@ -64,7 +71,8 @@ final class Callers implements ServerInterceptor {
       if (session == null) {
         throw new SSLPeerUnverifiedException("no TLS session");
       }
-      Caller caller = new Caller(id(session), host(call));
+      SocketAddress from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+      Caller caller = new Caller(id(session), host(from));
       if (!MembershipService.serves(call.getMethodDescriptor())
           && doorkeeper.judge(session, caller.id(), NetworkHeader.of(headers))
               instanceof Refused refused) {
@@ -74,7 +82,7 @@ final class Callers implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
       }
       return Contexts.interceptCall(
-          Context.current().withValue(CALLER, caller).withValue(SESSION, session),
+          Context.current().withValues(CALLER, caller, SESSION, session, ADDRESS, from),
           NetworkHeader.naming(doorkeeper.network(), call),
           headers,
           next);
@@ -94,10 +102,6 @@ final class Callers implements ServerInterceptor {
     PeerId id = identify.apply((X509Certificate) session.getPeerCertificates()[0]);
     session.putValue(ID, id);
     return id;
-  }
-
-  private static String host(ServerCall<?, ?> call) {
-    return host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
   }
 
   /** The IP literal of a socket address, without a scope. */

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import dev.sorcha.peer.core.model.Hosts;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.sockets.Buffers;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
@@ -93,6 +94,7 @@ final class Channels {
     Sockets.OPTIONS.forEach(builder::withOption);
     return builder
         .eventLoopGroup(sockets)
+        .withOption(ChannelOption.ALLOCATOR, Buffers.SHARED)
         .channelFactory(
             () -> {
               Channel channel = Sockets.dialling();

@@ -12,7 +12,9 @@ import dev.sorcha.peer.wire.communication.PeerMessage;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.net.SocketAddress;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Serves {@code PeerCommunication}: links that peers dialled, and single messages of peers without
@@ -26,9 +28,11 @@ final class CommunicationService extends PeerCommunicationGrpc.PeerCommunication
   private final LinkCodec codec;
   private final OriginalMessages messages;
   private final PeerMemory memory;
+  private final Consumer<SocketAddress> disconnect;
   private final boolean compress;
 
   /**
+   * @param disconnect closes the connection from an address
    * @param compress whether to compress messages on accepted links whose peers support it
    */
   CommunicationService(
@@ -37,7 +41,9 @@ final class CommunicationService extends PeerCommunicationGrpc.PeerCommunication
       LinkCodec codec,
       OriginalMessages messages,
       PeerMemory memory,
+      Consumer<SocketAddress> disconnect,
       boolean compress) {
+    this.disconnect = disconnect;
     this.memory = memory;
     this.compress = compress;
     this.door = door;
@@ -66,10 +72,11 @@ final class CommunicationService extends PeerCommunicationGrpc.PeerCommunication
             reason ->
                 out.onError(
                     Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException()));
+    Callers.address().ifPresent(from -> link.onCallServed(() -> disconnect.accept(from)));
     links.add(link);
     out.setOnReadyHandler(link::onReady);
-    out.setOnCancelHandler(() -> ended(link, "connection lost"));
-    out.setOnCloseHandler(() -> ended(link, "closed"));
+    out.setOnCancelHandler(() -> closed(link, "connection lost"));
+    out.setOnCloseHandler(() -> closed(link, "closed"));
     door.put(
         new Input.LinkUp(
             link.id(), caller.id(), caller.host(), Direction.INBOUND, Optional.empty()));
@@ -92,6 +99,11 @@ final class CommunicationService extends PeerCommunicationGrpc.PeerCommunication
         ended(link, "closed by the peer");
       }
     };
+  }
+
+  private void closed(LinkStream link, String reason) {
+    link.onCallEnded();
+    ended(link, reason);
   }
 
   private void ended(LinkStream link, String reason) {

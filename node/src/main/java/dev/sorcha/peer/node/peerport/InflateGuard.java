@@ -43,9 +43,14 @@ final class InflateGuard extends ServerStreamTracer.Factory {
     var _ = channel.closeFuture().addListener(closed -> open.remove(from, channel));
   }
 
-  /** Finds an open connection by its remote address. */
-  Optional<Channel> connection(SocketAddress from) {
-    return Optional.ofNullable(open.get(from));
+  /** Closes the connection from an address. Begins below gRPC, which would wait for its calls. */
+  void disconnect(SocketAddress from) {
+    Optional.ofNullable(open.get(from))
+        .map(connection -> connection.pipeline().firstContext())
+        .ifPresent(
+            below -> {
+              var _ = below.close();
+            });
   }
 
   @Override

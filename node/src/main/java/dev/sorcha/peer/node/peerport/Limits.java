@@ -21,7 +21,7 @@ import java.time.Duration;
  *     a second (U2)
  * @param requestBytes bytes of all HTTP/1.1 requests that are arriving or being answered
  * @param heldBytes bytes of all messages over HTTP/2 that are incomplete, wait for the core or are
- *     not read by the peer, and of answers over HTTP/1.1 that are not read
+ *     not read by the peer, and of requests and unread answers over HTTP/1.1
  * @param controlBurst HTTP/2 frames without content that a connection may send at once, in addition
  *     to one per frame with content (U5, U6). A guess
  * @param controlPerSecond rate of such frames after the burst. A guess

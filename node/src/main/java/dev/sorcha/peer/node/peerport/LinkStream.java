@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import io.grpc.stub.CallStreamObserver;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +33,11 @@ final class LinkStream {
    */
   private static final int ASKED = IN_CORE / 2;
 
+  /** Memory of an entry beyond its size in a message, from the layouts of its objects. */
+  static final int ANNOUNCEMENT_BYTES = 32;
+
+  private static final int PUSHED_BYTES = 112;
+
   private static final String NO_MEMORY = "this node has no memory for messages to the peer";
 
   private final LinkId id;
@@ -49,6 +55,12 @@ final class LinkStream {
   private final AtomicLong inCore = new AtomicLong();
 
   private final PeerClock clock = new PeerClock();
+
+  /** Closes the connection of a call that outlives its link; empty once that call has ended. */
+  private volatile Optional<Runnable> disconnect = Optional.empty();
+
+  /** Bytes that the transport had not sent when the link ended. */
+  private volatile long leftOver;
 
   /**
    * @param memory limit for the bytes that peers have not read
@@ -68,11 +80,36 @@ final class LinkStream {
     this.codec = codec;
     this.out = out;
     this.queue = new OutboundQueue(out);
-    this.memory =
-        memory.holder(
-            () -> queue.held() + inCore.get(),
-            () -> abort("occupies most memory while other peers need some"));
+    this.memory = memory.holder(this::held, this::displace);
     this.abort = abort;
+  }
+
+  private long held() {
+    return queue.held() + inCore.get() + (disconnect.isPresent() ? leftOver : 0);
+  }
+
+  private void displace() {
+    boolean isUnread = queue.unsent() + leftOver >= PeerMemory.COUNTED;
+    abort("occupies most memory while other peers need some");
+    if (isUnread) {
+      disconnect.ifPresent(Runnable::run);
+    }
+  }
+
+  /**
+   * Counts an unread message until {@link #onCallEnded}. A server cannot cancel a call: its status
+   * waits behind that message, and only the end of the connection frees both.
+   *
+   * @param close closes the connection
+   */
+  void onCallServed(Runnable close) {
+    disconnect = Optional.of(close);
+  }
+
+  /** The transport holds nothing of this link. */
+  void onCallEnded() {
+    disconnect = Optional.empty();
+    memory.update();
   }
 
   LinkId id() {
@@ -154,7 +191,7 @@ final class LinkStream {
           .read(message, peer)
           .ifPresentOrElse(
               in -> {
-                int size = message.getSerializedSize();
+                int size = message.getSerializedSize() + objectBytes(in.frame());
                 inCore.addAndGet(size);
                 memory.update();
                 door.put(
@@ -177,6 +214,14 @@ final class LinkStream {
     }
   }
 
+  /** Memory that the longest lists take beyond their size in a message. */
+  private static int objectBytes(Frame frame) {
+    if (frame instanceof Frame.Announce announce) {
+      return announce.entries().size() * ANNOUNCEMENT_BYTES;
+    }
+    return frame instanceof Frame.Push push ? push.entries().size() * PUSHED_BYTES : 0;
+  }
+
   /** Requests further messages after the core has handled some. */
   private void onStepped() {
     if (stepped.incrementAndGet() % ASKED == 0) {
@@ -186,9 +231,12 @@ final class LinkStream {
 
   /** Ends the link, and reports that to the core once. */
   boolean onDown(String reason) {
+    boolean first = down.compareAndSet(false, true);
+    if (first) {
+      leftOver = queue.unsent();
+    }
     queue.end();
     memory.update();
-    boolean first = down.compareAndSet(false, true);
     if (first) {
       door.put(new Input.LinkDown(id, reason));
     }

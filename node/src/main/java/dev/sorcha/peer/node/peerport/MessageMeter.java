@@ -5,11 +5,9 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.netty.channel.Channel;
 import java.net.SocketAddress;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class MessageMeter extends ServerStreamTracer.Factory {
 
   private final PeerMemory memory;
-  private final Function<SocketAddress, Optional<Channel>> connections;
+  private final Consumer<SocketAddress> disconnect;
 
   /**
-   * @param connections finds an open connection by its remote address
+   * @param disconnect closes the connection from an address
    */
-  MessageMeter(PeerMemory memory, Function<SocketAddress, Optional<Channel>> connections) {
+  MessageMeter(PeerMemory memory, Consumer<SocketAddress> disconnect) {
     this.memory = memory;
-    this.connections = connections;
+    this.disconnect = disconnect;
   }
 
   @Override
@@ -51,20 +49,11 @@ final class MessageMeter extends ServerStreamTracer.Factory {
       return arrived.get() + unread;
     }
 
-    /**
-     * Closes the connection, because the caller could repeat a call that ends alone. Begins below
-     * gRPC, which would wait for its calls.
-     */
+    /** Closes the connection, because the caller could repeat a call that ends alone. */
     private void disconnect() {
       SocketAddress caller = from;
       if (caller != null) {
-        connections
-            .apply(caller)
-            .map(connection -> connection.pipeline().firstContext())
-            .ifPresent(
-                below -> {
-                  var _ = below.close();
-                });
+        disconnect.accept(caller);
       }
     }
 

@@ -90,6 +90,11 @@ final class OutboundQueue {
     return bytes.get() + unsent;
   }
 
+  /** Bytes that the transport has taken and cannot send. */
+  long unsent() {
+    return unsent;
+  }
+
   /** Half-closes the stream after all waiting messages. */
   void finish() {
     finishing = true;

@@ -8,9 +8,11 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.facts.Resource;
+import dev.sorcha.peer.node.sockets.Buffers;
 import io.grpc.Server;
 import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -117,7 +119,7 @@ public final class PeerPort implements AutoCloseable {
             messages,
             doorkeeper);
     this.limiter = new ConnectionLimiter(limits);
-    WholeBodies large = new WholeBodies(door, chunks);
+    WholeBodies large = new WholeBodies(door, chunks, memory);
     RestRoutes routes = new RestRoutes(door, messages, large);
     RequestBytes.Budget budget = new RequestBytes.Budget(limits.requestBytes());
     ChunkStreams streams = new ChunkStreams(door, chunks);
@@ -165,20 +167,27 @@ public final class PeerPort implements AutoCloseable {
             .bossEventLoopGroup(sockets)
             .workerEventLoopGroup(sockets)
             .channelFactory(Sockets::listening)
+            .withChildOption(ChannelOption.ALLOCATOR, Buffers.SHARED)
             .directExecutor()
             .intercept(new ServedProtocols(options.served()))
             .intercept(new Callers(identify, doorkeeper))
             .intercept(slow)
             .addStreamTracerFactory(traffic.forServer())
             .addStreamTracerFactory(guard)
-            .addStreamTracerFactory(new MessageMeter(memory, guard::connection))
+            .addStreamTracerFactory(new MessageMeter(memory, guard::disconnect))
             .addService(new DiscoveryService(unary, messages))
             .addService(members)
             .addService(new TransactionService(unary, streams, large, options.compress()))
             .addService(
                 MessageMarshaller.served(
                     new CommunicationService(
-                        door, links, codec, messages, memory, options.compress())))
+                        door,
+                        links,
+                        codec,
+                        messages,
+                        memory,
+                        guard::disconnect,
+                        options.compress())))
             .decompressorRegistry(GzipStream.FOR_MESSAGES)
             .maxInboundMessageSize(limits.messageBytes())
             .maxInboundMetadataSize(limits.headerBytes())

@@ -12,10 +12,12 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the memory for the requests of all HTTP/1.1 connections. A request that would exceed the
- * budget is answered with 503, and its connection closed.
+ * budget is answered with 503, and its connection closed. The requests also count as memory of
+ * peers.
  */
 final class RequestBytes extends ChannelInboundHandlerAdapter {
 
@@ -48,11 +50,24 @@ final class RequestBytes extends ChannelInboundHandlerAdapter {
   }
 
   private final Budget budget;
-  private long held;
+  private final PeerMemory memory;
+  private PeerMemory.@Nullable Holder holder;
+  private final AtomicLong held = new AtomicLong();
   private boolean over;
 
-  RequestBytes(Budget budget) {
+  RequestBytes(Budget budget, PeerMemory memory) {
     this.budget = budget;
+    this.memory = memory;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    holder =
+        memory.holder(
+            held::get,
+            () -> {
+              var _ = context.close();
+            });
   }
 
   @Override
@@ -71,12 +86,19 @@ final class RequestBytes extends ChannelInboundHandlerAdapter {
     } else {
       context.fireChannelRead(message);
     }
+    count();
   }
 
   private boolean takes(int bytes) {
     boolean taken = budget.take(bytes);
-    held += taken ? bytes : 0;
+    held.addAndGet(taken ? bytes : 0);
     return taken;
+  }
+
+  private void count() {
+    if (holder != null) {
+      holder.update();
+    }
   }
 
   private static void refuse(ChannelHandlerContext context) {
@@ -89,8 +111,8 @@ final class RequestBytes extends ChannelInboundHandlerAdapter {
 
   /** Returns the bytes of an answered request to the budget. */
   void release() {
-    budget.give(held);
-    held = 0;
+    budget.give(held.getAndSet(0));
+    count();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.peerport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.sorcha.peer.wire.transaction.TransactionResponse;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -28,6 +29,11 @@ record RestAnswer(
 
   static RestAnswer of(Message message) {
     return new RestAnswer(200, JSON, RestJson.of(message), Map.of(), new Handover());
+  }
+
+  /** An answer with a body above 1 MiB in JSON. */
+  static RestAnswer large(TransactionResponse message) {
+    return new RestAnswer(200, JSON, RestJson.ofLarge(message), Map.of(), new Handover());
   }
 
   static RestAnswer octets(ByteString bytes) {

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.model.Hosts;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.facts.Admission.Refused;
 import dev.sorcha.peer.node.facts.ExcludedException;
+import dev.sorcha.peer.node.sockets.Buffers;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -114,6 +115,7 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
         new Bootstrap()
             .group(loop)
             .channel(NioSocketChannel.class)
+            .option(ChannelOption.ALLOCATOR, Buffers.SHARED)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.connectMillis())
             .handler(
                 new ChannelInitializer<>() {

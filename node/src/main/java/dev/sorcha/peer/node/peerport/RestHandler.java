@@ -1,29 +1,33 @@
 package dev.sorcha.peer.node.peerport;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.sorcha.peer.core.boundary.Caller;
 import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Admission;
 import dev.sorcha.peer.node.facts.Admission.Refused;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
@@ -31,6 +35,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
+import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -135,7 +140,7 @@ final class RestHandler extends ChannelDuplexHandler {
     pipeline.addLast(new IdleStateHandler(0, 0, limits.idleSeconds()));
     pipeline.addLast(
         new HttpServerCodec(Limits.REQUEST_LINE_BYTES, limits.headerBytes(), 16 << 10));
-    RequestBytes bytes = new RequestBytes(budget);
+    RequestBytes bytes = new RequestBytes(budget, memory);
     pipeline.addLast(bytes);
     pipeline.addLast(new HttpObjectAggregator(limits.contentBytes(), true));
     pipeline.addLast(
@@ -244,21 +249,18 @@ final class RestHandler extends ChannelDuplexHandler {
   }
 
   private void answer(ChannelHandlerContext context, RestAnswer answer, boolean gzip) {
-    byte[] content = answer.content().toByteArray();
+    ByteString content = answer.content();
     boolean compressed = false;
-    if (gzip && Gzip.isWorthTrying(content.length) && content.length <= limits.contentBytes()) {
-      byte[] smaller = Gzip.compressed(content);
-      compressed = Gzip.saves(content.length, smaller.length);
-      content = compressed ? smaller : content;
+    if (gzip && Gzip.isWorthTrying(content.size()) && content.size() <= limits.contentBytes()) {
+      byte[] smaller = Gzip.compressed(content.toByteArray());
+      compressed = Gzip.saves(content.size(), smaller.length);
+      content = compressed ? UnsafeByteOperations.unsafeWrap(smaller) : content;
     }
-    FullHttpResponse response =
-        new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1,
-            HttpResponseStatus.valueOf(answer.status()),
-            head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(content));
+    HttpResponse response =
+        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
     response.headers().set(HttpHeaderNames.DATE, HTTP_DATE.format(Instant.now()));
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.contentType());
-    response.headers().set(HttpHeaderNames.CONTENT_LENGTH, content.length);
+    response.headers().set(HttpHeaderNames.CONTENT_LENGTH, content.size());
     if (compressed) {
       response.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
     }
@@ -267,26 +269,38 @@ final class RestHandler extends ChannelDuplexHandler {
     if (!doorkeeper.network().isEmpty()) {
       response.headers().set(NetworkHeader.NAME, doorkeeper.network());
     }
-    long size = head ? 0 : content.length;
+    long size = head ? 0 : content.size();
     PeerMemory.Holder unread = memory.holder(() -> busy ? size : 0, () -> end(context));
     unread.update();
     boolean last = ending;
     HttpUtil.setKeepAlive(response, !last);
+    // The listener must not keep the content, of which TLS has a copy.
+    Handover handover = answer.handover();
     var _ =
-        context
-            .writeAndFlush(response)
+        write(context, response, head ? ByteString.EMPTY : content)
             .addListener(
                 written -> {
                   busy = false;
                   unread.update();
                   bytes.release();
-                  answer.handover().end(written.isSuccess());
+                  handover.end(written.isSuccess());
                   if (last || ending) {
                     end(context);
                   } else {
                     context.channel().config().setAutoRead(true);
                   }
                 });
+  }
+
+  /** Writes the content in its parts: a large one is never in one array. */
+  private static ChannelFuture write(
+      ChannelHandlerContext context, HttpResponse response, ByteString content) {
+    var _ = context.write(response);
+    for (ByteBuffer part : content.asReadOnlyByteBufferList()) {
+      ByteBuf copy = context.alloc().buffer(part.remaining()).writeBytes(part);
+      var _ = context.write(new DefaultHttpContent(copy));
+    }
+    return context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
   }
 
   @Override

@@ -121,7 +121,7 @@ final class RestRoutes {
       case WholeBodies.Found.Whole(var bytes, var over) ->
           (http.wantsOctets()
                   ? RestAnswer.octets(bytes)
-                  : json(OriginalMessages.response(get.id(), bytes)))
+                  : RestAnswer.large(OriginalMessages.response(get.id(), bytes)))
               .then(over);
       case WholeBodies.Found.Absent() -> absent(get);
       case WholeBodies.Found.Busy(var detail) -> busy(detail);

@@ -9,7 +9,6 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.TxId;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -17,16 +16,21 @@ import java.util.function.Consumer;
 /**
  * Assembles bodies above 1 MiB for callers that want a body in one message, as the original
  * services define it. The bodies are in memory, so all such answers share one limit.
+ *
+ * <p>A body counts as memory of peers before its first chunk is read. Slow peers thus give way
+ * before it takes their place, and the two limits do not add up.
  */
 final class WholeBodies {
 
   private final Door door;
   private final Chunks chunks;
+  private final PeerMemory memory;
   private final AtomicLong held = new AtomicLong();
 
-  WholeBodies(Door door, Chunks chunks) {
+  WholeBodies(Door door, Chunks chunks, PeerMemory memory) {
     this.door = door;
     this.chunks = chunks;
+    this.memory = memory;
   }
 
   /** Bytes of the bodies that are being sent. */
@@ -73,43 +77,86 @@ final class WholeBodies {
     int size = manifest.sizeBytes();
     if (held.addAndGet(size) > Limits.WHOLE_BODIES_BYTES) {
       held.addAndGet(-size);
-      answer.complete(new Found.Busy("no memory for a body of " + size + " bytes in one message"));
+      answer.complete(busy(size));
       return;
     }
-    readOn(caller, id, manifest, 0, ByteString.EMPTY, answer);
+    new Reading(caller, id, manifest, answer).begin();
   }
 
-  private void readOn(
-      Caller caller,
-      TxId id,
-      Manifest manifest,
-      int place,
-      ByteString before,
-      CompletableFuture<Found> answer) {
-    if (place == manifest.digests().size()) {
-      answer.complete(
-          new Found.Whole(
-              before,
-              written -> {
-                held.addAndGet(-manifest.sizeBytes());
-                if (written) {
-                  door.put(new Input.Served(caller.id(), id));
-                }
-              }));
-      return;
+  /** A body on its way from the disk. */
+  private final class Reading {
+
+    private final Caller caller;
+    private final TxId id;
+    private final Manifest manifest;
+    private final CompletableFuture<Found> answer;
+    private final PeerMemory.Holder holder = memory.holder(this::bytes, this::displace);
+    private volatile boolean isOver;
+    private volatile boolean isDisplaced;
+
+    Reading(Caller caller, TxId id, Manifest manifest, CompletableFuture<Found> answer) {
+      this.caller = caller;
+      this.id = id;
+      this.manifest = manifest;
+      this.answer = answer;
     }
-    chunks.read(
-        id,
-        place,
-        chunk -> {
-          Optional<ByteString> bytes =
-              chunk.map(Chunk::buffer).map(UnsafeByteOperations::unsafeWrap);
-          if (bytes.isEmpty()) {
-            held.addAndGet(-manifest.sizeBytes());
-            answer.complete(new Found.Absent());
-          } else {
-            readOn(caller, id, manifest, place + 1, before.concat(bytes.get()), answer);
-          }
-        });
+
+    private long bytes() {
+      return isOver ? 0 : manifest.sizeBytes();
+    }
+
+    private void displace() {
+      isDisplaced = true;
+    }
+
+    void begin() {
+      holder.update();
+      readOn(0, ByteString.EMPTY);
+    }
+
+    private void readOn(int place, ByteString before) {
+      if (isDisplaced) {
+        fail(busy(manifest.sizeBytes()));
+      } else if (place == manifest.digests().size()) {
+        end(new Found.Whole(before, answered(caller, id, manifest.sizeBytes())));
+      } else {
+        chunks.read(
+            id,
+            place,
+            chunk ->
+                chunk
+                    .map(Chunk::buffer)
+                    .map(UnsafeByteOperations::unsafeWrap)
+                    .ifPresentOrElse(
+                        bytes -> readOn(place + 1, before.concat(bytes)),
+                        () -> fail(new Found.Absent())));
+      }
+    }
+
+    private void fail(Found found) {
+      held.addAndGet(-manifest.sizeBytes());
+      end(found);
+    }
+
+    /** The call counts the memory of its answer. */
+    private void end(Found found) {
+      isOver = true;
+      holder.update();
+      answer.complete(found);
+    }
+  }
+
+  /** Ends an answer. It must not refer to the bytes, of which the transport has a copy. */
+  private Consumer<Boolean> answered(Caller caller, TxId id, int sizeBytes) {
+    return written -> {
+      held.addAndGet(-sizeBytes);
+      if (written) {
+        door.put(new Input.Served(caller.id(), id));
+      }
+    };
+  }
+
+  private static Found busy(int sizeBytes) {
+    return new Found.Busy("no memory for a body of " + sizeBytes + " bytes in one message");
   }
 }

@@ -116,7 +116,10 @@ public final class HttpRequests implements FuzzTarget {
       new RestRoutes(
           CORE,
           new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
-          new WholeBodies(CORE, (id, place, found) -> found.accept(Optional.empty())));
+          new WholeBodies(
+              CORE,
+              (id, place, found) -> found.accept(Optional.empty()),
+              new PeerMemory(limits.heldBytes(), () -> 0)));
 
   @Override
   public List<byte[]> examples() {

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.peerport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
@@ -9,6 +10,8 @@ import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Instant;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class LinkStreamTest {
@@ -46,6 +50,59 @@ final class LinkStreamTest {
     assertThat(calls).containsExactly("message", "close");
   }
 
+  @Test
+  void waitingAnnouncementsCountWithTheirObjects() {
+    LinkCodec codec = new LinkCodec(new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)));
+    PeerMemory memory = new PeerMemory(1 << 20, System::nanoTime);
+    LinkStream link =
+        new LinkStream(new LinkId(1), PEER, new NoCore(), codec, new Stream(), memory, _ -> {});
+    List<Announcement> entries =
+        IntStream.range(0, 1_000).mapToObj(i -> new Announcement(new TxId(i, 1, 2, 3), 9)).toList();
+    PeerMessage message = codec.encode(Dialect.OURS, new Frame.Announce(entries, false)).getFirst();
+
+    link.onMessage(message);
+
+    assertThat(memory.held())
+        .isEqualTo(message.getSerializedSize() + 1_000L * LinkStream.ANNOUNCEMENT_BYTES);
+  }
+
+  /** Ends a served link whose peer has not read a large message. */
+  private LinkStream endedUnread(PeerMemory memory) {
+    Stream stream = new Stream();
+    stream.isDeaf = true;
+    LinkCodec codec = new LinkCodec(new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)));
+    LinkStream link =
+        new LinkStream(new LinkId(1), PEER, new NoCore(), codec, stream, memory, _ -> {});
+    link.onCallServed(() -> calls.add("disconnect"));
+    Transaction body = Transaction.of(new byte[900_000]);
+    link.send(Dialect.OURS, new Frame.Body(body.id(), body));
+    link.abort("invalid");
+    return link;
+  }
+
+  @Test
+  void unreadMessageCountsUntilItsCallEnds() {
+    PeerMemory memory = new PeerMemory(1 << 20, System::nanoTime);
+    LinkStream link = endedUnread(memory);
+    assertThat(memory.held()).isGreaterThan(900_000);
+
+    link.onCallEnded();
+
+    assertThat(memory.held()).isZero();
+    assertThat(calls).containsExactly("message");
+  }
+
+  @Test
+  void unreadMessageGivesWayWithItsConnection() {
+    PeerMemory memory = new PeerMemory(1 << 20, () -> 0);
+    var _ = endedUnread(memory);
+
+    memory.holder(() -> 200_000, () -> {}).update();
+
+    assertThat(memory.held()).isEqualTo(200_000);
+    assertThat(calls).containsExactly("message", "disconnect");
+  }
+
   private static final class NoCore implements Door {
     @Override
     public void put(Input input) {}
@@ -64,6 +121,9 @@ final class LinkStreamTest {
 
     private Runnable meanwhile = () -> {};
 
+    /** Whether the transport takes only one message. */
+    private boolean isDeaf;
+
     @Override
     public void setMessageCompression(boolean enable) {
       meanwhile.run();
@@ -76,7 +136,7 @@ final class LinkStreamTest {
 
     @Override
     public boolean isReady() {
-      return true;
+      return !isDeaf || calls.isEmpty();
     }
 
     @Override

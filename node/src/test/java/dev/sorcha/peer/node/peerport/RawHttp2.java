@@ -70,7 +70,8 @@ public final class RawHttp2 implements AutoCloseable {
 
   private static Socket secured(Path folder, PeerAddress to, String protocol) throws Exception {
     NodeIdentity identity = NodeIdentity.loadOrCreate(Files.createDirectories(folder));
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    // PKCS #12 would hash the password 20,000 times for each connection.
+    KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
     store.setKeyEntry(
         "node", identity.key(), new char[0], new Certificate[] {identity.certificate()});

@@ -11,12 +11,29 @@ import org.junit.jupiter.api.Test;
 
 final class RequestBytesTest {
 
-  private final RequestBytes.Budget budget = new RequestBytes.Budget(10_000);
+  private RequestBytes.Budget budget = new RequestBytes.Budget(10_000);
+  private long nanos;
+  private final PeerMemory memory = new PeerMemory(100_000, () -> nanos);
 
   private EmbeddedChannel sends(int bytes) {
-    EmbeddedChannel connection = new EmbeddedChannel(new RequestBytes(budget));
+    EmbeddedChannel connection = new EmbeddedChannel(new RequestBytes(budget, memory));
     connection.writeInbound(new DefaultHttpContent(Unpooled.wrappedBuffer(new byte[bytes])));
     return connection;
+  }
+
+  @Test
+  void stalledRequestGivesWayToOtherPeers() {
+    budget = new RequestBytes.Budget(100_000);
+    EmbeddedChannel stalled = sends(60_000);
+    assertThat(memory.held()).isEqualTo(budget.held());
+    nanos += 1_000;
+
+    memory.holder(() -> 50_000, () -> {}).update();
+
+    assertThat(stalled.isOpen()).isFalse();
+    assertThat(budget.held()).isZero();
+    assertThat(memory.held()).isEqualTo(50_000);
+    stalled.finishAndReleaseAll();
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -52,13 +53,45 @@ final class ServedBodiesTest {
         }
       };
 
+  private long nanos;
+  private final PeerMemory memory = new PeerMemory(24 << 20, () -> nanos);
+
+  @Test
+  void slowPeerGivesWayBeforeALargeBodyIsRead() {
+    AtomicBoolean ended = new AtomicBoolean();
+    memory.holder(() -> 20 << 20, () -> ended.set(true)).update();
+    nanos += 1_000;
+    WholeBodies bodies = new WholeBodies(CORE, (id, place, found) -> {}, memory);
+
+    assertThat(bodies.read(PEER, ID)).isNotDone();
+
+    assertThat(ended).isTrue();
+    assertThat(memory.held()).isEqualTo(TEN_MEBIBYTES);
+  }
+
+  @Test
+  void largeBodyFromAStalledDiskGivesWay() {
+    List<Consumer<Optional<Chunk>>> reads = new ArrayList<>();
+    WholeBodies bodies = new WholeBodies(CORE, (id, place, found) -> reads.add(found), memory);
+    CompletableFuture<WholeBodies.Found> answer = bodies.read(PEER, ID);
+    nanos += 1_000;
+
+    memory.holder(() -> 20 << 20, () -> {}).update();
+    reads.getFirst().accept(Optional.of(Chunk.of(new byte[Chunk.SIZE])));
+
+    assertThat(answer.join()).isInstanceOf(WholeBodies.Found.Busy.class);
+    assertThat(bodies.held()).isZero();
+    assertThat(memory.held()).isEqualTo(20 << 20);
+  }
+
   @Test
   void thirdBodyInOneMessageIsRefusedUntilAnotherIsWritten() {
     Chunk chunk = Chunk.of(new byte[Chunk.SIZE]);
     WholeBodies bodies =
-        new WholeBodies(CORE, (id, place, found) -> found.accept(Optional.of(chunk)));
+        new WholeBodies(CORE, (id, place, found) -> found.accept(Optional.of(chunk)), memory);
     WholeBodies.Found first = bodies.read(PEER, ID).join();
     assertThat(first).isInstanceOf(WholeBodies.Found.Whole.class);
+    assertThat(memory.held()).as("the call counts its answer").isZero();
     assertThat(bodies.read(PEER, ID).join()).isInstanceOf(WholeBodies.Found.Whole.class);
 
     assertThat(bodies.read(PEER, ID).join()).isInstanceOf(WholeBodies.Found.Busy.class);

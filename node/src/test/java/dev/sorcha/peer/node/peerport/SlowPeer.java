@@ -71,6 +71,14 @@ public final class SlowPeer implements AutoCloseable {
     return peer;
   }
 
+  /** Requests a body over HTTP/1.1 in JSON, its largest form, and reads it. */
+  public static SlowPeer fetchingOverRest(Path folder, PeerAddress node, TxId id) throws Exception {
+    SlowPeer peer = new SlowPeer(new RawHttp2(folder, node, "http/1.1"));
+    String head = "GET " + RestRoutes.TRANSACTIONS + id.hex() + " HTTP/1.1\r\n\r\n";
+    peer.connection.write(head.getBytes(StandardCharsets.US_ASCII));
+    return peer;
+  }
+
   /**
    * Requests the same body several times. Only 64 KiB can be sent before the peer asks for more.
    */
