@@ -13,7 +13,7 @@ x-node: &node
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # The node uses half of it as its heap.
+  # The node uses half of it as its heap. Give a node that faces strangers 768m.
   mem_limit: 512m
   restart: unless-stopped
   stop_grace_period: 20s

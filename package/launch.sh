@@ -53,7 +53,11 @@ launch() {
       kind=run cache=node
       find_memory_limit
       [ -z "$limit" ] || heap=-Xmx$((limit / 2))m
-      export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+      # One arena of the C library: each thread then reuses the buffers that others have freed.
+      export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
+      # A buffer of half a megabyte or more goes back to the system at its release. The first setting alone would also
+      # shrink the arena after each burst of smaller ones.
+      export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-524288}" MALLOC_TRIM_THRESHOLD_="${MALLOC_TRIM_THRESHOLD_:-8388608}"
       ;;
     demo | bench)
       kind=demo cache=demo

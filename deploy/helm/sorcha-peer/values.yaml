@@ -40,6 +40,7 @@ storage:
   className: ""
 
 # The heap takes half of the memory limit. A CPU limit would delay acknowledgements.
+# Give a node that faces strangers 768Mi.
 resources:
   requests:
     cpu: 250m

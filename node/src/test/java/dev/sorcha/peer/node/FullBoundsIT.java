@@ -14,6 +14,8 @@ import dev.sorcha.peer.node.peerport.SlowPeer;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,15 +44,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * 125 linked peers, slow callers and slow local applications fill the large bounds of {@code
- * docs/threats.md} together. The archive node, which knows a million transactions, keeps its
- * documented size and answers within a second. A minute after their end no announcement is left,
- * and the node is about as large as a minute after as many honest peers.
+ * docs/threats.md} together. The archive node runs as the start script runs it, and knows a million
+ * transactions. It keeps its documented size and answers within a second. A minute after their end
+ * no announcement is left, and the node is about as large as a minute after as many honest peers.
  */
 @Tag("long")
 final class FullBoundsIT {
 
-  /** Guards the measured size. The goal of 500 MB is missed; docs/threats.md says why. */
-  private static final long MOST_RESIDENT = 560_000_000;
+  /** Limit for the peak of the whole run, as the system records it. */
+  private static final long MOST_RESIDENT = 500_000_000;
 
   private static final int LINKS = 125;
   private static final int SLOW = 64;
@@ -79,6 +81,17 @@ final class FullBoundsIT {
   private static final Pattern RESOURCE =
       Pattern.compile("resource_(used|limit)\\{resource=\"(\\w+)\"} (\\S+)");
 
+  private static final Pattern GAUGE = Pattern.compile("(?m)^(\\w+(?:\\{\\S+})?) (\\S+)$");
+
+  /** Bounds with a gauge of their own, which must have been full, too. */
+  private static final Map<String, Double> TABLES =
+      Map.of(
+          "peer_count", 1_000.0,
+          "peers{standing=\"departed\"}", 1_000.0,
+          "transactions_seen", (double) KNOWN,
+          "transaction_queue_size", 10_000.0,
+          "transaction_dead_letters_size", 10_000.0);
+
   /** Resources that must have been full. */
   private static final List<String> FILLED =
       List.of(
@@ -104,7 +117,7 @@ final class FullBoundsIT {
 
   private final List<AutoCloseable> peers = new ArrayList<>();
   private final Map<String, Double> most = new TreeMap<>();
-  private final Map<String, Double> limits = new TreeMap<>();
+  private final Map<String, Double> limits = new TreeMap<>(TABLES);
 
   @Test
   void fullNodeStaysSmallAnswersAndRecovers() throws Exception {
@@ -124,16 +137,14 @@ final class FullBoundsIT {
               PortMapping: false
             """
                 .formatted(LINKS));
-    FullTables.write(root.resolve("node"));
-    try (NodeProcess node =
+    try (Socket _ = withFullTables();
+        NodeProcess node =
             NodeProcess.run(
-                NodeProcess.Program.AS_INSTALLED,
-                root.resolve("node"),
-                "--config",
-                config.toString());
+                StartUpCache.asLaunched(), root.resolve("node"), "--config", config.toString());
         HttpClient http = HttpClient.newHttpClient();
         AutoCloseable _ = this::end) {
       assertThat(node.isReady()).as(node.output()).isTrue();
+      assertThat(Path.of("/proc", Long.toString(node.pid()), "maps")).content().contains(".aot");
       URI metrics = URI.create(node.telemetry() + "/metrics");
       assertThat(use(http, metrics)).containsEntry("announcements", 0.0);
       fillKnown(node);
@@ -155,29 +166,26 @@ final class FullBoundsIT {
           i -> i < READERS ? holdingHistory() : new Filler(bodies, large, COMPARED, i % 2 == 0));
       block(node);
       long slowest = 0;
-      long resident = 0;
       int full = 0;
       int turn = 0;
       for (long end = System.nanoTime() + LONGEST.toNanos();
           full < SECONDS && System.nanoTime() < end; ) {
-        if (turn++ % 5 == 0) {
+        if (turn % 5 == 0) {
           holdLarge(node, large);
+        } else if (turn % 5 == 3) {
+          holdRequests(node);
         }
+        turn++;
         long began = System.nanoTime();
         use(http, metrics).forEach((name, used) -> most.merge(name, used, Math::max));
         long took = System.nanoTime() - began;
-        resident = Math.max(resident, resident(node));
         if (FILLED.stream().allMatch(this::wasFull)) {
           full++;
           slowest = Math.max(slowest, took);
         }
         TimeUnit.SECONDS.sleep(1);
       }
-      System.out.printf(
-          Locale.ROOT,
-          "%d MB resident, slowest answer %d ms%n",
-          resident / 1_000_000,
-          slowest / 1_000_000);
+      System.out.printf(Locale.ROOT, "slowest answer %d ms%n", slowest / 1_000_000);
       most.forEach(
           (name, used) ->
               System.out.printf(Locale.ROOT, "%s %.0f of %.0f%n", name, used, limits.get(name)));
@@ -195,14 +203,27 @@ final class FullBoundsIT {
           before / 1_000_000,
           after / 1_000_000,
           answered.toMillis());
+      long peak = memory(node, "VmHWM");
+      System.out.printf(Locale.ROOT, "%d MB resident at the peak%n", peak / 1_000_000);
 
-      assertThat(resident).isLessThan(MOST_RESIDENT);
+      assertThat(peak).isLessThan(MOST_RESIDENT);
       assertThat(after).isLessThan(before * 5 / 4);
       assertThat(Duration.ofNanos(slowest)).isLessThan(Duration.ofSeconds(1));
       assertThat(FILLED).allMatch(this::wasFull);
+      assertThat(TABLES.keySet()).allMatch(this::wasFull);
+      assertThat(most.get("inputs")).isLessThan(limits.get("inputs"));
       assertThat(left).containsEntry("announcements", 0.0);
       assertThat(answered).isLessThan(Duration.ofSeconds(1));
     }
+  }
+
+  /** Writes the node's folder. Returns the socket whose port its known peers have. */
+  private Socket withFullTables() throws Exception {
+    // A bound socket that does not listen refuses every dial.
+    Socket closed = new Socket();
+    closed.bind(new InetSocketAddress(0));
+    FullTables.write(root.resolve("node"), closed.getLocalPort());
+    return closed;
   }
 
   /** A peer that asks for a page of the history each second, and never for its bodies. */
@@ -293,12 +314,22 @@ final class FullBoundsIT {
     }
   }
 
-  /** Requests a large body without reading it. The node ends such calls after a while. */
+  /** Fetches a large body, and requests it without reading it. The node ends such calls. */
   private void holdLarge(NodeProcess node, TxId large) throws Exception {
-    SlowPeer peer = new SlowPeer(root.resolve("deaf"), PeerAddress.parse(node.peerAddress()));
+    PeerAddress at = PeerAddress.parse(node.peerAddress());
+    peers.add(SlowPeer.fetchingOverRest(root.resolve("rest"), at, large));
+    SlowPeer peer = new SlowPeer(root.resolve("deaf"), at);
     peers.add(peer);
     peer.request(large, 2);
     peer.requestChunks(large, 32);
+  }
+
+  /** Begins large requests over HTTP/1.1. The node ends them for other peers. */
+  private void holdRequests(NodeProcess node) throws Exception {
+    for (int i = 0; i < 8; i++) {
+      peers.add(
+          SlowPeer.overRest(root.resolve("slow-" + i), PeerAddress.parse(node.peerAddress())));
+    }
   }
 
   private static TxId submitted(NodeProcess node, int sizeBytes) throws Exception {
@@ -315,8 +346,13 @@ final class FullBoundsIT {
   }
 
   private static long resident(NodeProcess node) throws IOException {
-    Path file = Path.of("/proc", Long.toString(node.pid()), "statm");
-    return Long.parseLong(Files.readString(file).split(" ", -1)[1]) * 4_096;
+    return memory(node, "VmRSS");
+  }
+
+  /** A figure of Linux about the process, in bytes. */
+  private static long memory(NodeProcess node, String name) throws IOException {
+    String status = Files.readString(Path.of("/proc", Long.toString(node.pid()), "status"));
+    return Long.parseLong(status.replaceFirst("(?s).*" + name + ":\\s*(\\d+) kB.*", "$1")) * 1_024;
   }
 
   /** The use of all bounded resources. */
@@ -329,6 +365,11 @@ final class FullBoundsIT {
     for (Matcher found = RESOURCE.matcher(page); found.find(); ) {
       Map<String, Double> map = found.group(1).equals("used") ? use : limits;
       map.put(found.group(2), Double.valueOf(found.group(3)));
+    }
+    for (Matcher found = GAUGE.matcher(page); found.find(); ) {
+      if (TABLES.containsKey(found.group(1))) {
+        use.put(found.group(1), Double.valueOf(found.group(2)));
+      }
     }
     return use;
   }

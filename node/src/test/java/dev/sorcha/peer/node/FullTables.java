@@ -1,26 +1,41 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.StoredPeer;
+import dev.sorcha.peer.core.boundary.StoredPeer.Standing;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.node.store.StoreConfig;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * A data folder with full tables of rejections, dead letters and scores, which take days to fill.
+ * A data folder with full tables of peers, rejections, dead letters and scores, which take days to
+ * fill.
  */
 final class FullTables {
 
   private FullTables() {}
 
-  static void write(Path folder) throws Exception {
+  /**
+   * @param closedPort a port at which no address of loopback accepts connections
+   */
+  static void write(Path folder, int closedPort) throws Exception {
     Path queue = Files.createDirectories(folder).resolve(SqliteStore.QUEUE_FILE);
     try (SqliteStore store =
         SqliteStore.open(folder, queue, StoreConfig.DEFAULT, _ -> {}, _ -> {})) {
       store.openSubscriber("validator", 0).get();
+      store.save(new Change.Peers(List.of(), peers(closedPort)));
     }
     insert(queue, 65_536, "verdicts SELECT randomblob(32), 'validator', i, 0, 'invalid', 1");
     insert(queue, 10_000, "dead_letters SELECT i, randomblob(32), 100, 1, 1, 1, 1, 'refused', 0");
@@ -28,6 +43,34 @@ final class FullTables {
         folder.resolve(SqliteStore.PEERS_FILE),
         10_000,
         "reputations (peer_id, deliveries, violations) SELECT lower(hex(randomblob(32))), 1, 0");
+  }
+
+  /**
+   * Four rows for each place in the table, whose buckets fill unevenly, and 1,000 departed ones.
+   */
+  private static List<StoredPeer> peers(int port) {
+    Instant now = Instant.now();
+    List<StoredPeer> rows = new ArrayList<>();
+    for (int i = 0; i < 5_000; i++) {
+      String host = "127.1." + i / 250 + "." + (1 + i % 250);
+      PeerId id = new PeerId(TxId.hash(host.getBytes(StandardCharsets.US_ASCII)).hex());
+      Standing standing =
+          i >= 4_000 ? Standing.DEPARTED : i % 2 == 0 ? Standing.TRIED : Standing.NEW;
+      rows.add(
+          new StoredPeer(
+              HostilePeer.info(id, host, port),
+              standing,
+              false,
+              host,
+              now,
+              Optional.of(now),
+              Optional.of(now),
+              0,
+              false,
+              0,
+              Optional.of(now.plusSeconds(3_600)).filter(_ -> standing == Standing.DEPARTED)));
+    }
+    return rows;
   }
 
   private static void insert(Path file, int count, String rows) throws SQLException {

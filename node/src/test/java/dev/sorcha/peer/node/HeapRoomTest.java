@@ -8,8 +8,8 @@ final class HeapRoomTest {
 
   @Test
   void heapLimitsTheOutbox() {
-    assertThat(HeapRoom.outboxEntries(10_000, 224 << 20)).isEqualTo(10_000);
-    assertThat(HeapRoom.outboxEntries(10_000_000, 224 << 20)).isEqualTo(344_064);
+    assertThat(HeapRoom.outboxEntries(10_000, 200 << 20)).isEqualTo(10_000);
+    assertThat(HeapRoom.outboxEntries(10_000_000, 200 << 20)).isEqualTo(307_200);
     assertThat(HeapRoom.outboxEntries(10_000_000, 64L << 30)).isEqualTo(10_000_000);
   }
 }

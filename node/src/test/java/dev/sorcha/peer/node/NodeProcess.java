@@ -36,6 +36,9 @@ public final class NodeProcess implements AutoCloseable {
           "--api-grpc-port", "0",
           "--telemetry-port", "0");
 
+  /** The files from which the start script reads the JVM's options. */
+  private static final Path FLAGS = Path.of("..", "package", "jvm").toAbsolutePath().normalize();
+
   private final Path dataDir;
   private final Process process;
   private final List<String> lines = new ArrayList<>();
@@ -74,28 +77,15 @@ public final class NodeProcess implements AutoCloseable {
     /** The program with the options of the start script, except its start-up cache. */
     static final Program AS_INSTALLED =
         new Program(List.of(), withoutTestLibraries(), PLAIN.mainClass)
-            .with(
-                "-XX:+UseCompactObjectHeaders",
-                "-Xms24m",
-                "-Xmx224m",
-                "-XX:NewRatio=6",
-                "-XX:MinHeapFreeRatio=20",
-                "-XX:MaxHeapFreeRatio=40",
-                "-XX:-ShrinkHeapInSteps",
-                "-XX:TrimNativeHeapInterval=2000",
-                "-Dio.netty.allocator.cacheTrimIntervalMillis=5000",
-                "-Dio.netty.allocator.numDirectArenas=1",
-                "-Dio.netty.allocator.maxOrder=6",
-                "-XX:CompileCommand=quiet",
-                "-XX:CompileCommand=MemLimit,*.*,8M");
+            .with("@" + FLAGS.resolve("common"), "@" + FLAGS.resolve("run"));
 
     /**
-     * Returns the program with only the node's jars, which a start-up cache needs; empty if they
-     * were not packaged.
+     * Returns this program with only its jars, which a start-up cache needs; empty if the node was
+     * not packaged.
      */
-    static Optional<Program> packaged() {
+    Optional<Program> packaged() {
       List<String> jars =
-          Arrays.stream(PLAIN.classPath.split(File.pathSeparator))
+          Arrays.stream(classPath.split(File.pathSeparator))
               .filter(entry -> entry.endsWith(".jar"))
               .toList();
       boolean whole =
@@ -104,8 +94,7 @@ public final class NodeProcess implements AutoCloseable {
                   module ->
                       jars.stream().anyMatch(jar -> jar.contains("sorcha-peer-" + module + "-")));
       return whole
-          ? Optional.of(
-              new Program(PLAIN.jvmOptions, String.join(File.pathSeparator, jars), PLAIN.mainClass))
+          ? Optional.of(new Program(jvmOptions, String.join(File.pathSeparator, jars), mainClass))
           : Optional.empty();
     }
 
@@ -178,7 +167,9 @@ public final class NodeProcess implements AutoCloseable {
     command.addAll(given);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     // Like the start script.
-    builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
+    builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "1");
+    builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "524288");
+    builder.environment().putIfAbsent("MALLOC_TRIM_THRESHOLD_", "8388608");
     builder.environment().putAll(environment);
     Process process = builder.start();
     NodeProcess node = new NodeProcess(dataDir, process);

@@ -28,33 +28,43 @@ final class StartUpCache {
   /** Returns the program with the cache if the node was packaged, otherwise without. */
   static synchronized NodeProcess.Program program() throws IOException {
     if (chosen == null) {
-      Optional<NodeProcess.Program> packaged = NodeProcess.Program.packaged();
-      chosen =
-          packaged.isPresent() && isMade(packaged.get())
-              ? packaged.get().with("-XX:AOTCache=" + FILE, "-Xlog:aot=off", "-Xlog:cds=off")
-              : NodeProcess.Program.PLAIN;
+      chosen = cached(NodeProcess.Program.PLAIN, FILE).orElse(NodeProcess.Program.PLAIN);
     }
     return chosen;
+  }
+
+  /** Returns the program as the start script runs it: with its options, and a cache for them. */
+  static synchronized NodeProcess.Program asLaunched() throws IOException {
+    return cached(NodeProcess.Program.AS_INSTALLED, FILE.resolveSibling("tests-launched.aot"))
+        .orElseThrow(() -> new AssertionError("no start-up cache: run the test with mvn verify"));
+  }
+
+  private static Optional<NodeProcess.Program> cached(NodeProcess.Program program, Path file)
+      throws IOException {
+    Optional<NodeProcess.Program> packaged = program.packaged();
+    return packaged.isPresent() && isMade(packaged.get(), file)
+        ? Optional.of(packaged.get().with("-XX:AOTCache=" + file, "-Xlog:aot=off", "-Xlog:cds=off"))
+        : Optional.empty();
   }
 
   static synchronized boolean isUsed() {
     return chosen != null && !chosen.equals(NodeProcess.Program.PLAIN);
   }
 
-  private static boolean isMade(NodeProcess.Program program) throws IOException {
-    Files.createDirectories(FILE.getParent());
+  private static boolean isMade(NodeProcess.Program program, Path file) throws IOException {
+    Files.createDirectories(file.getParent());
     // Several test processes may run at once.
     try (FileChannel turn =
         FileChannel.open(
-            FILE.resolveSibling("tests-node.aot.lock"),
+            file.resolveSibling(file.getFileName() + ".lock"),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE)) {
       var _ = turn.lock();
-      if (!isCurrent(program)) {
-        Files.deleteIfExists(FILE);
+      if (!isCurrent(program, file)) {
+        Files.deleteIfExists(file);
         Path folder = Files.createTempDirectory("sorcha-peer-training");
         try (NodeProcess node =
-            NodeProcess.run(program.with("-XX:AOTCacheOutput=" + FILE), folder.resolve("node"))) {
+            NodeProcess.run(program.with("-XX:AOTCacheOutput=" + file), folder.resolve("node"))) {
           if (node.isReady()) {
             node.stop(LONGEST_SECONDS);
           }
@@ -62,15 +72,15 @@ final class StartUpCache {
           Thread.currentThread().interrupt();
         }
       }
-      return Files.exists(FILE);
+      return Files.exists(file);
     }
   }
 
-  private static boolean isCurrent(NodeProcess.Program program) throws IOException {
-    if (!Files.exists(FILE)) {
+  private static boolean isCurrent(NodeProcess.Program program, Path file) throws IOException {
+    if (!Files.exists(file)) {
       return false;
     }
-    FileTime made = Files.getLastModifiedTime(FILE);
+    FileTime made = Files.getLastModifiedTime(file);
     for (String jar : program.classPath().split(File.pathSeparator, -1)) {
       if (Files.getLastModifiedTime(Path.of(jar)).compareTo(made) > 0) {
         return false;
