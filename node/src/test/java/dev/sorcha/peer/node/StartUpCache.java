@@ -35,7 +35,10 @@ final class StartUpCache {
 
   /** Returns the program as the start script runs it: with its options, and a cache for them. */
   static synchronized NodeProcess.Program asLaunched() throws IOException {
-    return cached(NodeProcess.Program.AS_INSTALLED, FILE.resolveSibling("tests-launched.aot"))
+    Path file = FILE.resolveSibling("tests-launched.aot");
+    // The JVM silently ignores a cache of an earlier build, whatever the times of the jars say.
+    Files.deleteIfExists(file);
+    return cached(NodeProcess.Program.AS_INSTALLED, file)
         .orElseThrow(() -> new AssertionError("no start-up cache: run the test with mvn verify"));
   }
 
