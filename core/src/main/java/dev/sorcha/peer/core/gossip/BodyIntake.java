@@ -140,8 +140,21 @@ final class BodyIntake {
     }
     pulls.askedAt(from, id).ifPresent(at -> patience.onServed(Duration.between(at, now)));
     pulls.onServed(from, id);
-    learn(from, transaction, Optional.empty(), Path.PULLED, now, out);
+    learn(from, transaction, Optional.empty(), pathOfRequested(from, id), now, out);
     return BodyVerdict.NEW;
+  }
+
+  /**
+   * An origin without credit announces to the same peers to which it pushed last. If those were
+   * nearly all, the body counts as pushed. Otherwise each of them would announce it to all others,
+   * just when the network is late.
+   */
+  private Path pathOfRequested(PeerId from, TxId id) {
+    int told = neighbours.find(from).map(Neighbour::reach).orElse(0);
+    boolean isFromOrigin = pulls.wantsCustody(from, id);
+    return isFromOrigin && Neighbours.isNearlyAll(told, neighbours.others())
+        ? new Path(1, told)
+        : Path.PULLED;
   }
 
   /** Whether a body is valid and missing here, without a request, and there is room for it. */
@@ -176,6 +189,7 @@ final class BodyIntake {
     boolean wrong = !id.equals(pushed.claimed());
     if (wantsCustody && !wrong) {
       neighbour.wantsStored(id, now);
+      neighbour.onTold(pushed.told());
     }
     if (wrong || held || !hadCredit || transaction.size() > config.maxTransactionBytes()) {
       if (hadCredit) {

@@ -136,9 +136,13 @@ final class Broadcast {
     if (!config.announces()) {
       return;
     }
-    relay.spread(what, body, own, path, informed);
+    boolean isOffered = relay.spread(what, body, own, path, informed);
     if (!neighbours.allTakePushes()) {
       announcer.spread(what, own, informed, now, out);
+      isOffered = true;
+    }
+    if (isOffered) {
+      body.ifPresent(holdings::onOffered);
     }
   }
 
@@ -163,7 +167,6 @@ final class Broadcast {
   /** The body was read, or could not be. */
   void onOfferRead(
       TxId id, Optional<Transaction> body, List<PeerId> informed, Instant now, Effects out) {
-    body.ifPresent(holdings::onRead);
     offers.onRead(id).ifPresent(what -> spread(what, body, true, Path.ORIGIN, informed, now, out));
   }
 

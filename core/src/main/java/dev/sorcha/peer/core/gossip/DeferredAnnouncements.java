@@ -8,8 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
@@ -20,11 +18,11 @@ import java.util.List;
 final class DeferredAnnouncements {
 
   private final Duration soon;
-  private LinkedHashMap<TxId, Deferred> young = new LinkedHashMap<>();
-  private LinkedHashMap<TxId, Deferred> old = new LinkedHashMap<>();
+  private List<Deferred> young = new ArrayList<>();
+  private List<Deferred> old = new ArrayList<>();
   private Instant agedAt = Instant.EPOCH;
 
-  private record Deferred(Announcement what, Collection<PeerId> informed) {}
+  private record Deferred(TxId id, long sizeBytes, Collection<PeerId> informed) {}
 
   /**
    * @param soon least time that an announcement is kept, unless younger ones fill two frames; at
@@ -41,13 +39,13 @@ final class DeferredAnnouncements {
     if (young.size() >= Frame.MAX_ANNOUNCED) {
       turn();
     }
-    young.put(what.id(), new Deferred(what, informed));
+    young.add(new Deferred(what.id(), what.sizeBytes(), informed));
   }
 
   /** Drops the announcement of this transaction. */
   void withdraw(TxId id) {
-    young.remove(id);
-    old.remove(id);
+    young.removeIf(deferred -> deferred.id().equals(id));
+    old.removeIf(deferred -> deferred.id().equals(id));
   }
 
   /** Drops old announcements. */
@@ -59,10 +57,8 @@ final class DeferredAnnouncements {
   }
 
   private void turn() {
-    LinkedHashMap<TxId, Deferred> oldest = old;
-    oldest.clear();
     old = young;
-    young = oldest;
+    young = new ArrayList<>();
   }
 
   /**
@@ -71,14 +67,11 @@ final class DeferredAnnouncements {
    */
   List<Announcement> take(PeerId gone) {
     List<Announcement> taken = new ArrayList<>();
-    for (LinkedHashMap<TxId, Deferred> entries : List.of(old, young)) {
-      for (Iterator<Deferred> each = entries.values().iterator(); each.hasNext(); ) {
-        Deferred deferred = each.next();
-        if (deferred.informed().contains(gone)) {
-          taken.add(deferred.what());
-          each.remove();
-        }
-      }
+    for (List<Deferred> entries : List.of(old, young)) {
+      entries.stream()
+          .filter(deferred -> deferred.informed().contains(gone))
+          .forEach(deferred -> taken.add(new Announcement(deferred.id(), deferred.sizeBytes())));
+      entries.removeIf(deferred -> deferred.informed().contains(gone));
     }
     return taken;
   }

@@ -165,7 +165,7 @@ public final class Gossip {
    */
   public List<PeerId> onAccepted(Transaction transaction) {
     holdings.onHeld(new Announcement(transaction.id(), transaction.size()));
-    holdings.onRead(transaction);
+    holdings.onOffered(transaction);
     List<PeerId> informed = pulls.announcersOf(transaction.id());
     for (PeerId peer : pulls.onDone(transaction.id())) {
       neighbours.get(peer).stored(transaction.id(), false);

@@ -65,8 +65,8 @@ final class Holdings {
     seen.add(what.id(), (int) what.sizeBytes());
   }
 
-  /** Notes a body read from the disk; peers may request it soon. */
-  void onRead(Transaction transaction) {
+  /** Keeps a body in memory, because peers may request it soon. */
+  void onOffered(Transaction transaction) {
     pool.put(transaction);
   }
 
@@ -89,7 +89,6 @@ final class Holdings {
     if (saving.put(transaction.id(), new Saving(transaction, pushedBy)) == null) {
       savingBytes += transaction.size();
     }
-    pool.put(transaction);
     out.save(new Change.Keep(transaction, from, urgent));
   }
 
@@ -115,12 +114,13 @@ final class Holdings {
     return saved != null;
   }
 
-  /** Notes a failed save. Returns whether the body was being saved. */
+  /** Notes a failed save; the body stays in memory. Returns whether the body was being saved. */
   boolean onSaveFailed(TxId id) {
     Saving failed = saving.remove(id);
     if (failed != null) {
       failed.settle();
       savingBytes -= failed.transaction().size();
+      pool.put(failed.transaction());
     }
     return failed != null;
   }

@@ -90,6 +90,9 @@ final class Neighbour {
   private long inHand;
   private boolean creditDue;
 
+  /** Number of peers that got the peer's last pushed submission; 0 before the first. */
+  private int reach;
+
   /** When the last list of announcements went out. */
   private Instant listedAt = Instant.MIN;
 
@@ -265,6 +268,15 @@ final class Neighbour {
     allowance -= cost;
     inHand += cost;
     return true;
+  }
+
+  /** The peer pushed an own submission to this many peers. */
+  void onTold(int peers) {
+    reach = peers;
+  }
+
+  int reach() {
+    return reach;
   }
 
   /** Whether the peer's credit would have sufficed to push a body of this size. */

@@ -150,6 +150,11 @@ final class Neighbours {
     return known.getAsInt();
   }
 
+  /** Number of the other nodes, as far as this node can tell. */
+  int others() {
+    return Math.max(size(), known());
+  }
+
   /** Whether nearly all known peers are neighbours. */
   boolean areNearlyAll() {
     return isNearlyAll(size(), known());

@@ -417,6 +417,12 @@ final class Pulls {
     return side != null && side.announced.size() >= config.announcedPerPeer();
   }
 
+  /** Whether this peer announced the transaction as its own submission. */
+  boolean wantsCustody(PeerId peer, TxId id) {
+    Entry entry = entries.get(id);
+    return entry != null && entry.announcers.get(peer).orElse(false);
+  }
+
   /** The peers that announced the transaction. */
   List<PeerId> announcersOf(TxId id) {
     Entry entry = entries.get(id);

@@ -72,14 +72,15 @@ final class Relay {
    * anyway.
    *
    * @param body the body if it is in memory; otherwise the transaction is only announced
+   * @return whether peers may request the body; not if its origin pushed it to all
    */
-  void spread(
+  boolean spread(
       Announcement what,
       Optional<Transaction> body,
       boolean own,
       Path path,
       Collection<PeerId> informed) {
-    int others = Math.max(neighbours.size(), neighbours.known());
+    int others = neighbours.others();
     // A node linked to nearly all peers sends each body once either way, pushed or on request.
     boolean once = path.hops() == 0 && neighbours.areNearlyAll();
     boolean isSmall = what.sizeBytes() <= (once ? config.pushBytes() : config.smallBytes());
@@ -120,6 +121,7 @@ final class Relay {
         neighbour.announce(what, own);
       }
     }
+    return !defer || !rest.isEmpty();
   }
 
   /** Neighbours that want every body, and the witnesses. */

@@ -23,7 +23,7 @@ final class StoredAcks {
   private final LinkedHashMap<TxId, Few<PeerId>> uncommitted = new LinkedHashMap<>();
 
   /** Committed but not flushed, with the peers that want an acknowledgement. */
-  private final LinkedHashMap<TxId, Few<PeerId>> unflushed = new LinkedHashMap<>();
+  private LinkedHashMap<TxId, Few<PeerId>> unflushed = new LinkedHashMap<>();
 
   /**
    * Transactions whose submitter waits for an acknowledgement, until they have one; the oldest is
@@ -79,9 +79,12 @@ final class StoredAcks {
   /** Notes an fsync: all waiting peers get their acknowledgement. */
   void onFlushed() {
     isHurrying = false;
-    unflushed.forEach((id, waiting) -> waiting.forEach(peer -> confirm(peer, id)));
-    urgent.removeAll(unflushed.keySet());
-    unflushed.clear();
+    if (!unflushed.isEmpty()) {
+      unflushed.forEach((id, waiting) -> waiting.forEach(peer -> confirm(peer, id)));
+      urgent.removeAll(unflushed.keySet());
+      // Clearing the table would take as long after a few bodies as after the most there ever were.
+      unflushed = new LinkedHashMap<>();
+    }
   }
 
   /** A peer wants an acknowledgement for a transaction that is seen here or being saved. */

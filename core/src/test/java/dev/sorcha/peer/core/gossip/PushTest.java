@@ -458,6 +458,48 @@ final class PushTest {
     assertThat(toldOf(tx("t"), peers)).hasSizeBetween(7, 8);
   }
 
+  /** A has pushed a submission to so many peers. Returns those that hear of one that A serves. */
+  private List<PeerId> toldOfRequested(int told, boolean isOwn) {
+    List<PeerId> peers = many();
+    known = peers.size();
+    gossip.onPushed(A, new Pushed(tx("s").id(), tx("s"), 1, told), true, now, out);
+    written();
+    now = now.plusSeconds(1);
+    gossip.onAnnounce(A, List.of(has(tx("t"))), isOwn, now, out);
+    now = now.plus(config.mostWait());
+    assertThat(framesTo(A, written())).contains(get(tx("t")));
+    gossip.onBody(A, tx("t").id(), tx("t"), now, out);
+    return toldOf(tx("t"), peers);
+  }
+
+  /** An origin without credit announces its submissions. */
+  @Test
+  void doesNotAnnounceBodyFromOriginWithLinksToAll() {
+    assertThat(toldOfRequested(40, true)).isEmpty();
+  }
+
+  @Test
+  void announcesBodyFromOriginWithOneLink() {
+    assertThat(toldOfRequested(1, true)).hasSize(39);
+  }
+
+  @Test
+  void announcesRequestedBodyOfAnotherOrigin() {
+    assertThat(toldOfRequested(40, false)).hasSize(39);
+  }
+
+  /** No peer requests it, and the garbage collector would copy it. */
+  @Test
+  void keepsNoBodyInMemoryThatItsOriginPushedToAll() {
+    known = many().size();
+    pushes(A, tx("t"), known);
+    pushes(B, tx("u"), 1);
+    kept(tx("t").id());
+    kept(tx("u").id());
+    assertThat(gossip.onGet(C, List.of(tx("t").id(), tx("u").id()), out))
+        .containsExactly(tx("u").id());
+  }
+
   /** Bodies of origins behind NAT reach a node that knows only A and B, and is linked to both. */
   private List<Frame> askedOfA(int bodies) {
     known = 2;
