@@ -43,7 +43,16 @@ public record TxId(long a, long b, long c, long d) implements Comparable<TxId> {
     if (digest.length != BYTES) {
       throw new IllegalArgumentException("digest: " + digest.length + " bytes (expected: 32)");
     }
-    return new TxId(longAt(digest, 0), longAt(digest, 8), longAt(digest, 16), longAt(digest, 24));
+    return at(digest, 0);
+  }
+
+  /** The ID whose digest begins at this offset of an array. */
+  public static TxId at(byte[] array, int offset) {
+    return new TxId(
+        longAt(array, offset),
+        longAt(array, offset + 8),
+        longAt(array, offset + 16),
+        longAt(array, offset + 24));
   }
 
   /**

@@ -47,10 +47,9 @@ final class Snapshot {
     int size = 0;
     for (long place = from; place < end; place++) {
       var what = held.at(place);
-      if (what.isEmpty() || since.theirs().contains(what.get().id())) {
-        continue;
-      }
-      if (isIn(slice, what.get().id())) {
+      if (what.isPresent()
+          && isIn(slice, what.get().id())
+          && !since.theirs().contains(what.get().id())) {
         names[size] = shortIds.of(what.get().id());
         places.set((int) (place - from));
         size++;

@@ -41,7 +41,7 @@ final class Places {
    */
   static int after(int place, long stepped) {
     double drawn = ((mix(stepped) >>> 11) + 1) * FRACTION;
-    double gap = Math.ceil((place + 1.5) * (1 / Math.sqrt(drawn) - 1));
+    long gap = (long) Math.ceil((place + 1.5) * (1 / Math.sqrt(drawn) - 1));
     return (int) Math.min(place + Math.max(gap, 1), Integer.MAX_VALUE);
   }
 

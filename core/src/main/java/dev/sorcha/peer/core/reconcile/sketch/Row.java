@@ -8,6 +8,12 @@ import java.util.Arrays;
  */
 final class Row {
 
+  /**
+   * IDs that make their steps in turns. The steps of one ID depend on each other; those of several
+   * overlap in the processor.
+   */
+  private static final int BLOCK = 256;
+
   private long[] ids;
 
   /**
@@ -59,7 +65,9 @@ final class Row {
     ids[size] = id;
     steps[size] = 0;
     places[size] = 0;
-    fall(size);
+    while (places[size] < sums.length) {
+      step(size);
+    }
     size++;
   }
 
@@ -67,9 +75,29 @@ final class Row {
   void extend(int length) {
     sums = Arrays.copyOf(sums, length);
     checks = Arrays.copyOf(checks, length);
-    for (int index = 0; index < size; index++) {
-      fall(index);
+    int[] inside = new int[BLOCK];
+    for (int from = 0; from < size; from += BLOCK) {
+      int count = Math.min(BLOCK, size - from);
+      for (int i = 0; i < count; i++) {
+        inside[i] = from + i;
+      }
+      for (count = keepInside(inside, count); count > 0; count = keepInside(inside, count)) {
+        for (int i = 0; i < count; i++) {
+          step(inside[i]);
+        }
+      }
     }
+  }
+
+  /** Keeps the IDs whose next position is in the row, without a branch. Returns their number. */
+  private int keepInside(int[] indexes, int count) {
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      int index = indexes[i];
+      indexes[kept] = index;
+      kept += (places[index] - sums.length) >>> 31;
+    }
+    return kept;
   }
 
   /** Adds or removes a sum of IDs at one position. */
@@ -78,21 +106,12 @@ final class Row {
     checks[place] ^= check;
   }
 
-  private void fall(int index) {
-    int place = places[index];
-    if (place >= sums.length) {
-      return;
-    }
+  /** Toggles an ID at its next position, and finds the one after it. */
+  private void step(int index) {
     long id = ids[index];
-    int check = Places.check(id);
-    int made = Byte.toUnsignedInt(steps[index]);
-    while (place < sums.length) {
-      sums[place] ^= id;
-      checks[place] ^= check;
-      made++;
-      place = Places.after(place, Places.stepped(id, made));
-    }
-    steps[index] = (byte) made;
-    places[index] = place;
+    int place = places[index];
+    toggle(place, id, Places.check(id));
+    int made = Byte.toUnsignedInt(++steps[index]);
+    places[index] = Places.after(place, Places.stepped(id, made));
   }
 }
