@@ -23,7 +23,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventLoop implements AutoCloseable {
 
-  private static final int MOST_INPUTS = 256;
+  /**
+   * About 10 ms of work. A node that is behind sends one message to each peer per batch, so longer
+   * batches make it faster. Each committed body is an input.
+   */
+  private static final int MOST_INPUTS = 2_048;
 
   /**
    * Longest sleep. Health checks doubt a loop after 10 s without a sign of {@link #silentNanos}.

@@ -33,7 +33,21 @@ final class FlightRecorder {
     if (inputs.size() == CAPACITY) {
       inputs.removeFirst();
     }
-    inputs.addLast(isLarge(input) ? input.toString() : input);
+    inputs.addLast(isLarge(input) ? text(input) : input);
+  }
+
+  /** A busy node gets many long pushes, so their text names only the first and the last body. */
+  private static String text(Input input) {
+    if (input instanceof Input.FrameArrived(var link, Frame.Push(var bodies, _), _)) {
+      return link
+          + " pushed "
+          + bodies.size()
+          + " bodies from "
+          + bodies.getFirst().transaction()
+          + " to "
+          + bodies.getLast().transaction();
+    }
+    return input.toString();
   }
 
   /** The remembered inputs or their texts, oldest first. */

@@ -148,7 +148,7 @@ final class LinkCodec {
         for (Pushed entry : entries) {
           push.addBodies(
               PushedBody.newBuilder()
-                  .setHash(ByteString.copyFrom(entry.claimed().toBytes()))
+                  .setHash(UnsafeByteOperations.unsafeWrap(entry.claimed().toBytes()))
                   .setData(OriginalMessages.bytes(entry.transaction()))
                   .setHops(entry.hops())
                   .setTold(entry.told())
@@ -570,8 +570,9 @@ final class LinkCodec {
           "hashes: " + bytes.size() + " bytes (expected: at most " + most + " of 32)");
     }
     List<TxId> ids = new ArrayList<>(count);
+    byte[] digests = bytes.toByteArray();
     for (int i = 0; i < count; i++) {
-      ids.add(TxId.ofDigest(bytes.substring(i * TxId.BYTES, (i + 1) * TxId.BYTES).toByteArray()));
+      ids.add(TxId.at(digests, i * TxId.BYTES));
     }
     return ids;
   }

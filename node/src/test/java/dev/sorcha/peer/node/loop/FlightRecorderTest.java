@@ -2,11 +2,15 @@ package dev.sorcha.peer.node.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.Transaction;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +37,20 @@ final class FlightRecorderTest {
     Input large = submitted(1 << 20);
     recorder.record(large);
     assertThat(recorder.last()).containsExactly(large.toString());
+  }
+
+  @Test
+  void keepsTheEndsOfALongPush() {
+    List<Pushed> bodies =
+        IntStream.range(1_000, 1_040)
+            .mapToObj(bytes -> Transaction.of(new byte[bytes]))
+            .map(body -> new Pushed(body.id(), body, 1))
+            .toList();
+    recorder.record(new Input.FrameArrived(new LinkId(7), new Frame.Push(bodies, true), true));
+    assertThat(recorder.last())
+        .singleElement()
+        .asString()
+        .contains("40 bodies", "1000 bytes", "1039 bytes");
   }
 
   /** An idle node would keep up to a million IDs for long. */
