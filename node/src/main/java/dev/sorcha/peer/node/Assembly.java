@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Response;
@@ -581,7 +582,7 @@ final class Assembly {
             wire,
             settings.sharesThreads()),
         store::readChunk,
-        ears.apply(new MailboxDoor(mailbox)));
+        ears.apply(new MailboxDoor(mailbox, store)));
   }
 
   /**
@@ -740,7 +741,7 @@ final class Assembly {
   }
 
   /** Adapts the mailbox to the peer port's interface. */
-  private record MailboxDoor(Mailbox mailbox) implements Door {
+  private record MailboxDoor(Mailbox mailbox, SqliteStore store) implements Door {
 
     @Override
     public void put(Input input) {
@@ -750,6 +751,16 @@ final class Assembly {
     @Override
     public void put(Input input, Runnable stepped) {
       mailbox.put(input, stepped);
+    }
+
+    @Override
+    public void withdraw(LinkId link) {
+      mailbox.withdraw(link);
+    }
+
+    @Override
+    public long savingBytes() {
+      return store.savingBytes();
     }
 
     @Override

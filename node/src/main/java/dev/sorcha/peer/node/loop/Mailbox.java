@@ -1,9 +1,11 @@
 package dev.sorcha.peer.node.loop;
 
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.node.worker.Turns;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -77,6 +79,22 @@ public final class Mailbox {
   public void putQuietly(Input input) {
     if (add(input, () -> {})) {
       turns.wakeWithin(LATER);
+    }
+  }
+
+  /**
+   * Drops the waiting frames of a link that has ended. The newest go first, so that the core sees
+   * no frame after a missing one.
+   */
+  public void withdraw(LinkId link) {
+    List<Mail> frames =
+        mails.stream()
+            .filter(mail -> mail.input() instanceof Input.FrameArrived it && it.link().equals(link))
+            .toList();
+    for (Mail mail : frames.reversed()) {
+      if (mails.remove(mail)) {
+        waiting.decrementAndGet();
+      }
     }
   }
 

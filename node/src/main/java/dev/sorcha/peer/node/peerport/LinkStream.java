@@ -91,6 +91,8 @@ final class LinkStream {
   private void displace() {
     boolean isUnread = queue.unsent() + leftOver >= PeerMemory.COUNTED;
     abort("occupies most memory while other peers need some");
+    // The limit counts nothing of this link from here on.
+    door.withdraw(id);
     if (isUnread) {
       disconnect.ifPresent(Runnable::run);
     }
@@ -190,18 +192,7 @@ final class LinkStream {
       codec
           .read(message, peer)
           .ifPresentOrElse(
-              in -> {
-                int size = message.getSerializedSize() + objectBytes(in.frame());
-                inCore.addAndGet(size);
-                memory.update();
-                door.put(
-                    new Input.FrameArrived(id, in.frame(), in.ours()),
-                    () -> {
-                      inCore.addAndGet(-size);
-                      memory.update();
-                      onStepped();
-                    });
-              },
+              in -> put(new Input.FrameArrived(id, in.frame(), in.ours()), message),
               this::onStepped);
     } catch (MalformedMessageException bad) {
       if (bad.offence().isPresent()) {
@@ -212,6 +203,27 @@ final class LinkStream {
         onStepped();
       }
     }
+  }
+
+  /** Passes a frame to the core, unless this link must give way for it. */
+  private void put(Input.FrameArrived arrived, PeerMessage message) {
+    int size = message.getSerializedSize() + objectBytes(arrived.frame());
+    count(size);
+    if (down.get()) {
+      count(-size);
+      return;
+    }
+    door.put(
+        arrived,
+        () -> {
+          count(-size);
+          onStepped();
+        });
+  }
+
+  private void count(int bytes) {
+    inCore.addAndGet(bytes);
+    memory.update();
   }
 
   /** Memory that the longest lists take beyond their size in a message. */

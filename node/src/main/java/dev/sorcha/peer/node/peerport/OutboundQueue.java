@@ -24,6 +24,9 @@ final class OutboundQueue {
   /** Eight of the largest bodies. A guess. */
   static final long MAX_BYTES = 8L << 20;
 
+  /** Memory of a waiting message beyond its size, from the layouts of its objects. */
+  static final int MESSAGE_BYTES = 128;
+
   private final CallStreamObserver<PeerMessage> out;
   private final ConcurrentLinkedQueue<Waiting> messages = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<Waiting> bulk = new ConcurrentLinkedQueue<>();
@@ -73,7 +76,7 @@ final class OutboundQueue {
 
   private boolean add(Queue<Waiting> to, List<PeerMessage> added, boolean compress, Runnable left) {
     for (PeerMessage message : added) {
-      bytes.addAndGet(message.getSerializedSize());
+      bytes.addAndGet(message.getSerializedSize() + MESSAGE_BYTES);
       to.add(new Waiting(message, compress, left));
     }
     drain();
@@ -138,7 +141,7 @@ final class OutboundQueue {
       }
       PeerMessage message = next.message();
       last = message.getSerializedSize();
-      bytes.addAndGet(-last);
+      bytes.addAndGet(-last - MESSAGE_BYTES);
       // Has no effect unless gRPC has agreed on a compression.
       out.setMessageCompression(next.compress());
       try {

@@ -11,6 +11,9 @@ import java.util.function.LongSupplier;
  * Bounds the memory that peers occupy by sending or reading slowly: incomplete messages, and
  * messages that wait to be read. Over the limit, the holder that occupied most for longest is
  * ended. A fast peer may occupy as much, but only for moments.
+ *
+ * <p>Half of the bytes that wait for the disk count against the limit, too. The default heap has no
+ * room for a full queue beside full messages.
  */
 final class PeerMemory {
 
@@ -18,17 +21,25 @@ final class PeerMemory {
   static final int COUNTED = 32 << 10;
 
   private final long most;
+  private final LongSupplier savingBytes;
   private final LongSupplier nanos;
   private final AtomicLong held = new AtomicLong();
 
   /** Those that occupy memory. Limits for connections and calls bound their number. */
   private final Set<Holder> holders = ConcurrentHashMap.newKeySet();
 
+  /** A limit without a disk. */
+  PeerMemory(long most, LongSupplier nanos) {
+    this(most, () -> 0, nanos);
+  }
+
   /**
    * @param most limit in bytes
+   * @param savingBytes bytes that wait for the disk
    */
-  PeerMemory(long most, LongSupplier nanos) {
+  PeerMemory(long most, LongSupplier savingBytes, LongSupplier nanos) {
     this.most = most;
+    this.savingBytes = savingBytes;
     this.nanos = nanos;
   }
 
@@ -67,9 +78,7 @@ final class PeerMemory {
         return;
       }
       count();
-      if (held.get() > most) {
-        relieve();
-      }
+      relieve();
     }
 
     /**
@@ -103,7 +112,8 @@ final class PeerMemory {
   }
 
   private void relieve() {
-    while (held.get() > most) {
+    long room = Math.max(most / 3, most - savingBytes.getAsLong() / 2);
+    while (held.get() > room) {
       Optional<Holder> worst = holders.stream().max(Comparator.comparingDouble(Holder::cost));
       if (worst.isEmpty()) {
         return;

@@ -97,7 +97,7 @@ public final class PeerPort implements AutoCloseable {
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("unary-calls").factory());
     OversizedLog.silence();
-    PeerMemory memory = new PeerMemory(limits.heldBytes(), System::nanoTime);
+    PeerMemory memory = new PeerMemory(limits.heldBytes(), door::savingBytes, System::nanoTime);
     this.readers = new ReadMeters(door, identify);
     Wire wire =
         pipeline -> {

@@ -65,7 +65,10 @@ final class SaveQueue {
   /** Chunks of large bodies, in order. Dependent changes follow only after their answers. */
   private final Queue<Change> bulk = new ArrayDeque<>();
 
+  /** Bytes of all changes that are not written, and those among them of the last group. */
   private long waitingBytes;
+
+  private long takenBytes;
 
   /** Numbers of all added and all removed changes, without chunks. */
   private long came;
@@ -124,8 +127,14 @@ final class SaveQueue {
     bodies = group.stream().filter(Change.OfBody.class::isInstance).count();
     int chunks = group.isEmpty() ? BULK_ALONE : BULK_BESIDE;
     bytes += move(bulk, group, group.size() + chunks, Long.MAX_VALUE);
-    waitingBytes -= bytes;
+    takenBytes += bytes;
     return group;
+  }
+
+  /** The removed changes are written or refused. Until then they count against the limit. */
+  synchronized void onWritten() {
+    waitingBytes -= takenBytes;
+    takenBytes = 0;
   }
 
   /** Moves changes until the group has {@code most} of them. Returns their size in bytes. */

@@ -394,6 +394,11 @@ public final class SqliteStore implements AutoCloseable {
         store.lostThrough);
   }
 
+  /** Bytes of the changes that are not written. */
+  public long savingBytes() {
+    return writer.saves.bytes();
+  }
+
   /** Whether the store thread runs. */
   public boolean isAlive() {
     return writer.turns.isWorking();

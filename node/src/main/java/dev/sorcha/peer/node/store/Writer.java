@@ -170,6 +170,7 @@ final class Writer implements AutoCloseable {
     List<Change> group = saves.take();
     store.file.look();
     groups.commit(group);
+    saves.onWritten();
     retention.prune();
     for (Waiting next = waiting.peek();
         next != null && next.changes() <= saves.left();

@@ -3,7 +3,9 @@ package dev.sorcha.peer.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.worker.WorkerThread;
 import java.util.concurrent.BlockingQueue;
@@ -11,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,6 +49,23 @@ final class MailboxTest {
     loop(HOUR);
     mailbox.put(INPUT);
     assertThat(taken.take()).isEqualTo(INPUT);
+  }
+
+  @Test
+  void withdrawsOnlyTheFramesOfOneLink() {
+    Input other = new Input.FrameArrived(new LinkId(2), new Frame.Ping(1), true);
+    Input end = new Input.LinkDown(new LinkId(1), "gave way");
+    mailbox.put(new Input.FrameArrived(new LinkId(1), new Frame.Ping(1), true));
+    mailbox.put(other);
+    mailbox.put(new Input.FrameArrived(new LinkId(1), new Frame.Ping(2), true));
+    mailbox.put(end);
+
+    mailbox.withdraw(new LinkId(1));
+
+    assertThat(mailbox.waiting()).isEqualTo(2);
+    assertThat(Stream.generate(mailbox::poll).limit(2))
+        .extracting(Mailbox.Mail::input)
+        .containsExactly(other, end);
   }
 
   @Test

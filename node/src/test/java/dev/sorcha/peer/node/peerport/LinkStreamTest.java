@@ -66,6 +66,38 @@ final class LinkStreamTest {
         .isEqualTo(message.getSerializedSize() + 1_000L * LinkStream.ANNOUNCEMENT_BYTES);
   }
 
+  @Test
+  void linkThatGivesWayLeavesNoMessageForTheCore() {
+    LinkCodec codec = new LinkCodec(new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)));
+    NoCore core = new NoCore();
+    PeerMemory memory = new PeerMemory(1 << 20, System::nanoTime);
+    LinkStream link =
+        new LinkStream(new LinkId(1), PEER, core, codec, new Stream(), memory, _ -> {});
+    Transaction body = Transaction.of(new byte[900_000]);
+    PeerMessage message = codec.encode(Dialect.OURS, new Frame.Body(body.id(), body)).getFirst();
+    link.onMessage(message);
+    assertThat(core.frames).hasSize(1);
+
+    link.onMessage(message);
+
+    assertThat(core.frames).isEmpty();
+    assertThat(memory.held()).isZero();
+  }
+
+  @Test
+  void smallUnreadMessagesCountWithTheirObjects() {
+    Stream stream = new Stream();
+    stream.isDeaf = true;
+    LinkCodec codec = new LinkCodec(new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)));
+    PeerMemory memory = new PeerMemory(1 << 20, System::nanoTime);
+    LinkStream link =
+        new LinkStream(new LinkId(1), PEER, new NoCore(), codec, stream, memory, _ -> {});
+
+    IntStream.rangeClosed(0, 1_000).forEach(i -> link.send(Dialect.OURS, new Frame.Pong(i)));
+
+    assertThat(memory.held()).isGreaterThan(1_000L * OutboundQueue.MESSAGE_BYTES);
+  }
+
   /** Ends a served link whose peer has not read a large message. */
   private LinkStream endedUnread(PeerMemory memory) {
     Stream stream = new Stream();
@@ -103,12 +135,23 @@ final class LinkStreamTest {
     assertThat(calls).containsExactly("message", "disconnect");
   }
 
+  /** A core that handles nothing. */
   private static final class NoCore implements Door {
+
+    private final List<Input> frames = new ArrayList<>();
+
+    @Override
+    public void withdraw(LinkId link) {
+      frames.clear();
+    }
+
     @Override
     public void put(Input input) {}
 
     @Override
-    public void put(Input input, Runnable stepped) {}
+    public void put(Input input, Runnable stepped) {
+      frames.add(input);
+    }
 
     @Override
     public CompletableFuture<Response> call(Function<ReplyTo<Response>, Input> received) {

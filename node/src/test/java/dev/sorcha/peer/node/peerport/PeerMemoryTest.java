@@ -14,7 +14,8 @@ final class PeerMemoryTest {
   private static final int KIB = 1 << 10;
 
   private long now = 1;
-  private final PeerMemory memory = new PeerMemory(1_000 * KIB, () -> now);
+  private long saving;
+  private final PeerMemory memory = new PeerMemory(1_000 * KIB, () -> saving, () -> now);
   private final Map<String, Long> bytes = new LinkedHashMap<>();
   private final Map<String, PeerMemory.Holder> holders = new LinkedHashMap<>();
   private final List<String> ended = new ArrayList<>();
@@ -40,6 +41,20 @@ final class PeerMemoryTest {
 
     assertThat(ended).containsExactly("attacker");
     assertThat(memory.held()).isEqualTo(700 * KIB);
+  }
+
+  @Test
+  void bodiesThatWaitForTheDiskLeaveLessRoomButAThird() {
+    holds("first", 600);
+    now += 1_000;
+    saving = 400 * KIB;
+    holds("second", 200);
+    assertThat(ended).isEmpty();
+
+    saving = 10_000 * KIB;
+    holds("third", 100);
+
+    assertThat(ended).containsExactly("first");
   }
 
   @Test

@@ -88,13 +88,15 @@ final class SaveQueueTest {
   }
 
   @Test
-  void limitsBytesExceptForASingleBody() {
+  void limitsUnwrittenBytesExceptForASingleBody() {
     SaveQueue queue = new SaveQueue(new Turns(), 100, 10);
     Change large = new Change.Accept(Transaction.of(new byte[20]));
 
     assertThat(queue.offer(large)).isEqualTo(SaveQueue.Verdict.TAKEN);
     assertThat(queue.offer(new Change.Accept(transaction("x")))).isEqualTo(SaveQueue.Verdict.FULL);
     assertThat(queue.take()).containsExactly(large);
+    assertThat(queue.offer(new Change.Accept(transaction("x")))).isEqualTo(SaveQueue.Verdict.FULL);
+    queue.onWritten();
     assertThat(queue.offer(new Change.Accept(transaction("x")))).isEqualTo(SaveQueue.Verdict.TAKEN);
   }
 
