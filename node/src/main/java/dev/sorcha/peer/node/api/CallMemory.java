@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallMemory extends ServerStreamTracer.Factory implements ServerInterceptor {
 
-  static final int LEAST = 32 << 20;
-
-  /** For small messages, so that the node answers while others are full. */
-  private static final int RESERVE = 4 << 20;
+  /**
+   * For small messages, so that the node answers while others are full. Further ones take shared
+   * memory, as large ones do.
+   */
+  static final int RESERVE = 4 << 20;
 
   /** Time without a byte, as for connections of the HTTP API. */
   static final int STALLED_SECONDS = 30;
@@ -40,26 +41,24 @@ final class CallMemory extends ServerStreamTracer.Factory implements ServerInter
   private static final int STEP = 64 << 10;
 
   private final BodyMemory bodies;
-  private final long most;
   private final LongSupplier nanos;
   private final AtomicLong held = new AtomicLong();
+
+  /** Bytes of all calls that no shared memory covers. */
+  private final AtomicLong unshared = new AtomicLong();
 
   /** Calls with a large incomplete request. */
   private final Set<Call> arriving = ConcurrentHashMap.newKeySet();
 
-  /**
-   * @param largest size of the largest message, which must fit
-   */
-  CallMemory(BodyMemory bodies, int largest, LongSupplier nanos) {
+  CallMemory(BodyMemory bodies, LongSupplier nanos) {
     this.bodies = bodies;
-    this.most = Math.max(LEAST, largest);
     this.nanos = nanos;
     bodies.onPressure(() -> stalled().ifPresent(Call::refuse));
   }
 
   /** Returns the limit for {@link #held}. */
   long most() {
-    return most;
+    return bodies.limit() + RESERVE;
   }
 
   /** Returns the bytes in use. */
@@ -130,8 +129,9 @@ final class CallMemory extends ServerStreamTracer.Factory implements ServerInter
 
     private synchronized boolean take(long bytes) {
       own += bytes;
-      long all = held.addAndGet(bytes);
-      return own <= BodyMemory.SMALL ? all <= most + RESERVE : all <= most && share();
+      held.addAndGet(bytes);
+      boolean isInReserve = unshared.addAndGet(bytes) <= RESERVE && own <= BodyMemory.SMALL;
+      return isInReserve || share();
     }
 
     private boolean share() {
@@ -140,6 +140,7 @@ final class CallMemory extends ServerStreamTracer.Factory implements ServerInter
           return false;
         }
         shared += STEP;
+        unshared.addAndGet(-STEP);
       }
       return true;
     }
@@ -147,6 +148,7 @@ final class CallMemory extends ServerStreamTracer.Factory implements ServerInter
     private synchronized void give() {
       arriving.remove(this);
       held.addAndGet(-own);
+      unshared.addAndGet(shared - own);
       bodies.give(shared);
       own = 0;
       shared = 0;

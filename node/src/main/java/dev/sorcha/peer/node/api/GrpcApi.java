@@ -119,7 +119,7 @@ public final class GrpcApi implements AutoCloseable {
     // Never shut down: gRPC reports the end of broken connections on it after the server has ended.
     ThreadFactory threads = Thread.ofVirtual().name("grpc-api-", 0).factory();
     Executor handlers = task -> threads.newThread(task).start();
-    CallMemory memory = new CallMemory(bodies, largestMessage, System::nanoTime);
+    CallMemory memory = new CallMemory(bodies, System::nanoTime);
     GrpcConnections connections = new GrpcConnections(binding.tls());
     Server server =
         NettyServerBuilder.forAddress(

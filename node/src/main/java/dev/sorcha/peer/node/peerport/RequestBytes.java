@@ -81,7 +81,7 @@ final class RequestBytes extends ChannelInboundHandlerAdapter {
       refuse(context);
     } else if (message instanceof HttpContent part && part.content().isReadable()) {
       // Until the request is complete it would keep the larger buffers of the socket.
-      context.fireChannelRead(part.replace(TightFrames.tight(context, part.content())));
+      context.fireChannelRead(part.replace(TightFrames.tight(part.content())));
       part.release();
     } else {
       context.fireChannelRead(message);

@@ -19,6 +19,12 @@ public final class Buffers extends AbstractByteBufAllocator {
   /** Largest pooled buffer. Filling a larger one takes longer than allocating it. */
   static final int POOLED_BYTES = 8 << 10;
 
+  /**
+   * Largest outgoing message outside the heap, twice a chunk of a large body. A larger one may wait
+   * long for a slow reader, and the heap has room for the limits of such messages anyway.
+   */
+  static final int DIRECT_BYTES = 128 << 10;
+
   /** Chunks of the pool have 16 pages, 128 KiB. */
   private static final int CHUNK_ORDER = 4;
 
@@ -53,6 +59,14 @@ public final class Buffers extends AbstractByteBufAllocator {
         PooledByteBufAllocator.defaultSmallCacheSize(),
         PooledByteBufAllocator.defaultNormalCacheSize(),
         PooledByteBufAllocator.defaultUseCacheForAllThreads());
+  }
+
+  /** gRPC frames its messages in these. Sockets and TLS ask for direct buffers by name. */
+  @Override
+  public ByteBuf buffer(int initialCapacity, int maxCapacity) {
+    return initialCapacity > DIRECT_BYTES
+        ? heapBuffer(initialCapacity, maxCapacity)
+        : directBuffer(initialCapacity, maxCapacity);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.sorcha.peer.node.sockets;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -8,8 +10,11 @@ import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 
 /**
- * Copies the content of each frame into a buffer of its size. An incomplete message keeps the
+ * Copies the content of each frame into an array of its size. An incomplete message keeps the
  * buffers of all its parts, and those that the socket filled are up to twice as large as the parts.
+ *
+ * <p>The complete message is in the heap, too. Parts outside of it would need the room of each
+ * limit a second time.
  */
 public final class TightFrames extends Http2FrameListenerDecorator {
 
@@ -29,7 +34,7 @@ public final class TightFrames extends Http2FrameListenerDecorator {
   public int onDataRead(
       ChannelHandlerContext context, int stream, ByteBuf data, int padding, boolean isLast)
       throws Http2Exception {
-    ByteBuf tight = tight(context, data);
+    ByteBuf tight = tight(data);
     try {
       return super.onDataRead(context, stream, tight, padding, isLast);
     } finally {
@@ -37,9 +42,8 @@ public final class TightFrames extends Http2FrameListenerDecorator {
     }
   }
 
-  /** Returns a copy, whose size is that of the content. */
-  public static ByteBuf tight(ChannelHandlerContext context, ByteBuf data) {
-    int size = data.readableBytes();
-    return context.alloc().buffer(size, size).writeBytes(data, data.readerIndex(), size);
+  /** Returns a copy in the heap, whose size is that of the content. */
+  public static ByteBuf tight(ByteBuf data) {
+    return Unpooled.wrappedBuffer(ByteBufUtil.getBytes(data));
   }
 }

@@ -25,7 +25,7 @@ final class CallMemoryTest {
   private final BodyMemory bodies = new BodyMemory(1 << 20);
   private final int room = (int) (bodies.limit() >> 20);
   private long now;
-  private final CallMemory memory = new CallMemory(bodies, PART, () -> now);
+  private final CallMemory memory = new CallMemory(bodies, () -> now);
 
   /** A call of {@code Submit}, whose request arrives in parts. */
   private final class Call extends ServerCall<SubmitRequest, SubmitResponse> {
@@ -148,6 +148,17 @@ final class CallMemoryTest {
     }
 
     assertThat(latest.isRefused()).isTrue();
+  }
+
+  @Test
+  void smallCallsBeyondTheirReserveTakeSharedMemory() {
+    for (int i = 0; i < 2_000; i++) {
+      assertThat(new Call().receives(10_000).isRefused()).isFalse();
+    }
+
+    assertThat(bodies.used()).isGreaterThanOrEqualTo(memory.held() - CallMemory.RESERVE);
+    assertThat(filled()).anyMatch(Call::isRefused);
+    assertThat(memory.held()).isLessThanOrEqualTo(memory.most());
   }
 
   @Test

@@ -25,6 +25,15 @@ final class BuffersTest {
   }
 
   @Test
+  void largeMessageIsInTheHeap() {
+    ByteBuf buffer = buffers.buffer(1 << 20, 1 << 20);
+
+    assertThat(large.metric().usedHeapMemory()).isEqualTo(1 << 20);
+    assertThat(large.metric().usedDirectMemory()).isZero();
+    buffer.release();
+  }
+
+  @Test
   void smallBufferComesFromThePool() {
     ByteBuf buffer = buffers.buffer(Buffers.POOLED_BYTES);
 
