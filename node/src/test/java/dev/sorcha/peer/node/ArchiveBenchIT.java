@@ -72,6 +72,7 @@ final class ArchiveBenchIT {
     print("filled with %,d transactions in %.0f s", TRANSACTIONS, seconds(began));
 
     Path config = config("archive", "Retention: {Archive: true}");
+    var _ = StartUpCache.asLaunched();
     for (int start = 0; start < 3; start++) {
       began = System.nanoTime();
       try (NodeProcess node = start(data, config)) {
@@ -174,7 +175,7 @@ final class ArchiveBenchIT {
   private static NodeProcess start(Path data, Path config, String... options) throws IOException {
     NodeProcess node =
         NodeProcess.run(
-            NodeProcess.Program.AS_INSTALLED,
+            StartUpCache.asLaunched(),
             data,
             Stream.concat(Stream.of("--config", config.toString()), Arrays.stream(options))
                 .toArray(String[]::new));

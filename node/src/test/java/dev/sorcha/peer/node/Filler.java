@@ -5,11 +5,13 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.boundary.Symbol;
+import dev.sorcha.peer.core.gossip.PushConfig;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -21,8 +23,9 @@ import java.util.stream.Stream;
  * @param large a larger one
  * @param known number of transactions that the node compares with others
  * @param deaf whether the peer never reads
+ * @param unasked number of bodies that all peers together still send without a request
  */
-record Filler(List<TxId> bodies, TxId large, int known, boolean deaf)
+record Filler(List<TxId> bodies, TxId large, int known, boolean deaf, AtomicInteger unasked)
     implements HostilePeer.Script {
 
   /** Actions among this many turns, of 50 ms each. */
@@ -34,12 +37,21 @@ record Filler(List<TxId> bodies, TxId large, int known, boolean deaf)
       self.stopReading();
     }
     ThreadLocalRandom random = ThreadLocalRandom.current();
+    if (random.nextInt(30) == 0 && unasked.get() > 0 && unasked.getAndDecrement() > 0) {
+      Transaction body = Nodes.transaction(PushConfig.DEFAULT.pushBytes(), random.nextLong());
+      self.send(link, new Frame.Body(body.id(), body));
+    }
     switch (random.nextInt(SELDOM)) {
       case 0, 5, 6, 7, 8, 9, 10, 11, 12, 13 -> {
         self.send(link, new Frame.Announce(invented(1_000, 500), false));
         self.send(link, new Frame.Announce(invented(64, 2 << 20), false));
       }
-      case 1 -> self.send(link, new Frame.Push(pushed(), false));
+      case 1 -> {
+        // The node takes no body without a request while a thousand others wait for its disk.
+        if (unasked.get() <= 0) {
+          self.send(link, new Frame.Push(pushed(), false));
+        }
+      }
       case 2, 14, 15, 16 ->
           self.send(
               link,

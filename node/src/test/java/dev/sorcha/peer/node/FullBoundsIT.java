@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LinkId;
@@ -35,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,16 +45,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * 125 linked peers, slow callers and slow local applications fill the large bounds of {@code
- * docs/threats.md} together. The archive node runs as the start script runs it, and knows a million
- * transactions. It keeps its documented size and answers within a second. A minute after their end
- * no announcement is left, and the node is about as large as a minute after as many honest peers.
+ * 125 linked peers, slow callers and slow local applications fill the bounds of {@code
+ * docs/threats.md} together, and then the disk stalls. The archive node runs as the start script
+ * runs it, and knows a million transactions. It keeps its documented size and answers within a
+ * second. A minute after their end no announcement is left, and the node is about as large as a
+ * minute after as many honest peers.
+ *
+ * <p>Needs Linux and root for the disk.
  */
 @Tag("long")
 final class FullBoundsIT {
 
   /** Limit for the peak of the whole run, as the system records it. */
   private static final long MOST_RESIDENT = 500_000_000;
+
+  /** The heap that is in use after a full collection. */
+  private static final String LIVE = "jvm_gc_live_data_size_bytes";
+
+  /** Heap for the bounds that stay below their limits, as docs/threats.md calculates it. */
+  private static final long UNFILLED_BYTES = 25_000_000;
+
+  /** Bodies of 64 KiB that peers send each second without a request, until the queue is full. */
+  private static final int UNASKED = 200;
+
+  private static final String QUEUE = "store_saves_waiting_bytes";
 
   private static final int LINKS = 125;
   private static final int SLOW = 64;
@@ -76,7 +92,7 @@ final class FullBoundsIT {
   /** Measurements after everything was full, and the longest time until then. */
   private static final int SECONDS = 30;
 
-  private static final Duration LONGEST = Duration.ofMinutes(4);
+  private static final Duration LONGEST = Duration.ofMinutes(2);
 
   private static final Pattern RESOURCE =
       Pattern.compile("resource_(used|limit)\\{resource=\"(\\w+)\"} (\\S+)");
@@ -85,12 +101,13 @@ final class FullBoundsIT {
 
   /** Bounds with a gauge of their own, which must have been full, too. */
   private static final Map<String, Double> TABLES =
-      Map.of(
-          "peer_count", 1_000.0,
-          "peers{standing=\"departed\"}", 1_000.0,
-          "transactions_seen", (double) KNOWN,
-          "transaction_queue_size", 10_000.0,
-          "transaction_dead_letters_size", 10_000.0);
+      Map.ofEntries(
+          Map.entry(QUEUE, (double) (32 << 20)),
+          Map.entry("peer_count", 1_000.0),
+          Map.entry("peers{standing=\"departed\"}", 1_000.0),
+          Map.entry("transactions_seen", (double) KNOWN),
+          Map.entry("transaction_queue_size", 10_000.0),
+          Map.entry("transaction_dead_letters_size", 10_000.0));
 
   /** Resources that must have been full. */
   private static final List<String> FILLED =
@@ -137,16 +154,20 @@ final class FullBoundsIT {
               PortMapping: false
             """
                 .formatted(LINKS));
-    try (Socket _ = withFullTables();
+    assumeThat(LoopDisk.missing()).isEmpty();
+    try (LoopDisk disk = LoopDisk.make(root, 2L << 30);
+        Socket _ = withFullTables(disk.folder().resolve("node"));
         NodeProcess node =
             NodeProcess.run(
-                StartUpCache.asLaunched(), root.resolve("node"), "--config", config.toString());
+                StartUpCache.asLaunched(),
+                disk.folder().resolve("node"),
+                "--config",
+                config.toString());
         HttpClient http = HttpClient.newHttpClient();
         AutoCloseable _ = this::end) {
       assertThat(node.isReady()).as(node.output()).isTrue();
       assertThat(Path.of("/proc", Long.toString(node.pid()), "maps")).content().contains(".aot");
-      URI metrics = URI.create(node.telemetry() + "/metrics");
-      assertThat(use(http, metrics)).containsEntry("announcements", 0.0);
+      assertThat(use(http, node)).containsEntry("announcements", 0.0);
       fillKnown(node);
       List<TxId> bodies = new ArrayList<>();
       for (int i = 0; i < 40; i++) {
@@ -160,12 +181,18 @@ final class FullBoundsIT {
       TimeUnit.MINUTES.sleep(1);
       long before = resident(node);
       fillOutbox(node);
+      AtomicInteger unasked = new AtomicInteger();
       peers.add(new SlowApplications(node, largeSequence, FullBoundsIT::queued));
       link(
           node,
-          i -> i < READERS ? holdingHistory() : new Filler(bodies, large, COMPARED, i % 2 == 0));
+          i ->
+              i < READERS
+                  ? holdingHistory()
+                  : new Filler(bodies, large, COMPARED, i % 2 == 0, unasked));
       block(node);
       long slowest = 0;
+      long slowestBefore = 0;
+      boolean isStalled = false;
       int full = 0;
       int turn = 0;
       for (long end = System.nanoTime() + LONGEST.toNanos();
@@ -177,24 +204,38 @@ final class FullBoundsIT {
         }
         turn++;
         long began = System.nanoTime();
-        use(http, metrics).forEach((name, used) -> most.merge(name, used, Math::max));
+        use(http, node).forEach((name, used) -> most.merge(name, used, Math::max));
         long took = System.nanoTime() - began;
-        if (FILLED.stream().allMatch(this::wasFull)) {
+        if (isQueueFull()) {
           full++;
           slowest = Math.max(slowest, took);
+        } else {
+          slowestBefore = Math.max(slowestBefore, took);
         }
+        if (!isStalled && FILLED.stream().allMatch(this::wasFull)) {
+          isStalled = true;
+          peers.addFirst(disk.stall());
+        }
+        unasked.set(isStalled && full == 0 ? UNASKED : 0);
         TimeUnit.SECONDS.sleep(1);
       }
-      System.out.printf(Locale.ROOT, "slowest answer %d ms%n", slowest / 1_000_000);
+      System.out.printf(
+          Locale.ROOT,
+          "slowest answer %d ms, and %d ms while the bounds filled%n",
+          slowest / 1_000_000,
+          slowestBefore / 1_000_000);
       most.forEach(
           (name, used) ->
-              System.out.printf(Locale.ROOT, "%s %.0f of %.0f%n", name, used, limits.get(name)));
+              System.out.printf(
+                  Locale.ROOT, "%s %.0f of %.0f%n", name, used, limits.getOrDefault(name, 0.0)));
+      assertThat(FILLED).allMatch(this::wasFull);
+      assertThat(full).as("measurements with a full queue for the disk").isEqualTo(SECONDS);
       end();
       // Without requests, because a node returns the memory of its heap only at rest.
       TimeUnit.MINUTES.sleep(1);
       long after = resident(node);
       long began = System.nanoTime();
-      Map<String, Double> left = use(http, metrics);
+      Map<String, Double> left = use(http, node);
       assertThat(node.submit(new byte[] {1})).isEqualTo(202);
       Duration answered = Duration.ofNanos(System.nanoTime() - began);
       System.out.printf(
@@ -207,10 +248,11 @@ final class FullBoundsIT {
       System.out.printf(Locale.ROOT, "%d MB resident at the peak%n", peak / 1_000_000);
 
       assertThat(peak).isLessThan(MOST_RESIDENT);
+      assertThat(most.get(LIVE)).isLessThan((double) (heapBytes() - UNFILLED_BYTES));
       assertThat(after).isLessThan(before * 5 / 4);
       assertThat(Duration.ofNanos(slowest)).isLessThan(Duration.ofSeconds(1));
-      assertThat(FILLED).allMatch(this::wasFull);
       assertThat(TABLES.keySet()).allMatch(this::wasFull);
+      assertThat("recent_body_bytes").matches(this::wasFull);
       assertThat(most.get("inputs")).isLessThan(limits.get("inputs"));
       assertThat(left).containsEntry("announcements", 0.0);
       assertThat(answered).isLessThan(Duration.ofSeconds(1));
@@ -218,11 +260,11 @@ final class FullBoundsIT {
   }
 
   /** Writes the node's folder. Returns the socket whose port its known peers have. */
-  private Socket withFullTables() throws Exception {
+  private static Socket withFullTables(Path folder) throws Exception {
     // A bound socket that does not listen refuses every dial.
     Socket closed = new Socket();
     closed.bind(new InetSocketAddress(0));
-    FullTables.write(root.resolve("node"), closed.getLocalPort());
+    FullTables.write(folder, closed.getLocalPort());
     return closed;
   }
 
@@ -285,6 +327,10 @@ final class FullBoundsIT {
     return most.getOrDefault(resource, 0.0) > 0.75 * limits.getOrDefault(resource, 1.0);
   }
 
+  private boolean isQueueFull() {
+    return most.getOrDefault(QUEUE, 0.0) > 0.99 * limits.getOrDefault(QUEUE, 1.0);
+  }
+
   /** Links peers with these scripts. */
   private void link(NodeProcess node, IntFunction<HostilePeer.Script> scripts) throws Exception {
     List<PeerAddress> at = List.of(PeerAddress.parse(node.peerAddress()));
@@ -345,6 +391,11 @@ final class FullBoundsIT {
     peers.clear();
   }
 
+  private static long heapBytes() throws IOException {
+    String flags = Files.readString(Path.of("..", "package", "jvm", "run"));
+    return Long.parseLong(flags.replaceFirst("(?s).*\n-Xmx(\\d+)m\n.*", "$1")) << 20;
+  }
+
   private static long resident(NodeProcess node) throws IOException {
     return memory(node, "VmRSS");
   }
@@ -356,18 +407,23 @@ final class FullBoundsIT {
   }
 
   /** The use of all bounded resources. */
-  private Map<String, Double> use(HttpClient http, URI metrics)
-      throws IOException, InterruptedException {
-    String page =
-        http.send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofString())
-            .body();
+  private Map<String, Double> use(HttpClient http, NodeProcess node) throws Exception {
+    URI metrics = URI.create(node.telemetry() + "/metrics");
+    // A node that has ended keeps its sockets while a thread of it waits for the stalled disk.
+    HttpRequest request = HttpRequest.newBuilder(metrics).timeout(Duration.ofSeconds(20)).build();
+    String page;
+    try {
+      page = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    } catch (IOException silent) {
+      throw new AssertionError("no answer from the node:\n" + node.output(), silent);
+    }
     Map<String, Double> use = new TreeMap<>();
     for (Matcher found = RESOURCE.matcher(page); found.find(); ) {
       Map<String, Double> map = found.group(1).equals("used") ? use : limits;
       map.put(found.group(2), Double.valueOf(found.group(3)));
     }
     for (Matcher found = GAUGE.matcher(page); found.find(); ) {
-      if (TABLES.containsKey(found.group(1))) {
+      if (TABLES.containsKey(found.group(1)) || found.group(1).equals(LIVE)) {
         use.put(found.group(1), Double.valueOf(found.group(2)));
       }
     }

@@ -116,6 +116,12 @@ final class LoopDisk implements AutoCloseable {
     }
   }
 
+  /** Makes all writes wait until the result is closed. Reads continue. */
+  AutoCloseable stall() throws IOException {
+    must("fsfreeze", "--freeze", mountPoint.toString());
+    return () -> must("fsfreeze", "--unfreeze", mountPoint.toString());
+  }
+
   /** Simulates the restart of the machine. No process may have files open. */
   void powerUp() throws IOException {
     must("umount", mountPoint.toString());

@@ -98,15 +98,18 @@ public final class NodeProcess implements AutoCloseable {
           : Optional.empty();
     }
 
-    /** The index of each open jar takes heap. */
+    /** The index of each open jar takes heap, also that of a second copy which a manifest names. */
     private static String withoutTestLibraries() {
       return Arrays.stream(PLAIN.classPath.split(File.pathSeparator))
-          .filter(
+          .flatMap(
               entry -> {
                 String name = new File(entry).getName();
-                return !name.endsWith(".jar")
-                    || name.startsWith("sorcha-peer-")
-                    || Files.exists(Path.of("target", "lib", name));
+                Path installed = Path.of("target", "lib", name).toAbsolutePath();
+                if (Files.exists(installed)) {
+                  return Stream.of(installed.toString());
+                }
+                boolean isOwn = !name.endsWith(".jar") || name.startsWith("sorcha-peer-");
+                return isOwn ? Stream.of(entry) : Stream.empty();
               })
           .collect(Collectors.joining(File.pathSeparator));
     }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.node.peerport.RawHttp2;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
@@ -19,6 +20,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,9 @@ final class SlowApplications implements AutoCloseable {
 
   /** Streams of submissions that fill the places for callers that wait for copies. */
   private static final int WAITING_STREAMS = 4;
+
+  /** Incomplete calls that begin again after each pause. */
+  private static final int RENEWED = 12;
 
   private static final int BODY = 900_000;
   private static final long PAUSE_MILLIS = 5_000;
@@ -168,6 +173,11 @@ final class SlowApplications implements AutoCloseable {
         for (Request request : requests) {
           request.goOn();
         }
+        // They take the memory that ended calls and requests have returned.
+        for (int i = 0; i < RENEWED; i++) {
+          connections.get(i).close();
+          connections.set(i, incompleteCall(BODY));
+        }
       }
     } catch (IOException | InterruptedException over) {
       return;
@@ -227,6 +237,7 @@ final class SlowApplications implements AutoCloseable {
   @Override
   public void close() throws IOException {
     thread.interrupt();
+    Uninterruptibles.joinUninterruptibly(thread, Duration.ofMillis(PAUSE_MILLIS));
     for (Request request : requests) {
       request.socket.close();
     }

@@ -22,6 +22,7 @@ final class StartUpCache {
   private static final int LONGEST_SECONDS = 180;
 
   private static NodeProcess.@Nullable Program chosen;
+  private static NodeProcess.@Nullable Program launched;
 
   private StartUpCache() {}
 
@@ -36,10 +37,15 @@ final class StartUpCache {
   /** Returns the program as the start script runs it: with its options, and a cache for them. */
   static synchronized NodeProcess.Program asLaunched() throws IOException {
     Path file = FILE.resolveSibling("tests-launched.aot");
-    // The JVM silently ignores a cache of an earlier build, whatever the times of the jars say.
-    Files.deleteIfExists(file);
-    return cached(NodeProcess.Program.AS_INSTALLED, file)
-        .orElseThrow(() -> new AssertionError("no start-up cache: run the test with mvn verify"));
+    if (launched == null) {
+      // The JVM silently ignores a cache of an earlier build, whatever the times of the jars say.
+      Files.deleteIfExists(file);
+      launched =
+          cached(NodeProcess.Program.AS_INSTALLED, file)
+              .orElseThrow(
+                  () -> new AssertionError("no start-up cache: run the test with mvn verify"));
+    }
+    return launched;
   }
 
   private static Optional<NodeProcess.Program> cached(NodeProcess.Program program, Path file)

@@ -38,6 +38,8 @@ public final class RawHttp2 implements AutoCloseable {
   static final int END_STREAM = 1;
   public static final int END_HEADERS = 4;
 
+  private static final int HANDSHAKE_MILLIS = 30_000;
+
   private final Socket socket;
   private final OutputStream out;
   private final Thread reader;
@@ -83,7 +85,9 @@ public final class RawHttp2 implements AutoCloseable {
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setApplicationProtocols(new String[] {protocol});
     socket.setSSLParameters(parameters);
+    socket.setSoTimeout(HANDSHAKE_MILLIS);
     socket.startHandshake();
+    socket.setSoTimeout(0);
     return socket;
   }
 
