@@ -115,6 +115,7 @@ final class FullBoundsIT {
           "announcements",
           "api_body_bytes",
           "api_connections",
+          "api_exchanges",
           "api_streams",
           "api_uploads",
           "api_whole_body_bytes",

@@ -99,7 +99,9 @@ final class SlowApplications implements AutoCloseable {
     for (int i = 0; i < 16; i++) {
       requests.add(new Request("POST /api/v1/transactions", 1_000_000, BODY));
     }
-    for (int i = 0; i < 165; i++) {
+    requests.add(new Request("POST /api/v1/transactions/import", 1_000_000, 1));
+    requests.add(new Request("POST /api/v1/transactions/bundle", 1_000_000, 1));
+    for (int i = 0; i < 163; i++) {
       requests.add(new Request("POST /api/v1/transactions", 60_000, 50_000));
     }
     thread = Thread.ofPlatform().daemon().name("slow applications").start(this::run);

@@ -73,16 +73,29 @@ final class SketchRoutes {
   /** Writes the transactions that the node of the sketch does not know. */
   void bundle(Context ctx) throws IOException {
     HttpListener.requirePlain(ctx);
-    SketchFile sketch;
+    FileHead head;
+    ExportRoute.Range range;
+    Predicate<Delivered> missing;
+    // Before the sketch is read, which takes as much memory as the computation.
+    enter();
     try {
-      sketch = SketchFile.read(ctx.req().getInputStream());
+      SketchFile sketch = read(ctx);
+      head = sketch.head();
+      FileNetworks.requireOurs(node, head);
+      range = ExportRoute.Range.of(ctx, node);
+      missing = missing(sketch);
+    } finally {
+      place.release();
+    }
+    exports.write(ctx, range, head.key0(), head.key1(), missing);
+  }
+
+  private static SketchFile read(Context ctx) throws IOException {
+    try {
+      return SketchFile.read(ctx.req().getInputStream());
     } catch (WrongFileException wrong) {
       throw new ApiException(ErrorCode.BAD_REQUEST, "the body " + wrong.getMessage());
     }
-    FileHead head = sketch.head();
-    FileNetworks.requireOurs(node, head);
-    ExportRoute.Range range = ExportRoute.Range.of(ctx, node);
-    exports.write(ctx, range, head.key0(), head.key1(), missing(sketch));
   }
 
   private void enter() {
@@ -109,19 +122,14 @@ final class SketchRoutes {
       return row -> true;
     }
     ShortIds shortIds = new ShortIds(sketch.head().key0(), sketch.head().key1());
-    enter();
-    try {
-      SymbolRow symbols = sketch.symbols();
-      addAll(symbols, shortIds);
-      Difference difference = symbols.decode();
-      if (!difference.isDecoded()) {
-        throw tooSmall(symbols);
-      }
-      long[] found = difference.found();
-      return row -> Arrays.binarySearch(found, shortIds.of(row.id())) >= 0;
-    } finally {
-      place.release();
+    SymbolRow symbols = sketch.symbols();
+    addAll(symbols, shortIds);
+    Difference difference = symbols.decode();
+    if (!difference.isDecoded()) {
+      throw tooSmall(symbols);
     }
+    long[] found = difference.found();
+    return row -> Arrays.binarySearch(found, shortIds.of(row.id())) >= 0;
   }
 
   private static ApiException tooSmall(SymbolRow symbols) {

@@ -53,16 +53,17 @@ final class HttpMannersIT {
     return answer.substring("HTTP/1.1 ".length(), "HTTP/1.1 ".length() + 3);
   }
 
-  @Test
-  void secondImportIsBusy() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"import, another import is running", "bundle, another sketch is being computed"})
+  void secondExchangeIsBusyWhileTheFirstArrives(String route, String detail) throws IOException {
     try (RawHttp slow = new RawHttp(api.port())) {
       slow.send(
-          "POST /api/v1/transactions/import HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nContent-Length: 1000\r\n\r\n"
-              .formatted(api.port(), token.text()));
+          "POST /api/v1/transactions/%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nContent-Length: 1000\r\n\r\n"
+              .formatted(route, api.port(), token.text()));
       await().until(() -> api.exchanges() == 1);
 
-      assertThat(ask("POST", "/api/v1/transactions/import", "Content-Length: 0"))
-          .contains("BUSY", "another import is running");
+      assertThat(ask("POST", "/api/v1/transactions/" + route, "Content-Length: 0"))
+          .contains("BUSY", detail);
     }
     await().until(() -> api.exchanges() == 0);
   }
