@@ -162,6 +162,7 @@ def main():
     ap.add_argument("--nodes", default="20")
     ap.add_argument("--sizes", default="1024")
     ap.add_argument("--rates", default="100")
+    ap.add_argument("--until-failure", action="store_true", help="skip the rates after the first that is not sustained")
     ap.add_argument("--seconds", type=float, default=20)
     ap.add_argument("--repeat", type=int, default=1)
     ap.add_argument("--opts", default="", help="k=v,k=v for the adapter's START line")
@@ -233,7 +234,7 @@ def main():
                     for rate in [float(x) for x in a.rates.split(",") if x]:
                         row, _ = net.load(rate, size, a.seconds, a.drain)
                         emit(row, n, rep, "load")
-                        if row["delivered_ratio"] < .5 or row["send_ratio"] < .5:
+                        if row["delivered_ratio"] < .5 or row["send_ratio"] < .5 or (a.until_failure and not ok(row)):
                             break  # higher rates fail, too
                         time.sleep(1)
             if a.max:
