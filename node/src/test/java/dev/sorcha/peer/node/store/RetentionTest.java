@@ -232,9 +232,10 @@ final class RetentionTest {
       }
       open.store.acknowledge("reading", 9).get();
       assertThat(open.store.status().suspended()).isZero();
-      open.store.save(new Change.Keep(body(10), ALICE));
-      open.store.save(new Change.Keep(body(11), ALICE));
-      open.store.save(new Change.Keep(body(12), ALICE));
+      // Enough to prune the third body, however the store groups them.
+      for (int i : new int[] {10, 11, 12, 20}) {
+        open.store.save(new Change.Keep(body(i), ALICE));
+      }
 
       Input said = open.next();
       while (!(said instanceof Input.Suspended)) {

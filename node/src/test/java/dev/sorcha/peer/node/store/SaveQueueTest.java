@@ -109,6 +109,7 @@ final class SaveQueueTest {
     assertThat(queue.offer(peers)).isEqualTo(SaveQueue.Verdict.FULL);
     assertThat(queue.offer(new Change.TableKey(1))).isEqualTo(SaveQueue.Verdict.TAKEN);
     assertThat(queue.take()).hasSize(2);
+    queue.onWritten();
     assertThat(queue.offer(peers)).isEqualTo(SaveQueue.Verdict.TAKEN);
   }
 
