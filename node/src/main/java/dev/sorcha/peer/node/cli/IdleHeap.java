@@ -10,6 +10,12 @@ final class IdleHeap {
 
   static final Duration BETWEEN_LOOKS = Duration.ofSeconds(30);
 
+  /**
+   * Time for the core to take the stored IDs. Their list is then garbage: 36 MB for a million,
+   * which a busy node would keep.
+   */
+  private static final Duration AFTER_START = Duration.ofSeconds(1);
+
   /** Part of a processor that a quiet node uses at most. */
   private static final double QUIET = 0.05;
 
@@ -28,6 +34,11 @@ final class IdleHeap {
   private void watchForever() {
     Runtime runtime = Runtime.getRuntime();
     try {
+      Thread.sleep(AFTER_START);
+      if (runtime.totalMemory() > 2 * WORTH_BYTES) {
+        System.gc();
+        onReduced(runtime.totalMemory());
+      }
       while (true) {
         Thread.sleep(BETWEEN_LOOKS);
         Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
