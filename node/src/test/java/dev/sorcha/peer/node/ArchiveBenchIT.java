@@ -81,8 +81,7 @@ final class ArchiveBenchIT {
         print(
             "found by hash over HTTP: median %.2f ms, 99 %% within %.2f ms",
             nanos[LOOKUPS / 2] / 1e6, nanos[LOOKUPS * 99 / 100] / 1e6);
-        String status = Files.readString(Path.of("/proc", Long.toString(node.pid()), "status"));
-        print("%s", status.lines().filter(line -> line.startsWith("VmRSS")).findFirst().get());
+        printMemory(node);
         node.stop();
       }
     }
@@ -154,9 +153,16 @@ final class ArchiveBenchIT {
           print("with the %s reader: %s", reader, submit(node, whole::isDone, 1_200));
           assertThat(whole).isCompleted();
           print("%.1f MB/s", TRANSACTIONS / 1e6 * BYTES / seconds(began));
+          printMemory(node);
         }
       }
     }
+  }
+
+  private static void printMemory(NodeProcess node) throws IOException {
+    print(
+        "%d MB resident, %d MB at the peak",
+        node.memory("VmRSS") / 1_000_000, node.memory("VmHWM") / 1_000_000);
   }
 
   /** Gives a process only the processor time that others leave, as if it had its own machine. */

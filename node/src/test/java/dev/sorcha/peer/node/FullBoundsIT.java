@@ -180,7 +180,7 @@ final class FullBoundsIT {
       TimeUnit.MINUTES.sleep(1);
       end();
       TimeUnit.MINUTES.sleep(1);
-      long before = resident(node);
+      long before = node.memory("VmRSS");
       fillOutbox(node);
       AtomicInteger unasked = new AtomicInteger();
       peers.add(new SlowApplications(node, largeSequence, FullBoundsIT::queued));
@@ -234,7 +234,7 @@ final class FullBoundsIT {
       end();
       // Without requests, because a node returns the memory of its heap only at rest.
       TimeUnit.MINUTES.sleep(1);
-      long after = resident(node);
+      long after = node.memory("VmRSS");
       long began = System.nanoTime();
       Map<String, Double> left = use(http, node);
       assertThat(node.submit(new byte[] {1})).isEqualTo(202);
@@ -245,7 +245,7 @@ final class FullBoundsIT {
           before / 1_000_000,
           after / 1_000_000,
           answered.toMillis());
-      long peak = memory(node, "VmHWM");
+      long peak = node.memory("VmHWM");
       System.out.printf(Locale.ROOT, "%d MB resident at the peak%n", peak / 1_000_000);
 
       assertThat(peak).isLessThan(MOST_RESIDENT);
@@ -395,16 +395,6 @@ final class FullBoundsIT {
   private static long heapBytes() throws IOException {
     String flags = Files.readString(Path.of("..", "package", "jvm", "run"));
     return Long.parseLong(flags.replaceFirst("(?s).*\n-Xmx(\\d+)m\n.*", "$1")) << 20;
-  }
-
-  private static long resident(NodeProcess node) throws IOException {
-    return memory(node, "VmRSS");
-  }
-
-  /** A figure of Linux about the process, in bytes. */
-  private static long memory(NodeProcess node, String name) throws IOException {
-    String status = Files.readString(Path.of("/proc", Long.toString(node.pid()), "status"));
-    return Long.parseLong(status.replaceFirst("(?s).*" + name + ":\\s*(\\d+) kB.*", "$1")) * 1_024;
   }
 
   /** The use of all bounded resources. */

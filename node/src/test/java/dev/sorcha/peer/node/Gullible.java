@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.node.peerport.Door;
@@ -26,6 +27,16 @@ record Gullible(Door core, UnaryOperator<Input> belief) implements Door {
   @Override
   public void put(Input input, Runnable stepped) {
     core.put(belief.apply(input), stepped);
+  }
+
+  @Override
+  public void withdraw(LinkId link) {
+    core.withdraw(link);
+  }
+
+  @Override
+  public long savingBytes() {
+    return core.savingBytes();
   }
 
   @Override

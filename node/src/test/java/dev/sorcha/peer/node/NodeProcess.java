@@ -212,6 +212,12 @@ public final class NodeProcess implements AutoCloseable {
     return process.pid();
   }
 
+  /** A figure of Linux about the process, in bytes. */
+  long memory(String name) throws IOException {
+    String status = Files.readString(Path.of("/proc", Long.toString(pid()), "status"));
+    return Long.parseLong(status.replaceFirst("(?s).*" + name + ":\\s*(\\d+) kB.*", "$1")) * 1_024;
+  }
+
   public boolean isReady() {
     return process.isAlive() && output().contains("\nready");
   }

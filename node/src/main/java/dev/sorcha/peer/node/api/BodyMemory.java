@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The memory that both APIs share for bodies above {@value #SMALL} bytes: those that arrive, and
- * those that applications read. Limits for connections and calls bound smaller ones.
+ * those that applications read. Imports and sketches take theirs here, too. Limits for connections
+ * and calls bound smaller ones.
  */
 public final class BodyMemory {
 
@@ -80,6 +81,11 @@ public final class BodyMemory {
 
   /** Returns as many bytes as were taken at once. */
   void give(long bytes) {
-    free.release(steps(bytes));
+    give(bytes, 0);
+  }
+
+  /** Returns bytes that were taken at once, except for some. */
+  void give(long bytes, long kept) {
+    free.release(steps(bytes) - steps(kept));
   }
 }

@@ -87,8 +87,8 @@ public final class HttpApi implements AutoCloseable {
     TransactionRoutes transactions = new TransactionRoutes(answers, memory.largest());
     BatchRoutes batches = new BatchRoutes(node, answers, streams);
     ExportRoute exports = new ExportRoute(node, streams);
-    SketchRoutes sketches = new SketchRoutes(node, exports);
-    ImportRoutes imports = new ImportRoutes(node, memory.largest());
+    SketchRoutes sketches = new SketchRoutes(node, exports, memory);
+    ImportRoutes imports = new ImportRoutes(node, memory);
     HttpDeliveries events = new HttpDeliveries(node, streams, subscriptions, heartbeat);
     NodeRoutes about = new NodeRoutes(node, answers);
     PeerRoutes peers = new PeerRoutes(node, answers);

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.api;
 
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -32,8 +33,11 @@ final class ImportRoutes {
   /** Bytes stored at a time, unless a single transaction is larger. */
   private static final int MOST_BYTES = 4 << 20;
 
+  /** Memory for a batch, and for reading the transaction after it. */
+  private static final int BATCH_ROOM = MOST_BYTES + 2 * Frame.MAX_WHOLE;
+
   private final LocalNode node;
-  private final int maxBytes;
+  private final BodyMemory memory;
 
   /**
    * Age at which a transaction is not offered to peers, unless the request says so. A node keeps
@@ -44,9 +48,9 @@ final class ImportRoutes {
   /** Two imports at a time would only compete for the disk. */
   private final Semaphore place = new Semaphore(1);
 
-  ImportRoutes(LocalNode node, int maxBytes) {
+  ImportRoutes(LocalNode node, BodyMemory memory) {
     this.node = node;
-    this.maxBytes = maxBytes;
+    this.memory = memory;
   }
 
   /** Whether an import is running. */
@@ -90,11 +94,26 @@ final class ImportRoutes {
     ByteArrayOutputStream missing = new ByteArrayOutputStream();
     for (int at = 0; at < asked.length; at += TxId.BYTES) {
       byte[] digest = Arrays.copyOfRange(asked, at, at + TxId.BYTES);
-      if (node.find(TxId.ofDigest(digest)).isEmpty()) {
+      if (!has(TxId.ofDigest(digest))) {
         missing.writeBytes(digest);
       }
     }
     ctx.contentType(Operation.BYTES).result(missing.toByteArray());
+  }
+
+  /** Whether the bytes are here and intact. A large body is read in chunks, and then joined. */
+  private boolean has(TxId id) {
+    if (!node.find(List.of(id)).isEmpty()) {
+      return true;
+    }
+    Optional<Manifest> large = node.large().contents(id);
+    if (large.isEmpty()) {
+      return false;
+    }
+    try (FileRoom room = new FileRoom(memory)) {
+      room.take(2L * Math.min(large.get().sizeBytes(), memory.largest()));
+      return node.find(id).isPresent();
+    }
   }
 
   /** Stores the transactions of a file and answers after the fsync. */
@@ -103,8 +122,8 @@ final class ImportRoutes {
     if (!place.tryAcquire()) {
       throw new ApiException(ErrorCode.BUSY, "another import is running");
     }
-    try {
-      HttpListener.json(ctx, 200, store(open(ctx), "all".equals(ctx.queryParam("offer"))));
+    try (FileRoom room = new FileRoom(memory)) {
+      HttpListener.json(ctx, 200, store(open(ctx), "all".equals(ctx.queryParam("offer")), room));
     } finally {
       place.release();
     }
@@ -121,22 +140,31 @@ final class ImportRoutes {
     return file;
   }
 
-  private Imported store(TransactionReader file, boolean all) throws IOException {
+  private Imported store(TransactionReader file, boolean all, FileRoom room) throws IOException {
     long oldest = all ? 0 : System.currentTimeMillis() - OLD.toMillis();
     Batch batch = new Batch(file.head().node());
     long after = node.lastSequence();
     long tooLarge = 0;
     long damaged = 0;
     boolean complete = false;
-    for (Optional<Part> part = file.next(); part.isPresent(); part = file.next()) {
+    while (true) {
+      int size = file.nextSize();
+      if (size > memory.largest()) {
+        tooLarge++;
+        file.skipNext();
+        continue;
+      }
+      long needed = size > Frame.MAX_WHOLE ? 2L * size : BATCH_ROOM;
+      if (size > 0 && needed != room.bytes()) {
+        batch.store();
+        room.take(needed);
+      }
+      Optional<Part> part = file.next();
+      if (part.isEmpty()) {
+        break;
+      }
       switch (part.get()) {
-        case Part.Entry entry -> {
-          if (entry.transaction().size() > maxBytes) {
-            tooLarge++;
-          } else {
-            batch.add(entry.transaction(), entry.receivedAt() >= oldest);
-          }
-        }
+        case Part.Entry entry -> batch.add(entry.transaction(), entry.receivedAt() >= oldest);
         case Part.Damage _ -> damaged++;
         case Part.End _ -> complete = true;
         case Part.Cut _ -> {}

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.api;
 
-import dev.sorcha.peer.core.reconcile.sketch.Difference;
+import dev.sorcha.peer.core.boundary.Symbol;
 import dev.sorcha.peer.core.reconcile.sketch.ShortIds;
 import dev.sorcha.peer.core.reconcile.sketch.SymbolRow;
 import dev.sorcha.peer.node.exchange.FileHead;
@@ -9,10 +9,10 @@ import dev.sorcha.peer.node.exchange.WrongFileException;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -29,13 +29,15 @@ final class SketchRoutes {
 
   private final LocalNode node;
   private final ExportRoute exports;
+  private final BodyMemory memory;
 
-  /** Each computation takes up to 60 MB and one processor. */
+  /** Each computation takes one processor. */
   private final Semaphore place = new Semaphore(1);
 
-  SketchRoutes(LocalNode node, ExportRoute exports) {
+  SketchRoutes(LocalNode node, ExportRoute exports, BodyMemory memory) {
     this.node = node;
     this.exports = exports;
+    this.memory = memory;
   }
 
   /** Whether a sketch is being computed. */
@@ -51,7 +53,8 @@ final class SketchRoutes {
     long key0 = RANDOM.nextLong();
     long key1 = RANDOM.nextLong();
     enter();
-    try {
+    try (FileRoom room = new FileRoom(memory)) {
+      room.take((long) count * Symbol.BYTES);
       SymbolRow symbols = new SymbolRow(count);
       long known = addAll(symbols, new ShortIds(key0, key1));
       FileHead head =
@@ -64,7 +67,10 @@ final class SketchRoutes {
               key1,
               known,
               count);
-      new SketchFile(head, symbols).write(ctx.res().getOutputStream());
+      SketchFile file = new SketchFile(head, symbols);
+      // The caller then notices a transfer that the node ends.
+      ctx.res().setContentLengthLong(file.sizeBytes());
+      file.write(new LeastRate(System::nanoTime).of(ctx.res().getOutputStream()));
     } finally {
       place.release();
     }
@@ -73,26 +79,34 @@ final class SketchRoutes {
   /** Writes the transactions that the node of the sketch does not know. */
   void bundle(Context ctx) throws IOException {
     HttpListener.requirePlain(ctx);
-    FileHead head;
-    ExportRoute.Range range;
-    Predicate<Delivered> missing;
-    // Before the sketch is read, which takes as much memory as the computation.
-    enter();
-    try {
-      SketchFile sketch = read(ctx);
-      head = sketch.head();
-      FileNetworks.requireOurs(node, head);
-      range = ExportRoute.Range.of(ctx, node);
-      missing = missing(sketch);
-    } finally {
-      place.release();
+    try (FileRoom room = new FileRoom(memory)) {
+      Missing missing;
+      enter();
+      try {
+        missing = missing(ctx, room);
+      } finally {
+        place.release();
+      }
+      FileHead head = missing.head();
+      room.keep((long) head.symbols() * Long.BYTES);
+      exports.write(ctx, missing.range(), head.key0(), head.key1(), missing.test());
     }
-    exports.write(ctx, range, head.key0(), head.key1(), missing);
   }
 
-  private static SketchFile read(Context ctx) throws IOException {
+  /** The transactions that a sketch lacks. The test keeps 8 bytes of each symbol. */
+  private record Missing(FileHead head, ExportRoute.Range range, Predicate<Delivered> test) {}
+
+  private Missing missing(Context ctx, FileRoom room) throws IOException {
+    SketchFile sketch = read(ctx, room);
+    FileNetworks.requireOurs(node, sketch.head());
+    return new Missing(sketch.head(), ExportRoute.Range.of(ctx, node), missing(sketch));
+  }
+
+  private static SketchFile read(Context ctx, FileRoom room) throws IOException {
     try {
-      return SketchFile.read(ctx.req().getInputStream());
+      return SketchFile.read(
+          new LeastRate(System::nanoTime).of(ctx.req().getInputStream()),
+          symbols -> room.take((long) symbols * SymbolRow.DECODING_BYTES));
     } catch (WrongFileException wrong) {
       throw new ApiException(ErrorCode.BAD_REQUEST, "the body " + wrong.getMessage());
     }
@@ -124,16 +138,12 @@ final class SketchRoutes {
     ShortIds shortIds = new ShortIds(sketch.head().key0(), sketch.head().key1());
     SymbolRow symbols = sketch.symbols();
     addAll(symbols, shortIds);
-    Difference difference = symbols.decode();
-    if (!difference.isDecoded()) {
-      throw tooSmall(symbols);
-    }
-    long[] found = difference.found();
-    return row -> Arrays.binarySearch(found, shortIds.of(row.id())) >= 0;
+    OptionalLong differences = symbols.estimate();
+    LongPredicate differs = symbols.decode().orElseThrow(() -> tooSmall(symbols, differences));
+    return row -> differs.test(shortIds.of(row.id()));
   }
 
-  private static ApiException tooSmall(SymbolRow symbols) {
-    OptionalLong differences = symbols.estimate();
+  private static ApiException tooSmall(SymbolRow symbols, OptionalLong differences) {
     long needed = SketchFile.symbolsFor(differences.orElse(8L * symbols.length()));
     String what =
         "the sketch has too few symbols, "

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.cli;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Returns the heap of a past load to the system once the node is quiet. The serial collector
@@ -9,12 +10,6 @@ import java.time.Duration;
 final class IdleHeap {
 
   static final Duration BETWEEN_LOOKS = Duration.ofSeconds(30);
-
-  /**
-   * Time for the core to take the stored IDs. Their list is then garbage: 36 MB for a million,
-   * which a busy node would keep.
-   */
-  private static final Duration AFTER_START = Duration.ofSeconds(1);
 
   /** Part of a processor that a quiet node uses at most. */
   private static final double QUIET = 0.05;
@@ -27,18 +22,23 @@ final class IdleHeap {
   /** Size of the heap after its last reduction. */
   private long reducedBytes;
 
-  static void watch() {
-    Thread.ofVirtual().name("idle-heap").start(new IdleHeap()::watchForever);
+  /**
+   * @param started completes when the core has taken the stored IDs
+   */
+  static void watch(CompletableFuture<?> started) {
+    var _ =
+        started.whenComplete(
+            (_, _) -> Thread.ofVirtual().name("idle-heap").start(new IdleHeap()::watchForever));
   }
 
   private void watchForever() {
     Runtime runtime = Runtime.getRuntime();
+    // The list of the stored IDs is garbage: 36 MB for a million, which a busy node would keep.
+    if (runtime.totalMemory() > 2 * WORTH_BYTES) {
+      System.gc();
+      onReduced(runtime.totalMemory());
+    }
     try {
-      Thread.sleep(AFTER_START);
-      if (runtime.totalMemory() > 2 * WORTH_BYTES) {
-        System.gc();
-        onReduced(runtime.totalMemory());
-      }
       while (true) {
         Thread.sleep(BETWEEN_LOOKS);
         Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);

@@ -65,7 +65,7 @@ final class SketchCommand implements Callable<Integer> {
     try (NodeClient client = node.connect();
         InputStream in = client.compute("/api/v1/transactions/sketch?symbols=" + symbols, null)) {
       sketch = in.readAllBytes();
-      known = SketchFile.read(new ByteArrayInputStream(sketch)).head().start();
+      known = SketchFile.read(new ByteArrayInputStream(sketch), _ -> {}).head().start();
     } catch (IOException broken) {
       throw new CommandFailed(
           ExitCode.FAILED, "the node ended its answer early: " + broken.getMessage());
@@ -87,7 +87,7 @@ final class SketchCommand implements Callable<Integer> {
     }
     try (InputStream in = InputFiles.open(console, file)) {
       if (Files.size(Path.of(file)) > 0) {
-        SketchFile.read(in);
+        SketchFile.read(in, _ -> {});
       }
     } catch (WrongFileException other) {
       throw new CommandFailed(
@@ -126,7 +126,7 @@ final class SketchCommand implements Callable<Integer> {
   static byte[] read(Console console, String file) throws CommandFailed {
     try (InputStream in = InputFiles.open(console, file)) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      SketchFile.read(in).write(bytes);
+      SketchFile.read(in, _ -> {}).write(bytes);
       return bytes.toByteArray();
     } catch (WrongFileException wrong) {
       throw new CommandFailed(ExitCode.USAGE, file + ": " + wrong.getMessage());

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.function.IntConsumer;
+import java.util.zip.CRC32C;
 
 /**
  * The file that tells another node what this one has.
@@ -23,29 +25,43 @@ public record SketchFile(FileHead head, SymbolRow symbols) {
   /** The default, 3 MiB, which decode some 187,000 differences. */
   public static final int USUAL = 1 << 18;
 
+  /** Symbols read or written at a time. */
+  private static final int SLICE = 4_096;
+
   /** Number of symbols of the files that decode this many differences; more than MOST: none do. */
   public static long symbolsFor(long differences) {
     return Long.highestOneBit(Math.max(differences * 3 / 2, 512)) * 2;
   }
 
+  /** Length of the file. */
+  public long sizeBytes() {
+    return head.toBytes().length + (long) symbols.length() * Symbol.BYTES + Integer.BYTES;
+  }
+
   /** Writes the file. */
   public void write(OutputStream out) throws IOException {
     out.write(head.toBytes());
-    ByteBuffer bytes = ByteBuffer.allocate(symbols.length() * Symbol.BYTES + Integer.BYTES);
+    CRC32C checksum = new CRC32C();
+    ByteBuffer slice = ByteBuffer.allocate(SLICE * Symbol.BYTES);
     for (int place = 0; place < symbols.length(); place++) {
       Symbol symbol = symbols.at(place);
-      bytes.putLong(symbol.sum()).putInt(symbol.check());
+      slice.putLong(symbol.sum()).putInt(symbol.check());
+      if (!slice.hasRemaining() || place == symbols.length() - 1) {
+        checksum.update(slice.array(), 0, slice.position());
+        out.write(slice.array(), 0, slice.position());
+        slice.clear();
+      }
     }
-    bytes.putInt(FileHead.checksum(bytes.array(), 0, bytes.position()));
-    out.write(bytes.array());
+    out.write(slice.putInt((int) checksum.getValue()).array(), 0, Integer.BYTES);
   }
 
   /**
    * Reads a file, also one compressed with gzip. The caller closes the stream.
    *
+   * @param room called with the number of symbols before they take memory
    * @throws WrongFileException if it is something else or not intact
    */
-  public static SketchFile read(InputStream in) throws IOException {
+  public static SketchFile read(InputStream in, IntConsumer room) throws IOException {
     Window window = new Window(FileForm.unpacked(in));
     FileHead head = FileForm.head(window);
     if (head.kind() != FileHead.Kind.SKETCH) {
@@ -57,18 +73,28 @@ public record SketchFile(FileHead head, SymbolRow symbols) {
     if (count < 1 || count > MOST) {
       throw new WrongFileException("has " + count + " symbols (expected: 1.." + MOST + ")");
     }
-    int length = count * Symbol.BYTES;
-    if (!window.has(length + Integer.BYTES)) {
-      throw new WrongFileException("ends early: copy it again");
+    room.accept(count);
+    SymbolRow symbols = new SymbolRow(count);
+    CRC32C checksum = new CRC32C();
+    for (int place = 0; place < count; ) {
+      ByteBuffer slice = take(window, Math.min(SLICE, count - place) * Symbol.BYTES);
+      checksum.update(slice.duplicate());
+      while (slice.hasRemaining()) {
+        symbols.subtract(place++, new Symbol(slice.getLong(), slice.getInt()));
+      }
     }
-    ByteBuffer bytes = ByteBuffer.wrap(window.copy(0, length + Integer.BYTES));
-    if (bytes.getInt(length) != FileHead.checksum(bytes.array(), 0, length)) {
+    if (take(window, Integer.BYTES).getInt() != (int) checksum.getValue()) {
       throw new WrongFileException("is damaged: copy it again");
     }
-    SymbolRow symbols = new SymbolRow(count);
-    for (int place = 0; place < count; place++) {
-      symbols.subtract(place, new Symbol(bytes.getLong(), bytes.getInt()));
-    }
     return new SketchFile(head, symbols);
+  }
+
+  private static ByteBuffer take(Window window, int length) throws IOException {
+    if (!window.has(length)) {
+      throw new WrongFileException("ends early: copy it again");
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(window.copy(0, length));
+    window.skip(length);
+    return bytes;
   }
 }

@@ -89,13 +89,26 @@ public final class TransactionReader {
     return window.position();
   }
 
+  /** Size of the next transaction, or 0 if another part follows. Reading it takes twice as much. */
+  public int nextSize() throws IOException {
+    return ended ? 0 : nextHead().map(RecordHead::size).orElse(0);
+  }
+
+  /** Leaves out the next transaction without taking memory for it. */
+  public void skipNext() throws IOException {
+    window.skipToHead(head.mark(), window.position() + RecordHead.BYTES + nextSize());
+  }
+
+  private Optional<RecordHead> nextHead() throws IOException {
+    return window.has(RecordHead.BYTES) ? window.head(head.mark()) : Optional.empty();
+  }
+
   /** Returns the next part; empty after the end. */
   public Optional<Part> next() throws IOException {
     if (ended) {
       return Optional.empty();
     }
-    Optional<RecordHead> next =
-        window.has(RecordHead.BYTES) ? window.head(head.mark()) : Optional.empty();
+    Optional<RecordHead> next = nextHead();
     if (next.isPresent() && next.get().isEnd()) {
       ended = true;
       window.skip(RecordHead.BYTES);
@@ -113,7 +126,7 @@ public final class TransactionReader {
       }
     }
     long at = window.position();
-    if ((window.size() > 0 && window.skipToHead(head.mark())) || whole) {
+    if ((window.size() > 0 && window.skipToHead(head.mark(), Long.MAX_VALUE)) || whole) {
       return Optional.of(new Part.Damage(at, next.map(RecordHead::id)));
     }
     ended = true;

@@ -12,6 +12,9 @@ final class Window {
 
   private static final int LEAST = 256 << 10;
 
+  /** Largest buffer that stays for the next record. */
+  private static final int KEPT = 2 << 20;
+
   private final InputStream in;
   private byte[] bytes = new byte[LEAST];
   private int from;
@@ -54,7 +57,7 @@ final class Window {
       to = here;
     }
     if (to == bytes.length) {
-      bytes = Arrays.copyOf(bytes, bytes.length * 2);
+      bytes = Arrays.copyOf(bytes, Math.min(bytes.length * 2, count));
     }
   }
 
@@ -71,6 +74,11 @@ final class Window {
   void skip(int count) {
     from += count;
     skipped += count;
+    if (bytes.length > KEPT && size() <= LEAST) {
+      bytes = Arrays.copyOfRange(bytes, from, from + LEAST);
+      to -= from;
+      from = 0;
+    }
   }
 
   /** A copy of bytes that are here. */
@@ -86,19 +94,20 @@ final class Window {
   /**
    * Skips at least one byte, up to the next valid head of a record.
    *
+   * @param end position at which the search stops
    * @return false if the stream has ended before
    */
-  boolean skipToHead(long mark) throws IOException {
+  boolean skipToHead(long mark, long end) throws IOException {
     byte first = (byte) (mark >>> 56);
     skip(1);
     while (has(RecordHead.BYTES)) {
-      int last = to - RecordHead.BYTES;
+      int last = from + (int) Math.min(size() - RecordHead.BYTES, end - skipped - 1);
       int at = from;
       while (at <= last && (bytes[at] != first || RecordHead.read(bytes, at, mark).isEmpty())) {
         at++;
       }
       skip(at - from);
-      if (at <= last) {
+      if (at <= last || skipped == end) {
         return true;
       }
     }

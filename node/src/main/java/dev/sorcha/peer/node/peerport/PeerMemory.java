@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
  * ended. A fast peer may occupy as much, but only for moments.
  *
  * <p>Half of the bytes that wait for the disk count against the limit, too. The default heap has no
- * room for a full queue beside full messages.
+ * room for a full queue beside full messages. Peers keep half of the limit, in which a body of the
+ * default maximum fits.
  */
 final class PeerMemory {
 
@@ -28,11 +29,6 @@ final class PeerMemory {
   /** Those that occupy memory. Limits for connections and calls bound their number. */
   private final Set<Holder> holders = ConcurrentHashMap.newKeySet();
 
-  /** A limit without a disk. */
-  PeerMemory(long most, LongSupplier nanos) {
-    this(most, () -> 0, nanos);
-  }
-
   /**
    * @param most limit in bytes
    * @param savingBytes bytes that wait for the disk
@@ -43,9 +39,9 @@ final class PeerMemory {
     this.nanos = nanos;
   }
 
-  /** Bytes in use. */
+  /** Bytes that count against the limit. */
   long held() {
-    return held.get();
+    return held.get() + Math.min(most / 2, savingBytes.getAsLong() / 2);
   }
 
   /**
@@ -112,8 +108,7 @@ final class PeerMemory {
   }
 
   private void relieve() {
-    long room = Math.max(most / 3, most - savingBytes.getAsLong() / 2);
-    while (held.get() > room) {
+    while (held() > most) {
       Optional<Holder> worst = holders.stream().max(Comparator.comparingDouble(Holder::cost));
       if (worst.isEmpty()) {
         return;

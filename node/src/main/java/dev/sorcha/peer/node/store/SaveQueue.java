@@ -66,7 +66,7 @@ final class SaveQueue {
   private final Queue<Change> bulk = new ArrayDeque<>();
 
   /** Bytes of all changes that are not written, and those among them of the last group. */
-  private long waitingBytes;
+  private volatile long waitingBytes;
 
   private long takenBytes;
 
@@ -185,7 +185,8 @@ final class SaveQueue {
     return closed && waiting.isEmpty() && bulk.isEmpty();
   }
 
-  synchronized long bytes() {
+  /** Takes no lock: the peer port asks for each large message. */
+  long bytes() {
     return waitingBytes;
   }
 

@@ -90,13 +90,13 @@ public final class ExchangeFiles implements FuzzTarget {
   private static void readSketch(byte[] file) throws IOException {
     SketchFile read;
     try {
-      read = SketchFile.read(new ByteArrayInputStream(file));
+      read = SketchFile.read(new ByteArrayInputStream(file), _ -> {});
     } catch (IOException refused) {
       return;
     }
     ByteArrayOutputStream written = new ByteArrayOutputStream();
     read.write(written);
-    SketchFile again = SketchFile.read(new ByteArrayInputStream(written.toByteArray()));
+    SketchFile again = SketchFile.read(new ByteArrayInputStream(written.toByteArray()), _ -> {});
     assertThat(again.head()).isEqualTo(read.head());
     assertThat(again.symbols().length()).isEqualTo(read.symbols().length());
   }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.exchange.TransactionReader.Part;
@@ -10,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,6 +62,33 @@ final class TransactionFileTest {
         .filter(Part.Entry.class::isInstance)
         .map(part -> ((Part.Entry) part).transaction())
         .toList();
+  }
+
+  @Test
+  void damageBehindASkippedTransactionIsReported() throws IOException {
+    byte[] file = file(BODIES);
+    int second = 2 * FileHead.BYTES + RecordHead.BYTES + BODIES.getFirst().size();
+    file[second] ^= 1;
+    TransactionReader reader = TransactionReader.open(new ByteArrayInputStream(file));
+
+    assertThat(reader.nextSize()).isEqualTo(BODIES.getFirst().size());
+    reader.skipNext();
+
+    assertThat(reader.next()).contains(new Part.Damage(second, Optional.empty()));
+    assertThat(reader.nextSize()).isEqualTo(BODIES.get(2).size());
+  }
+
+  @Test
+  void skippedTransactionTakesNoMemory() throws IOException {
+    byte[] file = file(List.of(Transaction.owning(new byte[32 << 20]), BODIES.getFirst()));
+    TransactionReader reader = TransactionReader.open(new ByteArrayInputStream(file));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    reader.skipNext();
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1 << 20);
+    assertThat(reader.next()).contains(new Part.Entry(11, 1_000, BODIES.getFirst()));
   }
 
   @Test

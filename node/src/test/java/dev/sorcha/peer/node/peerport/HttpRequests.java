@@ -119,7 +119,7 @@ public final class HttpRequests implements FuzzTarget {
           new WholeBodies(
               CORE,
               (id, place, found) -> found.accept(Optional.empty()),
-              new PeerMemory(limits.heldBytes(), () -> 0)));
+              new PeerMemory(limits.heldBytes(), () -> 0, () -> 0)));
 
   @Override
   public List<byte[]> examples() {
@@ -169,7 +169,7 @@ public final class HttpRequests implements FuzzTarget {
         routes,
         limits,
         new RequestBytes.Budget(1 << 20),
-        new PeerMemory(1 << 20, System::nanoTime),
+        new PeerMemory(1 << 20, () -> 0, System::nanoTime),
         true);
     Requests requests = new Requests();
     var _ = channel.pipeline().addBefore(channel.pipeline().lastContext().name(), "spy", requests);

@@ -40,7 +40,7 @@ final class LinkStreamTest {
             new NoCore(),
             new LinkCodec(new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH))),
             stream,
-            new PeerMemory(1 << 20, System::nanoTime),
+            new PeerMemory(1 << 20, () -> 0, System::nanoTime),
             reason -> calls.add("close"));
     stream.meanwhile = () -> link.abort("invalid");
 
@@ -53,7 +53,7 @@ final class LinkStreamTest {
   @Test
   void waitingAnnouncementsCountWithTheirObjects() {
     LinkCodec codec = new LinkCodec(new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)));
-    PeerMemory memory = new PeerMemory(1 << 20, System::nanoTime);
+    PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link =
         new LinkStream(new LinkId(1), PEER, new NoCore(), codec, new Stream(), memory, _ -> {});
     List<Announcement> entries =
@@ -70,7 +70,7 @@ final class LinkStreamTest {
   void linkThatGivesWayLeavesNoMessageForTheCore() {
     LinkCodec codec = new LinkCodec(new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)));
     NoCore core = new NoCore();
-    PeerMemory memory = new PeerMemory(1 << 20, System::nanoTime);
+    PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link =
         new LinkStream(new LinkId(1), PEER, core, codec, new Stream(), memory, _ -> {});
     Transaction body = Transaction.of(new byte[900_000]);
@@ -89,7 +89,7 @@ final class LinkStreamTest {
     Stream stream = new Stream();
     stream.isDeaf = true;
     LinkCodec codec = new LinkCodec(new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)));
-    PeerMemory memory = new PeerMemory(1 << 20, System::nanoTime);
+    PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link =
         new LinkStream(new LinkId(1), PEER, new NoCore(), codec, stream, memory, _ -> {});
 
@@ -114,7 +114,7 @@ final class LinkStreamTest {
 
   @Test
   void unreadMessageCountsUntilItsCallEnds() {
-    PeerMemory memory = new PeerMemory(1 << 20, System::nanoTime);
+    PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link = endedUnread(memory);
     assertThat(memory.held()).isGreaterThan(900_000);
 
@@ -126,7 +126,7 @@ final class LinkStreamTest {
 
   @Test
   void unreadMessageGivesWayWithItsConnection() {
-    PeerMemory memory = new PeerMemory(1 << 20, () -> 0);
+    PeerMemory memory = new PeerMemory(1 << 20, () -> 0, () -> 0);
     var _ = endedUnread(memory);
 
     memory.holder(() -> 200_000, () -> {}).update();

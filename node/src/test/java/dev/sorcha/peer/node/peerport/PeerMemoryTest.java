@@ -44,7 +44,7 @@ final class PeerMemoryTest {
   }
 
   @Test
-  void bodiesThatWaitForTheDiskLeaveLessRoomButAThird() {
+  void bodiesThatWaitForTheDiskLeaveLessRoomButAHalf() {
     holds("first", 600);
     now += 1_000;
     saving = 400 * KIB;
@@ -52,9 +52,10 @@ final class PeerMemoryTest {
     assertThat(ended).isEmpty();
 
     saving = 10_000 * KIB;
-    holds("third", 100);
+    holds("third", 300);
 
     assertThat(ended).containsExactly("first");
+    assertThat(memory.held()).isEqualTo(1_000 * KIB);
   }
 
   @Test

@@ -13,7 +13,7 @@ final class RequestBytesTest {
 
   private RequestBytes.Budget budget = new RequestBytes.Budget(10_000);
   private long nanos;
-  private final PeerMemory memory = new PeerMemory(100_000, () -> nanos);
+  private final PeerMemory memory = new PeerMemory(100_000, () -> 0, () -> nanos);
 
   private EmbeddedChannel sends(int bytes) {
     EmbeddedChannel connection = new EmbeddedChannel(new RequestBytes(budget, memory));

@@ -54,7 +54,7 @@ final class ServedBodiesTest {
       };
 
   private long nanos;
-  private final PeerMemory memory = new PeerMemory(24 << 20, () -> nanos);
+  private final PeerMemory memory = new PeerMemory(24 << 20, () -> 0, () -> nanos);
 
   @Test
   void slowPeerGivesWayBeforeALargeBodyIsRead() {

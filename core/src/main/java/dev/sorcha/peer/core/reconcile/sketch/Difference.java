@@ -78,18 +78,8 @@ public final class Difference {
     }
   }
 
-  /** Only an ID that falls on this position can be alone there. */
   private boolean isSingle(int place) {
-    long id = rest.sum(place);
-    if (id == 0 || Places.check(id) != rest.check(place)) {
-      return false;
-    }
-    int at = 0;
-    for (long state = Places.begin(id); at < place; ) {
-      state = Places.step(state);
-      at = Places.after(at, state);
-    }
-    return at == place;
+    return Places.isSingle(rest.sum(place), rest.check(place), place);
   }
 
   /** Whether everything is decoded: the position that holds every ID is empty. */

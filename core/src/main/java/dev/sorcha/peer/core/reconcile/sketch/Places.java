@@ -45,6 +45,19 @@ final class Places {
     return (int) Math.min(place + Math.max(gap, 1), Integer.MAX_VALUE);
   }
 
+  /** Whether a symbol is that of a single ID. Only an ID that falls on its position can be. */
+  static boolean isSingle(long sum, int check, int place) {
+    if (sum == 0 || check(sum) != check) {
+      return false;
+    }
+    int at = 0;
+    for (long state = begin(sum); at < place; ) {
+      state = step(state);
+      at = after(at, state);
+    }
+    return at == place;
+  }
+
   /** The checksum of a short ID: it distinguishes one ID from the sum of several. */
   static int check(long shortId) {
     return (int) (mix(shortId ^ 0x5851f42d4c957f2dL) >>> 32);

@@ -1,9 +1,11 @@
 package dev.sorcha.peer.core.reconcile.sketch;
 
 import dev.sorcha.peer.core.boundary.Symbol;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 
 /**
  * A fixed number of coded symbols of a set of any size. It takes 12 bytes per symbol and none per
@@ -11,7 +13,8 @@ import java.util.OptionalLong;
  */
 public final class SymbolRow {
 
-  private static final int SLICE = 4_096;
+  /** Memory for each symbol while a row is decoded: its own, a candidate, and two marks. */
+  public static final int DECODING_BYTES = Symbol.BYTES + Integer.BYTES + 2;
 
   private final long[] sums;
   private final int[] checks;
@@ -54,18 +57,56 @@ public final class SymbolRow {
     return new Symbol(sums[place], checks[place]);
   }
 
-  /** Decodes the IDs of the set. */
-  public Difference decode() {
-    Difference difference = new Difference(new Sketch(new long[0]));
-    List<Symbol> slice = new ArrayList<>(SLICE);
-    for (int place = 0; place < sums.length; place++) {
-      slice.add(at(place));
-      if (slice.size() == SLICE || place == sums.length - 1) {
-        difference.take(slice);
-        slice.clear();
-      }
+  /**
+   * Decodes the IDs of the set by peeling, as {@link Difference} does, but within the row. An ID
+   * stays at the position that revealed it, so forged symbols yield no more IDs than honest ones.
+   * The row is used up, and the result refers to its memory.
+   *
+   * @return a test for the IDs; empty if the symbols are too few
+   */
+  public Optional<LongPredicate> decode() {
+    BitSet found = peel();
+    if (!found.get(0) && (sums[0] != 0 || checks[0] != 0)) {
+      return Optional.empty();
     }
-    return difference;
+    long[] ids = sums;
+    int count = found.cardinality();
+    for (int i = 0, place = -1; i < count; i++) {
+      place = found.nextSetBit(place + 1);
+      ids[i] = sums[place];
+    }
+    Arrays.sort(ids, 0, count);
+    return Optional.of(id -> Arrays.binarySearch(ids, 0, count, id) >= 0);
+  }
+
+  /** Removes each single ID from its other positions. Returns the positions that revealed one. */
+  private BitSet peel() {
+    BitSet found = new BitSet(sums.length);
+    boolean[] isSettled = new boolean[sums.length];
+    int[] candidates = new int[sums.length];
+    Arrays.setAll(candidates, place -> place);
+    for (int top = sums.length; top > 0; ) {
+      int place = candidates[--top];
+      long id = sums[place];
+      int check = checks[place];
+      if (Places.isSingle(id, check, place)) {
+        found.set(place);
+        long state = Places.begin(id);
+        for (int at = 0; at < sums.length; at = Places.after(at, state)) {
+          if (!found.get(at)) {
+            sums[at] ^= id;
+            checks[at] ^= check;
+            if (isSettled[at]) {
+              isSettled[at] = false;
+              candidates[top++] = at;
+            }
+          }
+          state = Places.step(state);
+        }
+      }
+      isSettled[place] = true;
+    }
+    return found;
   }
 
   /**
@@ -98,8 +139,9 @@ public final class SymbolRow {
 
   private double expectedEmpty(int from, long ids) {
     double sum = 0;
-    for (int place = from; place < sums.length; place++) {
-      sum += Math.exp(ids * Math.log(place / (place + 2.0)));
+    int step = Math.max(1, from / 4_096);
+    for (int place = from; place < sums.length; place += step) {
+      sum += step * Math.exp(ids * Math.log(place / (place + 2.0)));
     }
     return sum;
   }

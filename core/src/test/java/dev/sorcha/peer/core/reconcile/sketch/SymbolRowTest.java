@@ -2,7 +2,9 @@ package dev.sorcha.peer.core.reconcile.sketch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,11 +52,24 @@ final class SymbolRowTest {
       ours.subtract(place, theirs.at(place));
     }
 
-    Difference difference = ours.decode();
+    LongPredicate differs = ours.decode().orElseThrow();
 
-    assertThat(difference.isDecoded()).isTrue();
-    assertThat(difference.found())
-        .isEqualTo(LongStream.concat(ids(2, 3_000), ids(3, 2_000)).sorted().toArray());
+    assertThat(LongStream.concat(ids(2, 3_000), ids(3, 2_000)).filter(differs).count())
+        .isEqualTo(5_000);
+    assertThat(ids(1, 50_000).filter(differs).count()).isZero();
+  }
+
+  @Test
+  void rowDecodesWheneverADifferenceDoes() {
+    for (int count = 0; count <= 100; count++) {
+      Difference difference = new Difference(new Sketch(new long[0]));
+      difference.take(new Sketch(ids(count, count).toArray()).symbols(0, 100));
+
+      Optional<LongPredicate> decoded = row(100, ids(count, count)).decode();
+
+      assertThat(decoded.isPresent()).isEqualTo(difference.isDecoded());
+      decoded.ifPresent(has -> assertThat(LongStream.of(difference.found())).allMatch(has::test));
+    }
   }
 
   @ParameterizedTest
@@ -69,7 +84,7 @@ final class SymbolRowTest {
   void estimateOfTooManyIdsIsEmpty() {
     SymbolRow row = row(1_024, ids(7, 20_000));
 
-    assertThat(row.decode().isDecoded()).isFalse();
     assertThat(row.estimate()).isEmpty();
+    assertThat(row.decode()).isEmpty();
   }
 }

@@ -1,0 +1,48 @@
+package dev.sorcha.peer.node.api;
+
+/** The part of the memory for bodies that one import, sketch or bundle occupies. */
+final class FileRoom implements AutoCloseable {
+
+  private static final int PATIENCE_SECONDS = 10;
+
+  private final BodyMemory memory;
+  private long bytes;
+
+  FileRoom(BodyMemory memory) {
+    this.memory = memory;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /**
+   * Returns the present memory and waits for a new amount.
+   *
+   * @throws ApiException with BUSY if there is not enough in time
+   */
+  void take(long wanted) {
+    close();
+    try {
+      if (!memory.take(wanted, PATIENCE_SECONDS)) {
+        throw new ApiException(ErrorCode.BUSY, "no memory for this file at the moment");
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(ErrorCode.SHUTTING_DOWN, "the node is shutting down");
+    }
+    bytes = wanted;
+  }
+
+  /** Keeps at most this much. */
+  void keep(long most) {
+    long kept = Math.min(bytes, most);
+    memory.give(bytes, kept);
+    bytes = kept;
+  }
+
+  @Override
+  public void close() {
+    keep(0);
+  }
+}
