@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.StartupLog;
 import dev.sorcha.peer.node.config.NodeSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -163,7 +165,7 @@ public final class TestNetwork
     List<ServerSocket> reserved = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
-        reserved.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        reserved.add(freePort());
         cabling.reserve(ports.size(), reserved.getLast().getLocalPort());
         ports.add(reserved.getLast().getLocalPort());
       }
@@ -172,6 +174,24 @@ public final class TestNetwork
         each.close();
       }
     }
+  }
+
+  /**
+   * A port below the range from which systems choose. Otherwise an outgoing connection could get it
+   * while its node is down.
+   */
+  private ServerSocket freePort() throws IOException {
+    for (int attempt = 0; attempt < 100; attempt++) {
+      int port = ThreadLocalRandom.current().nextInt(20_000, 32_768);
+      try {
+        if (!ports.contains(port)) {
+          return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+        }
+      } catch (BindException inUse) {
+        continue;
+      }
+    }
+    throw new BindException("no free port from 20000 to 32767");
   }
 
   private List<Integer> others(int number) {
