@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
@@ -64,17 +65,22 @@ final class ArchiveBenchIT {
 
   @TempDir Path root;
 
-  @Test
-  void startsAndFindsTransactions() throws Exception {
-    Path data = Files.createDirectory(root.resolve("archive"));
+  /** The folder of the archive node, for all tests. */
+  @TempDir static Path data;
+
+  @BeforeAll
+  static void fillArchive() throws Exception {
     long began = System.nanoTime();
     fill(data);
     print("filled with %,d transactions in %.0f s", TRANSACTIONS, seconds(began));
+  }
 
+  @Test
+  void startsAndFindsTransactions() throws Exception {
     Path config = config("archive", "Retention: {Archive: true}");
     var _ = StartUpCache.asLaunched();
     for (int start = 0; start < 3; start++) {
-      began = System.nanoTime();
+      long began = System.nanoTime();
       try (NodeProcess node = start(data, config)) {
         print("ready after %.2f s", seconds(began));
         long[] nanos = lookups(node);
@@ -104,8 +110,6 @@ final class ArchiveBenchIT {
    */
   @Test
   void answersWhileAPeerReadsItsHistory() throws Exception {
-    Path data = Files.createDirectory(root.resolve("archive"));
-    fill(data);
     try (NodeProcess node = start(data, archiveConfig());
         NodeProcess _ =
             start(root.resolve("peer"), config("plain", ""), "--bootstrap", node.peerAddress())) {
@@ -134,8 +138,6 @@ final class ArchiveBenchIT {
   /** Measures how fast a late node on the same machine gets the history. */
   @Test
   void sendsHistoryToALateNode(@TempDir(factory = LateDisk.class) Path disk) throws Exception {
-    Path data = Files.createDirectory(root.resolve("archive"));
-    fill(data);
     Path plain = config("plain", "");
     Path archive = archiveConfig();
     Path full = config("full", "Retention: {History: full}");
