@@ -65,6 +65,9 @@ final class FullBoundsIT {
   /** Heap for the bounds that stay below their limits, as docs/threats.md calculates it. */
   private static final long UNFILLED_BYTES = 25_000_000;
 
+  /** One survivor space of the heap is always empty. */
+  private static final long SURVIVOR_BYTES = 7_000_000;
+
   /** Bodies of 64 KiB that peers send each second without a request, until the queue is full. */
   private static final int UNASKED = 200;
 
@@ -249,7 +252,8 @@ final class FullBoundsIT {
       System.out.printf(Locale.ROOT, "%d MB resident at the peak%n", peak / 1_000_000);
 
       assertThat(peak).isLessThan(MOST_RESIDENT);
-      assertThat(most.get(LIVE)).isLessThan((double) (heapBytes() - UNFILLED_BYTES));
+      assertThat(most.get(LIVE))
+          .isLessThan((double) (heapBytes() - SURVIVOR_BYTES - UNFILLED_BYTES));
       assertThat(after).isLessThan(before * 5 / 4);
       assertThat(Duration.ofNanos(slowest)).isLessThan(Duration.ofSeconds(1));
       assertThat(TABLES.keySet()).allMatch(this::wasFull);
