@@ -181,17 +181,18 @@ public final class TestNetwork
    * while its node is down.
    */
   private ServerSocket freePort() throws IOException {
-    for (int attempt = 0; attempt < 100; attempt++) {
+    for (int attempt = 1; ; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(20_000, 32_768);
       try {
         if (!ports.contains(port)) {
           return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
         }
       } catch (BindException inUse) {
-        continue;
+        if (attempt >= 100) {
+          throw inUse;
+        }
       }
     }
-    throw new BindException("no free port from 20000 to 32767");
   }
 
   private List<Integer> others(int number) {
