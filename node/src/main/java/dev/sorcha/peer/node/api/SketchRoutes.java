@@ -34,6 +34,12 @@ final class SketchRoutes {
   /** Each computation takes one processor. */
   private final Semaphore place = new Semaphore(1);
 
+  /**
+   * Bytes that all bundles together may keep while they are sent: those of the largest sketch. Slow
+   * readers leave the rest of the memory to others.
+   */
+  private final Semaphore sending = new Semaphore(SketchFile.MOST * Long.BYTES);
+
   SketchRoutes(LocalNode node, ExportRoute exports, BodyMemory memory) {
     this.node = node;
     this.exports = exports;
@@ -88,12 +94,23 @@ final class SketchRoutes {
         place.release();
       }
       FileHead head = missing.head();
-      room.keep((long) head.symbols() * Long.BYTES);
-      exports.write(ctx, missing.range(), head.key0(), head.key1(), missing.test());
+      int kept = head.start() == 0 ? 0 : head.symbols() * Long.BYTES;
+      room.keep(kept);
+      if (!sending.tryAcquire(kept)) {
+        throw new ApiException(ErrorCode.BUSY, "other bundles are being sent");
+      }
+      try {
+        exports.write(ctx, missing.range(), head.key0(), head.key1(), missing.test());
+      } finally {
+        sending.release(kept);
+      }
     }
   }
 
-  /** The transactions that a sketch lacks. The test keeps 8 bytes of each symbol. */
+  /**
+   * The transactions that a sketch lacks. The test keeps 8 bytes of each symbol of a sketch with
+   * IDs.
+   */
   private record Missing(FileHead head, ExportRoute.Range range, Predicate<Delivered> test) {}
 
   private Missing missing(Context ctx, FileRoom room) throws IOException {

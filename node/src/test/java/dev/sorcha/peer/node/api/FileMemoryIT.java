@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -57,15 +58,40 @@ final class FileMemoryIT {
     return out.toByteArray();
   }
 
+  private byte[] sketch(int symbols) throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    new SketchFile(head(FileHead.Kind.SKETCH, symbols), new SymbolRow(symbols)).write(file);
+    return file.toByteArray();
+  }
+
+  /** Sends the head of a request. */
+  private Socket begin(String route, int length) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), api.port());
+    socket.setSoTimeout(30_000);
+    socket
+        .getOutputStream()
+        .write(
+            "POST /api/v1/transactions/%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nConnection: close\r\nContent-Length: %d\r\n\r\n"
+                .formatted(route, api.port(), token.text(), length)
+                .getBytes(StandardCharsets.US_ASCII));
+    return socket;
+  }
+
+  /** Asks for a bundle, and reads only the status of the answer. */
+  private Socket stalledBundle(int symbols, int status) throws IOException {
+    byte[] file = sketch(symbols);
+    Socket socket = begin("bundle", file.length);
+    socket.getOutputStream().write(file);
+    assertThat(socket.getInputStream().readNBytes(12))
+        .asString(StandardCharsets.US_ASCII)
+        .isEqualTo("HTTP/1.1 " + status);
+    return socket;
+  }
+
   /** Sends a file, and pauses in its middle until it occupies this much. Returns the answer. */
   private String post(String route, byte[] file, long occupied) throws IOException {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), api.port())) {
-      socket.setSoTimeout(30_000);
+    try (Socket socket = begin(route, file.length)) {
       OutputStream out = socket.getOutputStream();
-      out.write(
-          "POST /api/v1/transactions/%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nConnection: close\r\nContent-Length: %d\r\n\r\n"
-              .formatted(route, api.port(), token.text(), file.length)
-              .getBytes(StandardCharsets.US_ASCII));
       int half = file.length / 2;
       out.write(file, 0, half);
       await().until(() -> api.exchanges() == 1 && memory.used() == occupied);
@@ -89,11 +115,24 @@ final class FileMemoryIT {
   }
 
   @Test
-  void largestSketchFits() throws IOException {
-    ByteArrayOutputStream file = new ByteArrayOutputStream();
-    new SketchFile(head(FileHead.Kind.SKETCH, SketchFile.MOST), new SymbolRow(SketchFile.MOST))
-        .write(file);
+  void slowReadersOfBundlesKeepAThirdOfTheMemoryAtMost() throws IOException {
+    for (int i = 0; i < 32; i++) {
+      node.deliver(ByteBuffer.allocate(1_000_000).putInt(i).array());
+    }
+    int half = SketchFile.MOST / 2;
 
-    assertThat(post("bundle", file.toByteArray(), 18 << 20)).startsWith("HTTP/1.1 200");
+    try (Socket _ = stalledBundle(half, 200);
+        Socket _ = stalledBundle(half, 200);
+        Socket _ = stalledBundle(half, ErrorCode.BUSY.httpStatus())) {
+      await().until(() -> memory.used() == memory.limit() / 3);
+    }
+
+    await().until(() -> memory.used() == 0);
+    stalledBundle(SketchFile.MOST, 200).close();
+  }
+
+  @Test
+  void largestSketchFits() throws IOException {
+    assertThat(post("bundle", sketch(SketchFile.MOST), 18 << 20)).startsWith("HTTP/1.1 200");
   }
 }
