@@ -189,7 +189,7 @@ final class RunCommand implements Callable<Integer> {
     }
     service.ready(ServiceStatus.of(node).orElse(""));
     sayWhereTheDashboardIs(node, settings.dataDir(), lines);
-    IdleHeap.watch(node.status());
+    HeapTrimmer.watch(node.status());
     Heartbeat.start(
         service,
         () ->
