@@ -17,8 +17,10 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +131,23 @@ final class FileMemoryIT {
 
     await().until(() -> memory.used() == 0);
     stalledBundle(SketchFile.MOST, 200).close();
+  }
+
+  @Test
+  @Tag("long")
+  void sketchThatArrivesTooSlowlyIsRefusedAndReturnsItsMemory() throws Exception {
+    byte[] file = sketch(SketchFile.MOST);
+    try (Socket socket = begin("bundle", file.length)) {
+      for (int second = 0; second < 30 && socket.getInputStream().available() == 0; second++) {
+        socket.getOutputStream().write(file, second * 1_000, 1_000);
+        TimeUnit.SECONDS.sleep(1);
+      }
+
+      assertThat(socket.getInputStream().readNBytes(12))
+          .asString(StandardCharsets.US_ASCII)
+          .isEqualTo("HTTP/1.1 400");
+      await().until(() -> memory.used() == 0 && api.exchanges() == 0);
+    }
   }
 
   @Test
