@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
@@ -56,15 +57,19 @@ final class MassKillIT {
                     assertThat(known(node)).hasSize(staying - 1 + dying).containsAll(crowd.ids()));
       }
       // Only the loss of a link tells a node at once that a peer has crashed.
-      Nodes.awaitReachable(staying - 1 + dying, rest.toArray(PeerNode[]::new));
+      int others = staying - 1 + dying;
+      int links = LinkConfig.DEFAULT.linksAmong(others);
+      Nodes.awaitReachable(links, rest.toArray(PeerNode[]::new));
 
       crowd.kill();
 
-      for (PeerNode node : rest) {
-        // From the kill, all nodes one after the other. So many absent peers concern an operator.
-        await()
-            .atMost(Duration.ofSeconds(10))
-            .until(() -> Nodes.status(node).state() == NetworkState.DEGRADED);
+      // So many absent peers concern an operator. In a large network a node has links to only few.
+      if (links == others) {
+        for (PeerNode node : rest) {
+          await()
+              .atMost(Duration.ofSeconds(10))
+              .until(() -> Nodes.status(node).state() == NetworkState.DEGRADED);
+        }
       }
       for (PeerNode node : rest) {
         await()
