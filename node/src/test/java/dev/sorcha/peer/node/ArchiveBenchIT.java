@@ -2,6 +2,8 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.PeerId;
@@ -46,7 +48,8 @@ final class ArchiveBenchIT {
 
   private static final int TRANSACTIONS = Integer.getInteger("transactions", 10_000_000);
   private static final int BYTES = 1_024;
-  private static final int LOOKUPS = 2_000;
+  private static final int LOOKUPS = 5_000;
+  private static final int ROUNDS = 4;
   private static final int WAITING = 4_096;
 
   /** Submissions per second to the archive node that sends its history. */
@@ -83,10 +86,13 @@ final class ArchiveBenchIT {
       long began = System.nanoTime();
       try (NodeProcess node = start(data, config)) {
         print("ready after %.2f s", seconds(began));
-        long[] nanos = lookups(node);
-        print(
-            "found by hash over HTTP: median %.2f ms, 99 %% within %.2f ms",
-            nanos[LOOKUPS / 2] / 1e6, nanos[LOOKUPS * 99 / 100] / 1e6);
+        Random random = new Random(start);
+        for (int round = 1; round <= ROUNDS; round++) {
+          long[] nanos = lookups(node, random);
+          print(
+              "found by hash over HTTP, round %d: median %.2f ms, 99 %% within %.2f ms",
+              round, nanos[LOOKUPS / 2] / 1e6, nanos[LOOKUPS * 99 / 100] / 1e6);
+        }
         printMemory(node);
         node.stop();
       }
@@ -157,6 +163,8 @@ final class ArchiveBenchIT {
           print("%.1f MB/s", TRANSACTIONS / 1e6 * BYTES / seconds(began));
           printMemory(node);
         }
+        // In memory, its data would displace the archive from the page cache.
+        MoreFiles.deleteRecursively(disk.resolve(reader), RecursiveDeleteOption.ALLOW_INSECURE);
       }
     }
   }
@@ -264,16 +272,13 @@ final class ArchiveBenchIT {
   }
 
   /** Returns the times of look-ups, ascending. */
-  private static long[] lookups(NodeProcess node) throws Exception {
-    Random random = new Random(1);
+  private static long[] lookups(NodeProcess node, Random random) throws Exception {
     long[] nanos = new long[LOOKUPS];
-    for (int i = -LOOKUPS; i < LOOKUPS; i++) {
+    for (int i = 0; i < LOOKUPS; i++) {
       String id = Nodes.transaction(BYTES, random.nextInt(TRANSACTIONS)).id().toString();
       long began = System.nanoTime();
       int length = node.get("/api/v1/transactions/" + id).length();
-      if (i >= 0) {
-        nanos[i] = System.nanoTime() - began;
-      }
+      nanos[i] = System.nanoTime() - began;
       assertThat(length).as("shorter for a missing transaction").isGreaterThan(BYTES / 2);
     }
     Arrays.sort(nanos);
