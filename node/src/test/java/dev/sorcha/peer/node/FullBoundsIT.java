@@ -63,7 +63,7 @@ final class FullBoundsIT {
   private static final String LIVE = "jvm_gc_live_data_size_bytes";
 
   /** Heap for the bounds that stay below their limits, as docs/threats.md calculates it. */
-  private static final long UNFILLED_BYTES = 25_000_000;
+  private static final long UNFILLED_BYTES = 22_000_000;
 
   /** One survivor space of the heap is always empty. */
   private static final long SURVIVOR_BYTES = 7_000_000;
