@@ -19,8 +19,8 @@ final class HeapTrimmer {
   /** Growth after which a larger heap is collected. A collection itself leaves a tenth free. */
   private static final long GROWTH_BYTES = 2L << 20;
 
-  /** Time until the next collection, in pauses of the last one. A p99 does not notice them. */
-  private static final int PAUSES_BETWEEN = 300;
+  /** Time until the next collection, in pauses of the last one. They take 0.1 % of the time. */
+  private static final int PAUSES_BETWEEN = 1_000;
 
   /** A node is quiet if it uses less than {@link #QUIET_CPU} in this time. */
   private static final Duration QUIET_TIME = Duration.ofSeconds(30);

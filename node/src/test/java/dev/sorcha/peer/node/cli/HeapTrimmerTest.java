@@ -41,8 +41,8 @@ final class HeapTrimmerTest {
   }
 
   @Test
-  void growingHeapIsCollectedOnceIn300Pauses() {
-    assertThat(run(100, BUSY, 120, 10)).containsExactly(0, 31, 62, 93);
+  void growingHeapIsCollectedOnceInAThousandPauses() {
+    assertThat(run(400, BUSY, 120, 1)).containsExactly(0, 101, 202, 303);
   }
 
   @Test
