@@ -52,9 +52,8 @@ final class FlushKillIT {
   }
 
   private void killInFlushes(int flushes, int kills) throws Exception {
-    long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
+    long seed = Seeds.next(20_261);
     Random random = new Random(seed);
-    System.out.printf(Locale.ROOT, "flushes with seed %d%n", seed);
     Path full = root.resolve("full");
     SubmitLog log = FullOutbox.fill(full, seed);
     for (int flush = 0; flush < flushes; flush++) {

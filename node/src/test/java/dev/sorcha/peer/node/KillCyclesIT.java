@@ -46,7 +46,7 @@ final class KillCyclesIT {
 
   @Test
   void killsLoseNoSubmissionReceivedEarlier() throws Exception {
-    Random random = new Random(Long.getLong("seed", 11));
+    Random random = new Random(Seeds.next(11));
     Path data = root.resolve("node");
     SubmitLog log = new SubmitLog();
     int repeated = 0;
@@ -75,7 +75,7 @@ final class KillCyclesIT {
   }
 
   private void killAndCompare(int cycles) throws Exception {
-    long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
+    long seed = Seeds.next(20_261);
     Random random = new Random(seed);
     double loadBefore = load();
     long[] restartMillis = new long[cycles];

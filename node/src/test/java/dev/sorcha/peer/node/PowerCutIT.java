@@ -70,7 +70,7 @@ final class PowerCutIT {
   /** The node already has these bytes without an fsync when an application submits them. */
   @Test
   void powerCutsLoseNoSubmissionReceivedEarlier() throws Exception {
-    Random random = new Random(Long.getLong("seed", 11));
+    Random random = new Random(Seeds.next(11));
     LoopDisk cutDisk = disk.orElseThrow();
     Path data = cutDisk.folder().resolve("node");
     SubmitLog log = new SubmitLog();
@@ -128,7 +128,7 @@ final class PowerCutIT {
   private record Outcome(int acknowledged, int lost) {}
 
   private Outcome cut(NodeProcess.Program program, int cuts, boolean flawless) throws Exception {
-    long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
+    long seed = Seeds.next(20_261);
     Random random = new Random(seed);
     LoopDisk cutDisk = disk.orElseThrow();
     Path data = cutDisk.folder().resolve("node");

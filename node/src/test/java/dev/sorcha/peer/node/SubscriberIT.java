@@ -49,7 +49,7 @@ final class SubscriberIT {
   /** DUR-13. */
   @Test
   void fiveHundredKillsOfASubscriberLoseNothing() throws Exception {
-    long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
+    long seed = Seeds.next(20_261);
     Random random = new Random(seed);
     try (Nodes nodes = new Nodes(root)) {
       PeerNode node = nodes.start(serving(nodes));

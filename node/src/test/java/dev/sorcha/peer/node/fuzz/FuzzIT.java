@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.node.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,6 +86,7 @@ final class FuzzIT {
         "--reproducer_path=" + found,
         "-artifact_prefix=" + found + "/",
         "-max_total_time=" + SECONDS,
+        "-seed=" + Seeds.next(1),
         "-timeout=20",
         "-rss_limit_mb=0",
         corpus.toString());
