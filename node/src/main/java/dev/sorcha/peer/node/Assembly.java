@@ -1,25 +1,18 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.core.NodeConfig;
-import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Response;
-import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.health.Finding;
 import dev.sorcha.peer.core.health.MachineRules;
 import dev.sorcha.peer.core.health.Severity;
 import dev.sorcha.peer.core.health.Verdict;
-import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
-import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.node.address.AddressLookUps;
 import dev.sorcha.peer.node.api.Flow;
@@ -28,7 +21,6 @@ import dev.sorcha.peer.node.api.LocalNode;
 import dev.sorcha.peer.node.api.Measured;
 import dev.sorcha.peer.node.api.NodeFacts;
 import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.config.RetentionSettings;
 import dev.sorcha.peer.node.facts.Resource;
 import dev.sorcha.peer.node.loop.EventLoop;
 import dev.sorcha.peer.node.loop.InputObserver;
@@ -50,7 +42,6 @@ import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.store.DataDirectory;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.EventFile;
-import dev.sorcha.peer.node.store.Keep;
 import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
@@ -101,19 +92,6 @@ import java.util.stream.Stream;
  * port. Earlier messages wait in the mailbox.
  */
 final class Assembly {
-
-  private static final String AGENT = "sorcha-peer/" + PeerNode.VERSION;
-
-  /** Limits of the store of an archive node: the most that it takes. */
-  private static final long MOST_BYTES = 1L << 42;
-
-  private static final long MOST_ROWS = 1L << 32;
-
-  /**
-   * Bytes of bodies that wait for the disk. Streams of submissions pause at 16 MiB, and so do
-   * requests to peers. The default heap has no room for more beside the other bounds.
-   */
-  private static final long MOST_WAITING_BYTES = 32L << 20;
 
   private final NodeSettings settings;
   private final StartupLog log;
@@ -241,7 +219,7 @@ final class Assembly {
             stores.open(
                 directory.path(),
                 settings.queueFile(),
-                storeConfig(settings),
+                Engine.storeConfig(settings),
                 outcome -> saved(outcome, spans),
                 deliveries::committed));
     var _ = store.failure().thenAccept(stop::failed);
@@ -255,11 +233,9 @@ final class Assembly {
                 : "  " + store.lastSequence() + " deliveries"));
 
     // Sent before a peer can connect, so that it is the core's first input.
-    boolean isArchive = settings.retention().archive();
-    HistoryFile past = HistoryFile.read(directory.path(), isArchive, lost > 0);
-    StoredState stored = store.storedState();
-    StoredState.History history = past.state(store, stored.held(), recent(), clock.instant());
-    mailbox.put(new Input.Started(stored.with(history), setup.bootstrap(settings.bootstrap())));
+    Engine engine = new Engine(settings, directory.path(), store, mailbox, host());
+    engine.load(setup.bootstrap(settings.bootstrap()));
+
     InetAddress host = listenHost();
     PeerTls tls = new PeerTls(identity, setup.rules());
     PeerPort port = parts.add(peerPort(identity, tls, host, store));
@@ -304,7 +280,7 @@ final class Assembly {
     metrics.watchResource("write_ahead_log_bytes", () -> ahead.toFile().length(), () -> 64L << 20);
     spans.countIn(metrics);
     parts.add(MetricsPush.start(telemetry, identity.id(), settings.name(), metrics, log));
-    Sightings sightings = new Sightings(AGENT, clock);
+    Sightings sightings = new Sightings(Engine.AGENT, clock);
     Trails trails = new Trails();
     Optional<EventFile> events =
         settings.localListeners()
@@ -315,15 +291,13 @@ final class Assembly {
     Journal journal = new Journal(events, clock);
     EventLoop loop =
         parts.add(
-            loop(
-                identity.id(),
-                address,
+            engine.loop(
+                engine.coreConfig(identity.id(), address.port(), roles, proxy.isPresent()),
                 port,
-                store,
-                new HistoryDesk(store, past, mailbox::put),
-                addresses,
+                addresses::lookUp,
                 observer(metrics, sightings, steps(clock, trails, spans)),
-                journal));
+                journal,
+                stop::failed));
     loop.start();
     status.running();
     Reloads reloads = new Reloads(settings, changed -> apply(changed, setup, store), journal);
@@ -515,40 +489,10 @@ final class Assembly {
 
   /** Passes settings that changed while the node runs to those that use them. */
   private void apply(NodeSettings changed, NetworkSetup setup, SqliteStore store) {
-    StoreConfig kept = storeConfig(changed);
+    StoreConfig kept = Engine.storeConfig(changed);
     store.keep(kept.peers(), kept.own());
     mailbox.put(
         new Input.Reconfigured(Reloads.forCore(changed, setup.bootstrap(changed.bootstrap()))));
-  }
-
-  private static StoreConfig storeConfig(NodeSettings settings) {
-    RetentionSettings retention = settings.retention();
-    Duration ownAge = longer(retention.ownAge(), settings.cacheTtl());
-    Keep own =
-        retention.archive()
-            ? Keep.ALL
-            : new Keep(ownAge, retention.ownBytes(), retention.ownCount());
-    Keep peers =
-        retention.archive()
-            ? Keep.ALL
-            : new Keep(settings.cacheTtl(), retention.othersBytes(), retention.othersCount());
-    return StoreConfig.DEFAULT
-        .withMaxBytes(retention.archive() ? MOST_BYTES : StoreConfig.DEFAULT.maxBytes())
-        .withMaxRows(retention.archive() ? MOST_ROWS : StoreConfig.DEFAULT.maxRows())
-        .withMaxWaitingBytes(MOST_WAITING_BYTES)
-        .with(limits -> limits.peers(peers).own(own))
-        // The demo runs many short-lived nodes on one disk, so they reserve no space.
-        .withReserveBytes(settings.localListeners() ? StoreConfig.RESERVE_BYTES : 0)
-        .withSharesThread(settings.sharesThreads());
-  }
-
-  /** Age up to which an archive node offers transactions like all other nodes. */
-  private Duration recent() {
-    return longer(settings.retention().ownAge(), settings.cacheTtl());
-  }
-
-  private static Duration longer(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? other : one;
   }
 
   /** Resolves the listen address, which may be a name such as "localhost". */
@@ -636,57 +580,14 @@ final class Assembly {
     };
   }
 
-  private EventLoop loop(
-      PeerId id,
-      PeerAddress address,
-      PeerPort port,
-      SqliteStore store,
-      HistoryDesk history,
-      AddressLookUps addresses,
-      InputObserver observer,
-      Journal journal) {
-    PeerInfo self =
-        new PeerInfo(
-            id,
-            settings.externalHost(),
-            address.port(),
-            List.of(Protocol.values()),
-            new Capabilities(
-                true,
-                roles.distributes(),
-                settings.gossip().maxTransactionBytes(),
-                settings.retention().archive() && roles.distributes()));
-    NodeConfig config =
-        new NodeConfig(
-            self,
-            roles,
-            settings.membership(),
-            settings
-                .link()
-                .withAgent(AGENT)
-                .withLadder(settings.link().ladder().withProxied(proxy.isPresent())),
-            settings.gossip(),
-            settings
-                .outbox()
-                .withMaxEntries(HeapRoom.outboxEntries(settings.outbox().maxEntries())),
-            settings.reconcile(),
-            settings.guard(),
-            settings.limits(),
-            settings.address().forCore(),
-            settings.trace(),
-            HistoryConfig.DEFAULT
-                .withServes(settings.retention().archive())
-                .withReads(settings.retention().fetchesHistory())
-                .withRecent(recent()));
-    return new EventLoop(
+  private Engine.Host host() {
+    return new Engine.Host(
+        NodeClock.PROCESS,
         settings.sharesThreads()
             ? SharedThreads.forCore()
             : WorkerThread.own("peer-loop " + settings.name(), false),
-        mailbox,
-        new PeerCore(config, random()),
-        new Driver(port, store, history, addresses, journal),
-        observer,
-        stop::failed);
+        work -> Thread.ofVirtual().name("history").start(work),
+        random());
   }
 
   /**

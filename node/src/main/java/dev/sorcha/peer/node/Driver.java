@@ -1,26 +1,27 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.core.boundary.AddressSource;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.NodeEvent;
-import dev.sorcha.peer.node.address.AddressLookUps;
 import dev.sorcha.peer.node.loop.EffectHandler;
-import dev.sorcha.peer.node.peerport.PeerPort;
+import dev.sorcha.peer.node.peerport.PeerTransport;
 import dev.sorcha.peer.node.store.SqliteStore;
+import java.util.function.Consumer;
 
 /** Passes each effect to the adapter that carries it out. */
 final class Driver implements EffectHandler {
 
-  private final PeerPort port;
+  private final PeerTransport port;
   private final SqliteStore store;
   private final HistoryDesk history;
-  private final AddressLookUps addresses;
+  private final Consumer<AddressSource> addresses;
   private final Journal events;
 
   Driver(
-      PeerPort port,
+      PeerTransport port,
       SqliteStore store,
       HistoryDesk history,
-      AddressLookUps addresses,
+      Consumer<AddressSource> addresses,
       Journal events) {
     this.history = history;
     this.port = port;
@@ -44,7 +45,7 @@ final class Driver implements EffectHandler {
       case Effect.LoadChunk(var id, var place, var reader) -> store.loadChunk(id, place, reader);
       case Effect.LoadContents(var id, var reader) -> store.loadContents(id, reader);
       case Effect.OfHistory ofHistory -> history.handle(ofHistory);
-      case Effect.LookUp(var source) -> addresses.lookUp(source);
+      case Effect.LookUp(var source) -> addresses.accept(source);
       case Effect.Publish(var event) -> {
         events.published(event);
         if (event instanceof NodeEvent.PartitionSuspected) {

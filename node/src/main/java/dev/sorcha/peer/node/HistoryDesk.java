@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.node.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -26,8 +27,10 @@ final class HistoryDesk {
   private final SqliteStore store;
   private final HistoryFile file;
   private final Consumer<Input> sink;
+  private final Executor background;
 
-  HistoryDesk(SqliteStore store, HistoryFile file, Consumer<Input> sink) {
+  HistoryDesk(SqliteStore store, HistoryFile file, Consumer<Input> sink, Executor background) {
+    this.background = background;
     this.store = store;
     this.file = file;
     this.sink = sink;
@@ -35,7 +38,7 @@ final class HistoryDesk {
 
   /** Never blocks. */
   void handle(Effect.OfHistory effect) {
-    Thread.ofVirtual().name("history").start(() -> carryOut(effect));
+    background.execute(() -> carryOut(effect));
   }
 
   private void carryOut(Effect.OfHistory effect) {

@@ -20,6 +20,7 @@ import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.loop.EventLoop;
 import dev.sorcha.peer.node.loop.Mailbox;
+import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.peerport.Door;
 import dev.sorcha.peer.node.peerport.PeerPort;
 import dev.sorcha.peer.node.peerport.PortOptions;
@@ -81,6 +82,7 @@ final class LoneCaller implements AutoCloseable {
     this.loop =
         new EventLoop(
             WorkerThread.own("lone-caller", false),
+            NodeClock.PROCESS,
             mailbox,
             new PeerCore(config, new SplittableRandom(1)),
             this::carryOut,

@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.node.worker.Worker;
-import dev.sorcha.peer.node.worker.WorkerThread;
+import dev.sorcha.peer.node.worker.WorkerRunner;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,10 +42,10 @@ public final class EventLoop implements AutoCloseable {
   private final EffectHandler handler;
   private final InputObserver observer;
   private final Consumer<Throwable> crashed;
-  private final NodeClock clock = NodeClock.PROCESS;
+  private final NodeClock clock;
   private final TimerQueue timers = new TimerQueue();
   private final FlightRecorder recorder = new FlightRecorder();
-  private final WorkerThread thread;
+  private final WorkerRunner thread;
 
   /**
    * Whether the last batch sent something to the store, whose answer may arrive without waking this
@@ -54,7 +54,7 @@ public final class EventLoop implements AutoCloseable {
   private boolean saved;
 
   private volatile boolean running = true;
-  private volatile long lastBeatNanos = clock.nanos();
+  private volatile long lastBeatNanos;
 
   /**
    * Does nothing before {@link #start}.
@@ -63,7 +63,8 @@ public final class EventLoop implements AutoCloseable {
    * @param crashed called once if the core throws
    */
   public EventLoop(
-      WorkerThread thread,
+      WorkerRunner thread,
+      NodeClock clock,
       Mailbox mailbox,
       PeerCore core,
       EffectHandler handler,
@@ -75,6 +76,8 @@ public final class EventLoop implements AutoCloseable {
     this.observer = observer;
     this.crashed = crashed;
     this.thread = thread;
+    this.clock = clock;
+    this.lastBeatNanos = clock.nanos();
   }
 
   /** Starts the loop. */

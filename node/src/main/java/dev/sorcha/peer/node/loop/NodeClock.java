@@ -34,9 +34,11 @@ public final class NodeClock implements InstantSource {
   private volatile long offsetMillis;
 
   /**
+   * Creates a clock that starts at the current time of the wall clock.
+   *
    * @param ticks nanoseconds of a monotonic clock
    */
-  NodeClock(InstantSource wall, LongSupplier ticks) {
+  public NodeClock(InstantSource wall, LongSupplier ticks) {
     this.wall = wall;
     this.ticks = ticks;
     this.start = wall.instant();

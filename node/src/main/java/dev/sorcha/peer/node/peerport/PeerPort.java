@@ -30,7 +30,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /** The node's communication with peers: the listener, the links and the calls. */
-public final class PeerPort implements AutoCloseable {
+public final class PeerPort implements PeerTransport, AutoCloseable {
 
   private final Server server;
   private final LinkTable links = new LinkTable();
@@ -263,7 +263,7 @@ public final class PeerPort implements AutoCloseable {
     return links.size();
   }
 
-  /** Dials a peer by one transport; the outcome goes to the core. */
+  @Override
   public void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung) {
     switch (rung) {
       case GRPC_STREAM, GRPC -> dialler.dial(address, expected, rung);
@@ -271,25 +271,22 @@ public final class PeerPort implements AutoCloseable {
     }
   }
 
-  /** Writes a frame on a link. */
+  @Override
   public void send(LinkId link, Dialect dialect, Frame frame) {
     links.send(link, dialect, frame);
   }
 
-  /**
-   * Ends a link after all waiting messages. Peers that understand it have received the reason in a
-   * frame.
-   */
+  @Override
   public void close(LinkId link) {
     links.finish(link);
   }
 
-  /** Stops reading from all connections of a peer for this time. */
+  @Override
   public void stopReading(PeerId peer, Duration time) {
     readers.stop(peer, time);
   }
 
-  /** Makes a unary call; the outcome goes to the core. */
+  @Override
   public void call(PeerId to, PeerAddress at, Protocol rung, Request request) {
     switch (rung) {
       case GRPC_STREAM, GRPC -> calls.call(to, at, request);
@@ -297,7 +294,7 @@ public final class PeerPort implements AutoCloseable {
     }
   }
 
-  /** Closes the connections for unary calls to a peer, after the calls in progress. */
+  @Override
   public void hangUp(PeerId to, PeerAddress at) {
     calls.hangUp(to, at);
     rest.hangUp(to, at);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ final class Compaction {
 
   private final TransactionLog transactions;
   private final Horizon horizon;
+  private final Executor background;
 
   /**
    * The number of marks that a segment lay behind when it was last checked. It is checked again
@@ -48,7 +50,8 @@ final class Compaction {
 
   private @Nullable Job running;
 
-  Compaction(TransactionLog transactions, Horizon horizon) {
+  Compaction(TransactionLog transactions, Horizon horizon, Executor background) {
+    this.background = background;
     this.transactions = transactions;
     this.horizon = horizon;
   }
@@ -83,9 +86,7 @@ final class Compaction {
       if (!behind.equals(seen.put(segment.first(), behind)) || isChanged) {
         running =
             new Job(
-                segment,
-                CompletableFuture.supplyAsync(
-                    () -> smaller(segment, marks), Thread::startVirtualThread));
+                segment, CompletableFuture.supplyAsync(() -> smaller(segment, marks), background));
         return;
       }
     }

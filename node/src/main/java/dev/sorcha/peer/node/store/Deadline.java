@@ -2,11 +2,13 @@ package dev.sorcha.peer.node.store;
 
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
 /** The time of a write that nobody waits for: the next beat of a period. */
 final class Deadline {
+
+  /** Turns nearby starting times into unrelated offsets (2^64 divided by the golden ratio). */
+  private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
   private final LongSupplier nanos;
   private final long periodNanos;
@@ -19,7 +21,7 @@ final class Deadline {
   Deadline(Duration period, LongSupplier nanos) {
     this.nanos = nanos;
     this.periodNanos = period.toNanos();
-    this.offsetNanos = ThreadLocalRandom.current().nextLong(periodNanos);
+    this.offsetNanos = Math.floorMod(nanos.getAsLong() * SPREAD, periodNanos);
   }
 
   /** Plans the write for the first beat after a pause, unless it is planned. */

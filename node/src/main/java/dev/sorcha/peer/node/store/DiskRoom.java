@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Report;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -58,6 +59,13 @@ final class DiskRoom {
   /** A number of bytes that the system reports; tests replace it. */
   interface Space {
     long bytes() throws IOException;
+  }
+
+  /** Measures the free space of a disk; tests replace it. */
+  interface Volume {
+    Volume REAL = FileStore::getUsableSpace;
+
+    long usableBytes(FileStore disk) throws IOException;
   }
 
   private final Path reserve;

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 final class Group {
 
   private final StoreParts store;
-  private final Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
+  private final Instant now;
   private final SequencedMap<TxId, LogRecord> records = new LinkedHashMap<>();
   private final Map<TxId, Transaction> small = new HashMap<>();
 
@@ -37,6 +37,7 @@ final class Group {
 
   Group(StoreParts store) {
     this.store = store;
+    this.now = Instant.ofEpochMilli(store.wallClock.millis());
     this.queuedBytes = store.outbox.bytes();
   }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,11 +49,12 @@ final class QueueFile implements AutoCloseable {
   private final HeldPlace place;
   private final TransactionLog transactions;
   private final DiskRoom room;
+  private final LongSupplier nanos;
   private @Nullable Connection connection;
   private int backOffSeconds;
 
   /** The time of the next check of an open file, or of the next retry of a failed one. */
-  private long dueNanos = System.nanoTime();
+  private long dueNanos;
 
   private volatile String failure = "";
   private volatile Optional<Path> displaced = Optional.empty();
@@ -67,12 +69,15 @@ final class QueueFile implements AutoCloseable {
       Source source,
       HeldPlace place,
       TransactionLog transactions,
-      DiskRoom room) {
+      DiskRoom room,
+      LongSupplier nanos) {
     this.connection = opened;
     this.source = source;
     this.place = place;
     this.transactions = transactions;
     this.room = room;
+    this.nanos = nanos;
+    this.dueNanos = nanos.getAsLong();
   }
 
   /** False while the file cannot be reopened. */
@@ -156,7 +161,7 @@ final class QueueFile implements AutoCloseable {
     if (!untilDue().isZero()) {
       return;
     }
-    dueNanos = System.nanoTime() + LOOK_NANOS;
+    dueNanos = nanos.getAsLong() + LOOK_NANOS;
     if (!isOpen() && !reopened("after " + backOffSeconds + " s")) {
       backOff(Math.min(2 * backOffSeconds, MOST_BACK_OFF_SECONDS));
     } else if (isDisplaced()) {
@@ -172,7 +177,7 @@ final class QueueFile implements AutoCloseable {
 
   /** The time until {@link #look} does something. */
   Duration untilDue() {
-    return Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime()));
+    return Duration.ofNanos(Math.max(0, dueNanos - nanos.getAsLong()));
   }
 
   private boolean isDisplaced() {
@@ -208,7 +213,7 @@ final class QueueFile implements AutoCloseable {
 
   private void backOff(int seconds) {
     backOffSeconds = seconds;
-    dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    dueNanos = nanos.getAsLong() + TimeUnit.SECONDS.toNanos(seconds);
   }
 
   private boolean reopened(String attempt) {

@@ -3,10 +3,8 @@ package dev.sorcha.peer.node.store;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,15 +34,10 @@ final class Reader implements AutoCloseable {
   /** Used only by the reader thread. */
   private @Nullable Connection connection;
 
-  /**
-   * @param maxWaiting most waiting reads; further ones are refused
-   */
-  Reader(Database queue, int maxWaiting) {
+  /** Takes over an executor with one thread, which refuses reads when too many wait. */
+  Reader(Database queue, ThreadPoolExecutor executor) {
     this.queue = queue;
-    ThreadFactory threads = Thread.ofPlatform().daemon().name("store-reader").factory();
-    this.executor =
-        new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxWaiting), threads);
+    this.executor = executor;
   }
 
   int waiting() {

@@ -17,26 +17,25 @@ import java.util.Optional;
  */
 final class RecentBodies {
 
-  /** Some 1,000 bodies of 1 KiB. */
-  static final long MAX_BYTES = 1L << 20;
-
   /** Each entry takes some 150 bytes besides its body. */
   static final int MOST = 4_096;
 
   private final Arrivals arrivals;
+  private final long maxBytes;
   private final LinkedHashMap<TxId, Recent> bodies = new LinkedHashMap<>();
   private long bytes;
 
   private record Recent(long sequence, Transaction transaction) {}
 
-  RecentBodies(Arrivals arrivals) {
+  RecentBodies(Arrivals arrivals, long maxBytes) {
+    this.maxBytes = maxBytes;
     this.arrivals = arrivals;
   }
 
   synchronized void add(long sequence, Transaction committed) {
     if (bodies.putIfAbsent(committed.id(), new Recent(sequence, committed)) == null) {
       bytes += committed.size();
-      while (bytes > MAX_BYTES || bodies.size() > MOST) {
+      while (bytes > maxBytes || bodies.size() > MOST) {
         bytes -= bodies.pollFirstEntry().getValue().transaction().size();
       }
     }

@@ -75,7 +75,7 @@ final class Rows {
   Rows(StoreParts store, Retention retention) {
     this.store = store;
     this.retention = retention;
-    this.compaction = new Compaction(store.log, store.horizon);
+    this.compaction = new Compaction(store.log, store.horizon, store.background);
     this.flush = new Deadline(BETWEEN_FLUSHES, store.nanos);
     this.rows = new Deadline(BETWEEN_ROWS, store.nanos);
     this.saved = store.horizon.marks();

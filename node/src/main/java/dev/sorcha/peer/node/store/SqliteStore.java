@@ -63,7 +63,7 @@ public final class SqliteStore implements AutoCloseable {
   SqliteStore(StoreParts store, Consumer<List<Delivery>> committed) throws StoreException {
     this.store = store;
     this.writer = new Writer(store, committed);
-    this.reader = new Reader(store.queue, store.config.maxWaitingReads());
+    this.reader = new Reader(store.queue, store.threads.reader());
     this.records = store.log.reads();
     this.bodies = new BodyReads(records, store.large);
     try {
@@ -176,8 +176,7 @@ public final class SqliteStore implements AutoCloseable {
    * the number of concurrent writes.
    */
   public CompletableFuture<Boolean> stage(long stage, int first, List<Chunk> chunks) {
-    return CompletableFuture.supplyAsync(
-        () -> write(stage, first, chunks), Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(() -> write(stage, first, chunks), store.background);
   }
 
   private boolean write(long stage, int first, List<Chunk> chunks) {

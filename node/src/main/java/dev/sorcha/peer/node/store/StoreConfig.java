@@ -24,6 +24,8 @@ import java.time.Duration;
  * @param maxWaitingReads reads that wait for the reader thread; further ones fail; default 4,096, a
  *     guess
  * @param reserveBytes size of the reserve for a full disk; default 0, none
+ * @param maxSegmentBytes largest size at which a segment of the log is complete; default 64 MiB
+ * @param recentBytes memory for the newest bodies; default 1 MiB, some 1,000 bodies of 1 KiB
  * @param sharesThread whether the store thread also serves other nodes of this process; default
  *     false
  */
@@ -38,6 +40,8 @@ public record StoreConfig(
     long maxWaitingBytes,
     int maxWaitingReads,
     long reserveBytes,
+    long maxSegmentBytes,
+    long recentBytes,
     boolean sharesThread)
     implements StoreConfigBuilder.With {
 
@@ -56,10 +60,9 @@ public record StoreConfig(
           64L << 20,
           4_096,
           0,
+          64L << 20,
+          1L << 20,
           false);
-
-  /** Most bytes of a segment of the log. */
-  private static final long SEGMENT_BYTES = 64L << 20;
 
   public StoreConfig {
     Check.atLeast("maxBytes", maxBytes, 2);
@@ -69,6 +72,8 @@ public record StoreConfig(
     Check.atLeast("maxWaitingBytes", maxWaitingBytes, 1);
     Check.atLeast("maxWaitingReads", maxWaitingReads, 1);
     Check.atLeast("reserveBytes", reserveBytes, 0);
+    Check.atLeast("maxSegmentBytes", maxSegmentBytes, 1);
+    Check.atLeast("recentBytes", recentBytes, 0);
     if (maxBytes > 1L << 42) {
       throw new IllegalArgumentException("maxBytes: " + maxBytes + " (expected: at most 4 TiB)");
     }
@@ -93,6 +98,6 @@ public record StoreConfig(
    * @param diskBytes size of the disk
    */
   long segmentBytes(long diskBytes) {
-    return Math.clamp(Math.min(maxBytes / 16, diskBytes / 64), 1L << 20, SEGMENT_BYTES);
+    return Math.min(maxSegmentBytes, Math.max(Math.min(maxBytes / 16, diskBytes / 64), 1L << 20));
   }
 }

@@ -7,9 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,16 +31,31 @@ final class StoreParts implements AutoCloseable {
    * @param source opens connections
    * @param disk flushes the log
    * @param nanos a monotonic clock
+   * @param volume measures the disk
    */
-  record Machine(QueueFile.Source source, Segment.Disk disk, LongSupplier nanos) {}
+  record Machine(
+      QueueFile.Source source,
+      Segment.Disk disk,
+      LongSupplier nanos,
+      InstantSource wallClock,
+      DiskRoom.Volume volume,
+      Function<StoreConfig, StoreThreads> threads) {
+    /** A machine with the real wall clock, disk space and threads. */
+    Machine(QueueFile.Source source, Segment.Disk disk, LongSupplier nanos) {
+      this(source, disk, nanos, InstantSource.system(), DiskRoom.Volume.REAL, StoreThreads::of);
+    }
+  }
 
   final StoreConfig config;
   final Consumer<Input> sink;
   final LongSupplier nanos;
+  final InstantSource wallClock;
+  final StoreThreads threads;
+  final Executor background;
   final Path peersFile;
   final Database queue;
   final Arrivals arrivals = new Arrivals();
-  final RecentBodies recent = new RecentBodies(arrivals);
+  final RecentBodies recent;
   final OutboxState outbox = new OutboxState();
   final DiskRoom room;
   final Upgrade upgrade;
@@ -65,6 +83,10 @@ final class StoreParts implements AutoCloseable {
     this.config = config;
     this.sink = sink;
     this.nanos = machine.nanos();
+    this.wallClock = machine.wallClock();
+    this.threads = machine.threads().apply(config);
+    this.background = threads.background();
+    this.recent = new RecentBodies(arrivals, config.recentBytes());
     this.peersFile = dataDir.resolve(SqliteStore.PEERS_FILE);
     this.queue = Database.ofQueue(queueFile);
     Path lock = DiskFiles.beside(queueFile, ".lock");
@@ -78,7 +100,11 @@ final class StoreParts implements AutoCloseable {
       }
       FileStore disk = Files.getFileStore(DiskFiles.folderOf(queueFile));
       room =
-          new DiskRoom(queueFile, config.reserveBytes(), disk::getUsableSpace, disk::getTotalSpace);
+          new DiskRoom(
+              queueFile,
+              config.reserveBytes(),
+              () -> machine.volume().usableBytes(disk),
+              disk::getTotalSpace);
       room.onStart();
       upgrade = Upgrade.of(queueFile);
       boolean hadLife = Files.exists(peersFile) || Files.exists(dataDir.resolve(SequenceMark.FILE));
@@ -101,7 +127,7 @@ final class StoreParts implements AutoCloseable {
       arrivals.advanceTo(Math.max(log.reads().lastDelivery(), saved.prunedThrough()));
       arrivals.prunedThrough(Math.max(saved.prunedThrough(), lostThrough));
       HeldPlace place = HeldPlace.of(dataDir.resolve(DataDirectory.LOCK), lock, queueFile);
-      file = opened(new QueueFile(database, machine.source(), place, log, room));
+      file = opened(new QueueFile(database, machine.source(), place, log, room, nanos));
       isOpen = true;
     } catch (SQLException | IOException e) {
       throw new StoreException(

@@ -3,10 +3,8 @@ package dev.sorcha.peer.node.store;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
-import dev.sorcha.peer.node.worker.SharedThreads;
 import dev.sorcha.peer.node.worker.Turns;
 import dev.sorcha.peer.node.worker.Worker;
-import dev.sorcha.peer.node.worker.WorkerThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -60,10 +58,7 @@ final class Writer implements AutoCloseable {
       throw new StoreException("the outbox cannot be written; check the disk");
     }
     store.upgrade.start(TransactionLog.folderOf(store.queue.file()), store.horizon);
-    // A daemon thread, so that a node that fails to start can end. Commits survive a kill.
-    WorkerThread thread =
-        store.config.sharesThread() ? SharedThreads.forStore() : WorkerThread.own("store", true);
-    thread.begin(turns, this::turn);
+    store.threads.writer().begin(turns, this::turn);
   }
 
   /** Adds a change; never blocks. */

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
  * Nodes that share a process share threads, too: if every node had its own, waking them for each
  * transaction would cost more than their work.
  */
-public final class WorkerThread {
+public final class WorkerThread implements WorkerRunner {
 
   /** Longest sleep. The value is arbitrary: a worker that needs a time slice wakes the thread. */
   private static final long LONGEST = Duration.ofMinutes(1).toNanos();
@@ -48,7 +48,7 @@ public final class WorkerThread {
     return made;
   }
 
-  /** Adds a worker. Its first time slice begins at once. */
+  @Override
   public void begin(Turns turns, Worker worker) {
     turns.begin(worker, this);
     workers.add(turns);

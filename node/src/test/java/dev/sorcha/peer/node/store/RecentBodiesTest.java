@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 final class RecentBodiesTest {
 
-  private final RecentBodies recent = new RecentBodies(new Arrivals());
+  private final RecentBodies recent =
+      new RecentBodies(new Arrivals(), StoreConfig.DEFAULT.recentBytes());
   private final Transaction a = tx("a");
 
   private static Transaction tx(String text) {
@@ -17,7 +18,7 @@ final class RecentBodiesTest {
 
   @Test
   void dropsTheOldestBodyWhenFull() {
-    Transaction large = Transaction.of(new byte[(int) RecentBodies.MAX_BYTES]);
+    Transaction large = Transaction.of(new byte[(int) StoreConfig.DEFAULT.recentBytes()]);
     recent.add(1, a);
     recent.add(2, large);
     assertThat(recent.find(a.id())).isEmpty();

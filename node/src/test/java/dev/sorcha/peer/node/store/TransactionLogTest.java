@@ -251,7 +251,7 @@ final class TransactionLogTest {
   void pendingTransactionsGiveTheirSpaceBackOnceTheyAreReleased() throws Exception {
     try (TransactionLog log = open()) {
       fill(log, 1, 60);
-      Compaction compaction = new Compaction(log, horizon);
+      Compaction compaction = new Compaction(log, horizon, Thread::startVirtualThread);
       for (int i = 1; i <= 60; i++) {
         horizon.spare(entry(log, i));
       }
@@ -273,7 +273,7 @@ final class TransactionLogTest {
   }
 
   private void compact(TransactionLog log, Horizon.Marks marks) {
-    compact(new Compaction(log, horizon), marks);
+    compact(new Compaction(log, horizon, Thread::startVirtualThread), marks);
   }
 
   private void compact(Compaction compaction, Horizon.Marks marks) {

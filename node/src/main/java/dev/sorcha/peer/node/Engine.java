@@ -1,0 +1,167 @@
+package dev.sorcha.peer.node;
+
+import dev.sorcha.peer.core.NodeConfig;
+import dev.sorcha.peer.core.PeerCore;
+import dev.sorcha.peer.core.boundary.AddressSource;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.history.HistoryConfig;
+import dev.sorcha.peer.core.model.BootstrapNode;
+import dev.sorcha.peer.core.model.Capabilities;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.config.RetentionSettings;
+import dev.sorcha.peer.node.loop.EventLoop;
+import dev.sorcha.peer.node.loop.InputObserver;
+import dev.sorcha.peer.node.loop.Mailbox;
+import dev.sorcha.peer.node.loop.NodeClock;
+import dev.sorcha.peer.node.peerport.PeerTransport;
+import dev.sorcha.peer.node.store.Keep;
+import dev.sorcha.peer.node.store.SqliteStore;
+import dev.sorcha.peer.node.store.StoreConfig;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.worker.WorkerRunner;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Connects a node's core to its store: derives their limits from the settings, loads the stored
+ * state and creates the event loop. It opens no socket and starts no thread itself, so that the
+ * lifetime test can run the same wiring in virtual time.
+ */
+final class Engine {
+  static final String AGENT = "sorcha-peer/" + PeerNode.VERSION;
+
+  /** Limits of the store of an archive node: the most that it takes. */
+  private static final long MOST_BYTES = 1L << 42;
+
+  private static final long MOST_ROWS = 1L << 32;
+
+  /**
+   * Bytes of bodies that wait for the disk. Streams of submissions pause at 16 MiB, and so do
+   * requests to peers. The default heap has no room for more beside the other bounds.
+   */
+  private static final long MOST_WAITING_BYTES = 32L << 20;
+
+  private final NodeSettings settings;
+  private final SqliteStore store;
+  private final Mailbox mailbox;
+  private final Host host;
+  private final HistoryFile past;
+
+  /**
+   * What the engine takes from the machine.
+   *
+   * @param loop runs the event loop
+   * @param background runs work that waits for the disk
+   */
+  record Host(NodeClock clock, WorkerRunner loop, Executor background, RandomGenerator random) {}
+
+  Engine(NodeSettings settings, Path dataDir, SqliteStore store, Mailbox mailbox, Host host) {
+    this.settings = settings;
+    this.store = store;
+    this.mailbox = mailbox;
+    this.host = host;
+    this.past =
+        HistoryFile.read(dataDir, settings.retention().archive(), store.status().lostThrough() > 0);
+  }
+
+  /** Sends the stored state to the core, as its first input. */
+  void load(List<BootstrapNode> bootstrap) throws StoreException {
+    StoredState stored = store.storedState();
+    StoredState.History history =
+        past.state(store, stored.held(), recent(), host.clock().instant());
+    mailbox.put(new Input.Started(stored.with(history), bootstrap));
+  }
+
+  /** The configuration of the core that follows from the settings. */
+  NodeConfig coreConfig(PeerId id, int port, Roles roles, boolean isProxied) {
+    PeerInfo self =
+        new PeerInfo(
+            id,
+            settings.externalHost(),
+            port,
+            List.of(Protocol.values()),
+            new Capabilities(
+                true,
+                roles.distributes(),
+                settings.gossip().maxTransactionBytes(),
+                settings.retention().archive() && roles.distributes()));
+    return new NodeConfig(
+        self,
+        roles,
+        settings.membership(),
+        settings
+            .link()
+            .withAgent(AGENT)
+            .withLadder(settings.link().ladder().withProxied(isProxied)),
+        settings.gossip(),
+        settings.outbox().withMaxEntries(HeapRoom.outboxEntries(settings.outbox().maxEntries())),
+        settings.reconcile(),
+        settings.guard(),
+        settings.limits(),
+        settings.address().forCore(),
+        settings.trace(),
+        HistoryConfig.DEFAULT
+            .withServes(settings.retention().archive())
+            .withReads(settings.retention().fetchesHistory())
+            .withRecent(recent()));
+  }
+
+  /** Creates the event loop, which does nothing before it is started. */
+  EventLoop loop(
+      NodeConfig config,
+      PeerTransport transport,
+      Consumer<AddressSource> addresses,
+      InputObserver observer,
+      Journal journal,
+      Consumer<Throwable> crashed) {
+    HistoryDesk history = new HistoryDesk(store, past, mailbox::put, host.background());
+    return new EventLoop(
+        host.loop(),
+        host.clock(),
+        mailbox,
+        new PeerCore(config, host.random()),
+        new Driver(transport, store, history, addresses, journal),
+        observer,
+        crashed);
+  }
+
+  /** The limits of the store that follow from the settings. */
+  static StoreConfig storeConfig(NodeSettings settings) {
+    RetentionSettings retention = settings.retention();
+    Duration ownAge = longer(retention.ownAge(), settings.cacheTtl());
+    Keep own =
+        retention.archive()
+            ? Keep.ALL
+            : new Keep(ownAge, retention.ownBytes(), retention.ownCount());
+    Keep peers =
+        retention.archive()
+            ? Keep.ALL
+            : new Keep(settings.cacheTtl(), retention.othersBytes(), retention.othersCount());
+    return StoreConfig.DEFAULT
+        .withMaxBytes(retention.archive() ? MOST_BYTES : StoreConfig.DEFAULT.maxBytes())
+        .withMaxRows(retention.archive() ? MOST_ROWS : StoreConfig.DEFAULT.maxRows())
+        .withMaxWaitingBytes(MOST_WAITING_BYTES)
+        .with(limits -> limits.peers(peers).own(own))
+        // The demo runs many short-lived nodes on one disk, so they reserve no space.
+        .withReserveBytes(settings.localListeners() ? StoreConfig.RESERVE_BYTES : 0)
+        .withSharesThread(settings.sharesThreads());
+  }
+
+  /** Age up to which an archive node offers transactions like all other nodes. */
+  private Duration recent() {
+    return longer(settings.retention().ownAge(), settings.cacheTtl());
+  }
+
+  private static Duration longer(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? other : one;
+  }
+}

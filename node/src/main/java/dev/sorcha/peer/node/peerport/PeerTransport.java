@@ -1,0 +1,35 @@
+package dev.sorcha.peer.node.peerport;
+
+import dev.sorcha.peer.core.boundary.Dialect;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.Request;
+import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Protocol;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Carries out the core's effects on the network. No method blocks. */
+public interface PeerTransport {
+  /** Dials a peer by one transport; the outcome goes to the core. */
+  void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung);
+
+  /** Writes a frame on a link. */
+  void send(LinkId link, Dialect dialect, Frame frame);
+
+  /**
+   * Ends a link after all waiting messages. Peers that understand it have received the reason in a
+   * frame.
+   */
+  void close(LinkId link);
+
+  /** Stops reading from all connections of a peer for this time. */
+  void stopReading(PeerId peer, Duration time);
+
+  /** Makes a unary call; the outcome goes to the core. */
+  void call(PeerId to, PeerAddress at, Protocol rung, Request request);
+
+  /** Closes the connections for unary calls to a peer, after the calls in progress. */
+  void hangUp(PeerId to, PeerAddress at);
+}
