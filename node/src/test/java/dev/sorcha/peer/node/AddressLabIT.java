@@ -22,6 +22,7 @@ import tools.jackson.databind.ObjectMapper;
  * Tests how a node determines its own address behind real NATs, in an Internet of network
  * namespaces. The lab's own probe supplies the expected result.
  */
+@Tag("system")
 final class AddressLabIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -20,12 +20,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs of {@code docs/applications.md} work as they stand there. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class ApplicationsPageIT {
 
   @TempDir Path root;

@@ -11,10 +11,13 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a lost node from a backup taken while it was running. */
+@Tag("promise")
+@Tag("system")
 final class BackupIT {
 
   @TempDir Path root;

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.model.PeerInfo;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Loopback belongs to no network. So the node hears 127.6.0.1 as 5.6.0.1, the address of a peer
  * on the Internet. No peer of the test gives a port, so the node never dials such an address.
  */
+@Tag("promise")
 final class BannedNetworkIT {
 
   private static final PeerId OTHER = new PeerId("e".repeat(64));

@@ -51,6 +51,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Certificates at the border of a private network, over real sockets and TLS: who gets in, and
  * whether both ends learn the reason. Each refusal has a control in which the rules are off.
  */
+@Tag("promise")
 final class CertificateCasesIT {
 
   private static final Duration SOON = Duration.ofSeconds(10);

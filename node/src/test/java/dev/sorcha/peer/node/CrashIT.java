@@ -7,10 +7,13 @@ import dev.sorcha.peer.core.model.Transaction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Accepted transactions are on disk and reach peers from there. */
+@Tag("promise")
+@Tag("system")
 class CrashIT {
 
   /** Rounds with a kill at the same moment; KillCyclesIT varies the moment. */

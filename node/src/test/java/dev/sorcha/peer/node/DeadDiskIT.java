@@ -11,10 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** STORAGE_FAILED: a node with a failed disk accepts no submissions but still relays. */
+@Tag("promise")
+@Tag("system")
 final class DeadDiskIT {
 
   private static final Duration NOTICED_WITHIN = Duration.ofSeconds(5);

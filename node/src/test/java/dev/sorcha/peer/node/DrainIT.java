@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the end of a node: a drain hands over the outbox, and every stop takes at most ten seconds.
  */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("promise")
+@Tag("system")
 final class DrainIT {
 
   private static final HttpClient CLIENT =

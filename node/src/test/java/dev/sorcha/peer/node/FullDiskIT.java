@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Guarantees D2 and D4, crash point C17: the disk of a node is filled first by its own data, then
  * completely by another program.
  */
+@Tag("promise")
+@Tag("system")
 final class FullDiskIT {
 
   private static final String SIZE = "64m";

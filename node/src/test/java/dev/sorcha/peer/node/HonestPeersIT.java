@@ -7,10 +7,12 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The control of {@link HonestPeers}: it notices an honest node that meets a limit. */
+@Tag("system")
 final class HonestPeersIT {
 
   @TempDir Path root;

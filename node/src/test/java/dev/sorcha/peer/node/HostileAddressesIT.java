@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * cannot show: {@code AddressRulesTest}, {@code HearsayTest} and the simulations of {@code
  * PlantedAttackTest} and {@code EclipseTest} do.
  */
+@Tag("promise")
 final class HostileAddressesIT {
 
   private static final PeerId INVENTED = new PeerId("e".repeat(64));

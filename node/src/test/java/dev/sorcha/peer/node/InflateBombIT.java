@@ -17,6 +17,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sorcha.peer.transaction.OriginalTransactionDistribution.TransactionNotification;
@@ -25,6 +26,7 @@ import sorcha.peer.transaction.OriginalTransactionDistribution.TransactionNotifi
  * Compression bombs: inflating stops one byte above the largest message, and the call is refused
  * within a second. {@link RestRoutesIT} tests the same over REST.
  */
+@Tag("promise")
 final class InflateBombIT {
 
   private static final int BOMB = 64 << 20;

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Guarantees D1 to D3, crash points C1 to C7 and C18: a node is repeatedly killed at a random
  * moment while four applications submit, and restarted.
  */
+@Tag("promise")
+@Tag("system")
 final class KillCyclesIT {
 
   private static final int CLIENTS = 4;

@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Applications submit more at a time than the heap of a node holds. Each gets an answer, and the
  * node goes on.
  */
+@Tag("system")
 final class ManyBodiesIT {
 
   private static final int CALLERS = 200;

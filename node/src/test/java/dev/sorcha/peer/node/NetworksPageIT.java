@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the first commands of {@code docs/networks.md} in a shell, as they stand there. The second
  * machine is a host of the lab, from which nothing reaches the Internet.
  */
+@Tag("system")
 final class NetworksPageIT {
 
   private static final String PAGE = "docs/networks.md";

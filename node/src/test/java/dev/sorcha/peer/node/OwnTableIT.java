@@ -13,10 +13,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a restarted node finds its peers although all bootstrap nodes are gone. */
+@Tag("system")
 final class OwnTableIT {
 
   @TempDir Path root;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * TCP.
  */
 @Tag("long")
+@Tag("promise")
 final class PartitionLabIT {
 
   private static final List<String> ONE = List.of("pub2", "pub3");

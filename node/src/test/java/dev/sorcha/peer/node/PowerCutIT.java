@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Guarantee D1, crash points C1 to C7: the disk loses power while four applications submit.
  * Unsynced data is lost, acknowledged transactions are not.
  */
+@Tag("promise")
+@Tag("system")
 final class PowerCutIT {
 
   private static final int CLIENTS = 4;

@@ -12,12 +12,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a resumed subscriber gets pruned transactions from peers. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("promise")
+@Tag("system")
 final class RefillIT {
 
   private static final Duration SOON = Duration.ofSeconds(60);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Data folders and a backup that version 0.1.0 of commit 0fdb649 wrote. Every later version opens
  * them in full.
  */
+@Tag("promise")
 class ReleasedDataIT {
 
   private static final int IN_OUTBOX = 10;

@@ -10,12 +10,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests each port-mapping protocol separately against a real router (miniupnpd), and STUN without
  * UDP.
  */
+@Tag("system")
 final class RouterLabIT {
 
   private static final String TRIAL = "dev.sorcha.peer.node.address.AddressTrial";

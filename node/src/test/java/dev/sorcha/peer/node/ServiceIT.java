@@ -16,10 +16,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node as a service: environment, notifications and reloads. */
+@Tag("system")
 class ServiceIT {
 
   private static final Duration SOON = Duration.ofSeconds(60);

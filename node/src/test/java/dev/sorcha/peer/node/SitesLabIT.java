@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * only outgoing TCP to ports 80 and 443; the other has a NAT that maps every connection to a new
  * port.
  */
+@Tag("system")
 final class SitesLabIT {
 
   /** Sites of the kind "web" can reach only this port and 80. */

@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests named subscribers of a real node over both APIs (guarantee D6, crash points C14 and C15).
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("promise")
+@Tag("system")
 final class SubscriberIT {
 
   /** Most repeated deliveries. */

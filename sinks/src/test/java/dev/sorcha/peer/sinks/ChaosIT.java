@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * repeats the order of the kills.
  */
 @Tag("long")
+@Tag("promise")
 final class ChaosIT {
 
   private static final int SECONDS = Integer.getInteger("chaos.seconds", 600);

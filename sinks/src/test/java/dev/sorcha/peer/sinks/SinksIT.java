@@ -24,6 +24,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Sinks as programs beside a real node, with the configurations of their page. */
 @Timeout(120)
+@Tag("promise")
+@Tag("system")
 final class SinksIT {
 
   @RegisterExtension final TestNetwork network = TestNetwork.of(1).withApi();

@@ -13,10 +13,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that archive nodes give late nodes the whole history, and no other node any of it. */
+@Tag("promise")
 final class ArchiveNodesIT {
 
   /** Age up to which all nodes offer transactions: after it they are history. */

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that a full outbox reaches real peers, and that refused transactions block no others. */
 @Timeout(180)
+@Tag("promise")
 final class FlushIT {
 
   private static final int KIBIBYTE = 1_024;

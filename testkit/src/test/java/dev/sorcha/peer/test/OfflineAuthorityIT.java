@@ -29,12 +29,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Certificates that end or have ended while the authority's key or node is offline. */
 @Timeout(180)
+@Tag("promise")
 final class OfflineAuthorityIT {
 
   /** Short enough that a failed renewal is repeated after seconds. */

@@ -9,12 +9,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The npm package of {@code client-typescript}: its own tests, and orders at a real node. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("promise")
+@Tag("system")
 final class TypeScriptClientIT {
 
   private static final Path PACKAGE = Path.of("../client-typescript");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * neither addresses nor transactions. Nodes of the unnamed network send no header, like those of
  * commit 0fdb649.
  */
+@Tag("promise")
 final class WrongBootstrapIT {
 
   /** Network of each node. Every node dials all nodes before it. */

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Submissions that wait for copies, at a node whose only peer stores all of them. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("promise")
 final class CopyWaitIT {
 
   private static final int MOST = 2 << 20;

@@ -15,12 +15,14 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the limits on connections to a gRPC API with TLS. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("promise")
 final class GrpcTlsIT {
 
   private final List<Socket> sockets = new ArrayList<>();

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs a demo whose servers refuse a transport without the knowledge of their clients. */
+@Tag("system")
 final class BlockedDemoIT {
 
   private static final Duration SOON = Duration.ofMinutes(2);

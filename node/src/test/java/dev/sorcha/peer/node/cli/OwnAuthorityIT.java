@@ -14,10 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A network whose certificates a company's own authority signs, here openssl. */
+@Tag("promise")
+@Tag("system")
 final class OwnAuthorityIT {
 
   private static final Duration SOON = Duration.ofSeconds(60);

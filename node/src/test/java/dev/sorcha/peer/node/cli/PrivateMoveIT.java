@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Moves an open network with a data folder of commit 0fdb649 to a private one, with the commands
  * that docs/networks.md names. Each node is a process of its own.
  */
+@Tag("promise")
+@Tag("system")
 final class PrivateMoveIT {
 
   private static final Duration SOON = Duration.ofSeconds(60);

@@ -17,10 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members of a private network whose operators put RSA keys into their folders. */
+@Tag("promise")
+@Tag("system")
 final class RsaMembersIT {
 
   private static final Duration SOON = Duration.ofSeconds(60);

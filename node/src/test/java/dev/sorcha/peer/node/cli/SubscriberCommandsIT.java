@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code watch --subscriber} and {@code subscribers} with a node in a separate process. */
+@Tag("system")
 final class SubscriberCommandsIT {
 
   @TempDir Path root;

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the progress of a large body on a slow connection. */
+@Tag("system")
 class WatchProgressIT {
 
   private static final int SIZE = 6 << 20;

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dfuzz.seconds=3600} fuzzes longer, {@code -Dfuzz.targets=gzip-contents} only these.
  */
+@Tag("promise")
+@Tag("system")
 final class FuzzIT {
 
   private static final int SECONDS =
