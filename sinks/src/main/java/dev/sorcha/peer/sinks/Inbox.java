@@ -73,7 +73,8 @@ final class Inbox implements Flow.Subscriber<Delivery>, AutoCloseable {
       }
     } catch (InterruptedException hurried) {
       Thread.currentThread().interrupt();
-      return;
+      // Returning would skip this delivery. An exception ends the subscription.
+      throw new IllegalStateException("interrupted while the sink was busy", hurried);
     }
     waiting.add(delivery);
     bytes += delivery.bytes().length;

@@ -14,6 +14,7 @@ import io.nats.client.PushSubscribeOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.PublishAck;
+import io.nats.client.api.StreamInfo;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.io.IOException;
@@ -32,8 +33,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Subject of a JetStream stream. Each message has the hash as its ID, by which the server drops
  * repetitions within the stream's duplicate window. After a longer outage the newest messages tell
- * what is there. Each message names the one before: otherwise a lost one would come after its
- * successors.
+ * what is there.
+ *
+ * <p>No message may overtake one that was lost or refused. On a stream with one replica, a batch is
+ * sent at once and each message names its predecessor. A replicated stream records an ID before it
+ * checks that condition, and then takes the repetition of a refused message for a duplicate. There,
+ * each message waits for the acknowledgement of the one before.
  */
 final class NatsSink implements Sink {
 
@@ -43,10 +48,21 @@ final class NatsSink implements Sink {
   /** The server's error code for a message that names another one than the last. */
   private static final int OTHER_LAST_MESSAGE = 10070;
 
+  /** The server's error code for an ID whose message is not replicated yet; since 2.11. */
+  private static final int DUPLICATE_IN_PROGRESS = 10158;
+
+  /** The pauses between these attempts double from 1 ms, which makes two seconds in all. */
+  private static final int MAX_ATTEMPTS = 12;
+
   private final Connection connection;
   private final JetStream stream;
   private final String subject;
   private final Optional<Written> written;
+
+  /** Empty if this account may only publish, or no stream covered the subject. */
+  private final Optional<String> streamName;
+
+  private boolean mayReadStreamInfo = true;
 
   /**
    * @param properties of the NATS client, such as {@code servers}
@@ -61,21 +77,26 @@ final class NatsSink implements Sink {
         Nats.connect(
             new Options.Builder(all).noReconnect().errorListener(new ErrorListener() {}).build());
     this.stream = connection.jetStream();
-    this.written = newest();
+    this.streamName = findStream();
+    this.written = streamName.isPresent() ? newest(streamName.get()) : Optional.empty();
+  }
+
+  private Optional<String> findStream() {
+    try {
+      return connection.jetStreamManagement().getStreamNames(subject).stream().findFirst();
+    } catch (IOException | JetStreamApiException | IllegalStateException unknown) {
+      return Optional.empty();
+    }
   }
 
   /**
    * Reads the newest messages without their data. Empty if this account may only publish; after a
    * lost connection the next write fails, too.
    */
-  private Optional<Written> newest() throws InterruptedException {
+  private Optional<Written> newest(String name) throws InterruptedException {
     try {
       JetStreamManagement streams = connection.jetStreamManagement();
-      List<String> names = streams.getStreamNames(subject);
-      if (names.isEmpty()) {
-        return Optional.empty();
-      }
-      long last = streams.getLastMessage(names.getFirst(), subject).getSeq();
+      long last = streams.getLastMessage(name, subject).getSeq();
       ConsumerConfiguration newest =
           ConsumerConfiguration.builder()
               .deliverPolicy(DeliverPolicy.ByStartSequence)
@@ -85,7 +106,7 @@ final class NatsSink implements Sink {
       JetStreamSubscription messages =
           stream.subscribe(
               subject,
-              PushSubscribeOptions.builder().stream(names.getFirst())
+              PushSubscribeOptions.builder().stream(name)
                   .ordered(true)
                   .configuration(newest)
                   .build());
@@ -127,6 +148,29 @@ final class NatsSink implements Sink {
   @Override
   public void write(List<Delivery> transactions, Written after)
       throws IOException, JetStreamApiException, InterruptedException {
+    int stored = transactions.size() > 1 && hasOneReplica() ? publishChain(transactions) : 0;
+    for (Delivery each : transactions.subList(stored, transactions.size())) {
+      publish(each);
+    }
+  }
+
+  /** Asks for every batch, because an operator can add replicas at any time. */
+  private boolean hasOneReplica() {
+    if (streamName.isEmpty() || !mayReadStreamInfo) {
+      return false;
+    }
+    try {
+      StreamInfo info = connection.jetStreamManagement().getStreamInfo(streamName.get());
+      return info.getConfiguration().getReplicas() == 1;
+    } catch (IOException | JetStreamApiException unknown) {
+      // A request that the account may not make ends with a timeout, so it is not repeated.
+      mayReadStreamInfo = false;
+      return false;
+    }
+  }
+
+  /** Sends all messages without waiting, and returns how many of the first ones were stored. */
+  private int publishChain(List<Delivery> transactions) throws IOException, InterruptedException {
     List<CompletableFuture<PublishAck>> answers = new ArrayList<>();
     Optional<Delivery> before = Optional.empty();
     for (Delivery each : transactions) {
@@ -140,9 +184,40 @@ final class NatsSink implements Sink {
     while (kept < answers.size() && isKept(answers.get(kept))) {
       kept++;
     }
-    for (Delivery each : transactions.subList(kept, transactions.size())) {
-      stream.publish(subject, headers(each), each.bytes());
+    return kept;
+  }
+
+  /**
+   * Returns when the stream has stored the message. Another node may be writing the same
+   * transaction at this moment, and the server cannot confirm it until that copy is replicated.
+   */
+  private void publish(Delivery transaction)
+      throws IOException, JetStreamApiException, InterruptedException {
+    for (int attempt = 1; !tryPublish(transaction); attempt++) {
+      if (attempt == MAX_ATTEMPTS) {
+        throw new IOException(
+            "the stream knows the ID of transaction "
+                + transaction.hash()
+                + " but has not stored it; it accepts the ID again after its duplicate window");
+      }
+      TimeUnit.MILLISECONDS.sleep(1L << (attempt - 1));
     }
+  }
+
+  private boolean tryPublish(Delivery transaction) throws IOException, JetStreamApiException {
+    try {
+      return isStored(stream.publish(subject, headers(transaction), transaction.bytes()));
+    } catch (JetStreamApiException refusal) {
+      if (refusal.getApiErrorCode() == DUPLICATE_IN_PROGRESS) {
+        return false;
+      }
+      throw refusal;
+    }
+  }
+
+  /** Version 2.10 reports a duplicate with sequence 0 if it has seen the ID but stored nothing. */
+  private static boolean isStored(PublishAck acknowledgement) {
+    return acknowledgement.getSeqno() > 0;
   }
 
   private static Headers headers(Delivery transaction) {
@@ -158,8 +233,7 @@ final class NatsSink implements Sink {
   private static boolean isKept(CompletableFuture<PublishAck> answer)
       throws IOException, InterruptedException {
     try {
-      answer.get(ANSWER.toSeconds(), TimeUnit.SECONDS);
-      return true;
+      return isStored(answer.get(ANSWER.toSeconds(), TimeUnit.SECONDS));
     } catch (ExecutionException refused) {
       for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
         if (cause instanceof JetStreamApiException refusal

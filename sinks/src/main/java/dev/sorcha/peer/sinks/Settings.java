@@ -74,7 +74,7 @@ record Settings(
       URI target = require(url, "webhook.url", "a URL");
       Optional<byte[]> key = key();
       Map<String, String> all = headers == null ? Map.of() : headers;
-      return () -> new WebhookSink(target, all, key);
+      return () -> new WebhookSink(target, all, key, WebhookSink.TIMEOUT);
     }
 
     private Optional<byte[]> key() throws ConfigException {

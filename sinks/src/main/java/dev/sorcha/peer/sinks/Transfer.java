@@ -7,12 +7,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +24,6 @@ final class Transfer {
   private static final long FIRST_PAUSE_MILLIS = 250;
   private static final long LONGEST_PAUSE_MILLIS = 30_000;
   private static final Duration REPORTS = Duration.ofMinutes(1);
-  private static final long LAST_ANSWER_SECONDS = 10;
 
   private final NamedSubscriber subscriber;
   private final OptionalLong after;
@@ -35,7 +31,6 @@ final class Transfer {
 
   private volatile boolean stopping;
   private volatile long acknowledged;
-  private CompletableFuture<Void> acknowledgement = CompletableFuture.completedFuture(null);
   private Written written = Written.NONE;
   private int failures;
   private long failingSince;
@@ -52,7 +47,7 @@ final class Transfer {
   }
 
   /**
-   * Runs until {@link #stop}.
+   * Runs until {@link #stop}. Closing the client then sends the last acknowledgement.
    *
    * @throws PeerException if the node refuses to deliver
    */
@@ -72,7 +67,6 @@ final class Transfer {
         pause("the sink failed", failure);
       }
     }
-    awaitAcknowledgement();
   }
 
   /** Ends {@link #run} after the transactions that are being written. */
@@ -115,10 +109,9 @@ final class Transfer {
   }
 
   private void acknowledge(long sequence, Inbox inbox) {
-    acknowledgement =
+    var _ =
         subscriber
             .acknowledge(sequence)
-            .toCompletableFuture()
             .whenComplete(
                 (none, failure) -> {
                   Throwable refusal =
@@ -129,14 +122,6 @@ final class Transfer {
                     inbox.fail(refusal);
                   }
                 });
-  }
-
-  private void awaitAcknowledgement() throws InterruptedException {
-    try {
-      acknowledgement.get(LAST_ANSWER_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException silent) {
-      LOG.warn("the node has no acknowledgement of the last transactions, and sends them again");
-    }
   }
 
   private void pause(String what, Exception failure) throws InterruptedException {

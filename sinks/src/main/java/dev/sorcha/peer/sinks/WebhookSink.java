@@ -16,6 +16,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -26,9 +30,12 @@ import javax.crypto.spec.SecretKeySpec;
 final class WebhookSink implements Sink {
 
   private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final Duration ANSWER = Duration.ofSeconds(30);
 
-  private final HttpClient client = HttpClient.newBuilder().connectTimeout(CONNECT).build();
+  /** Time for a request and its whole response. */
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final HttpClient client;
+  private final Duration timeout;
   private final URI url;
   private final Map<String, String> headers;
   private final Optional<Mac> signer;
@@ -37,8 +44,16 @@ final class WebhookSink implements Sink {
    * @param headers of each request
    * @param key signs the requests; empty for no signature
    */
-  WebhookSink(URI url, Map<String, String> headers, Optional<byte[]> key)
+  WebhookSink(URI url, Map<String, String> headers, Optional<byte[]> key, Duration timeout)
       throws GeneralSecurityException {
+    // Without TLS, HTTP/2 is negotiated by an Upgrade header. Some servers refuse such a request,
+    // and others accept it but drop its body.
+    HttpClient.Version version =
+        "https".equalsIgnoreCase(url.getScheme())
+            ? HttpClient.Version.HTTP_2
+            : HttpClient.Version.HTTP_1_1;
+    this.client = HttpClient.newBuilder().version(version).connectTimeout(CONNECT).build();
+    this.timeout = timeout;
     this.url = url;
     this.headers = headers;
     if (key.isPresent()) {
@@ -59,19 +74,42 @@ final class WebhookSink implements Sink {
   public void write(List<Delivery> transactions, Written after)
       throws IOException, InterruptedException {
     for (Delivery each : transactions) {
-      HttpResponse<Void> answer = client.send(request(each), BodyHandlers.discarding());
-      if (answer.statusCode() / 100 != 2) {
+      int status = post(each);
+      if (status / 100 != 2) {
         throw new IOException(
-            url + " answered transaction " + each.hash() + " with status " + answer.statusCode());
+            receiver() + " answered transaction " + each.hash() + " with status " + status);
       }
     }
+  }
+
+  /** The timeout of a request would end with the response's headers, so this waits by itself. */
+  private int post(Delivery transaction) throws IOException, InterruptedException {
+    CompletableFuture<HttpResponse<Void>> response =
+        client.sendAsync(request(transaction), BodyHandlers.discarding());
+    try {
+      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+    } catch (TimeoutException slow) {
+      throw new IOException(
+          "%s sent no complete response to transaction %s within %d s"
+              .formatted(receiver(), transaction.hash(), timeout.toSeconds()),
+          slow);
+    } catch (ExecutionException failed) {
+      throw new IOException(
+          "the request to " + receiver() + " failed: " + failed.getCause(), failed.getCause());
+    } finally {
+      response.cancel(true);
+    }
+  }
+
+  /** Names the receiver in the log. The other parts of a URL may contain secrets. */
+  private String receiver() {
+    return url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
   }
 
   private HttpRequest request(Delivery transaction) {
     String time = Long.toString(System.currentTimeMillis() / 1_000);
     HttpRequest.Builder request =
         HttpRequest.newBuilder(url)
-            .timeout(ANSWER)
             .header("Content-Type", "application/octet-stream")
             .header("webhook-id", transaction.hash())
             .header("webhook-timestamp", time)

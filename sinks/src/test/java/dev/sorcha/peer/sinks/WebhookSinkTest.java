@@ -1,0 +1,67 @@
+package dev.sorcha.peer.sinks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The webhook sink and receivers that are not well-behaved. */
+@Timeout(60)
+final class WebhookSinkTest {
+
+  private static void post(Duration timeout, HttpHandler receiver) throws Exception {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", receiver);
+    server.start();
+    URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/?key=secret");
+    try (Sink sink = new WebhookSink(url, Map.of(), Optional.empty(), timeout)) {
+      sink.write(Deliveries.orders(2), Written.NONE);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void receiverThatDropsTheBodyOfAnUpgradeRequestGetsAllBytes() throws Exception {
+    List<String> bodies = new CopyOnWriteArrayList<>();
+
+    post(
+        WebhookSink.TIMEOUT,
+        exchange -> {
+          String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+          bodies.add(exchange.getRequestHeaders().containsKey("Upgrade") ? "" : body);
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+
+    assertThat(bodies).containsExactly("order 1", "order 2");
+  }
+
+  @Test
+  void responseWithoutAnEndFailsTheWrite() {
+    HttpHandler stalling =
+        exchange -> {
+          exchange.sendResponseHeaders(200, 2);
+          exchange.getResponseBody().write('o');
+          exchange.getResponseBody().flush();
+        };
+
+    assertThatIOException()
+        .isThrownBy(() -> post(Duration.ofSeconds(1), stalling))
+        .withMessageContaining("no complete response")
+        .withMessageNotContaining("secret");
+  }
+}
