@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,7 +11,8 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +34,7 @@ final class Api {
   private static final Duration CONNECT = Duration.ofSeconds(5);
 
   /** The node answers within 30 seconds. */
-  private static final Duration ANSWER = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final long FIRST_PAUSE_MILLIS = 100;
   private static final long LONGEST_PAUSE_MILLIS = 5_000;
@@ -40,6 +42,7 @@ final class Api {
   private final Access.Source source;
   private final Optional<SSLContext> authorities;
   private final Duration patience;
+  private final Duration timeout;
   private final Executor threads;
 
   /** Where the node was last; null after it did not answer. */
@@ -51,12 +54,19 @@ final class Api {
   /**
    * @param authorities for a node with TLS; empty for those of the Java runtime
    * @param patience longest time for which a request is tried again
+   * @param timeout longest wait for the headers of a response, and for each part of its body
    * @param threads for everything that follows an answer
    */
-  Api(Access.Source source, Optional<SSLContext> authorities, Duration patience, Executor threads) {
+  Api(
+      Access.Source source,
+      Optional<SSLContext> authorities,
+      Duration patience,
+      Duration timeout,
+      Executor threads) {
     this.source = source;
     this.authorities = authorities;
     this.patience = patience;
+    this.timeout = timeout;
     this.threads = threads;
   }
 
@@ -81,13 +91,12 @@ final class Api {
   }
 
   CompletableFuture<byte[]> get(String path) {
-    return send("GET", path, BodyPublishers.noBody(), BodyHandlers.ofByteArray(), body -> body);
+    return send("GET", path, BodyPublishers.noBody(), this::wholeBody, body -> body);
   }
 
   /** Returns deliveries in the node's binary form. */
   CompletableFuture<List<Delivery>> page(String path) {
-    return send(
-        "GET", path, BodyPublishers.noBody(), BodyHandlers.ofByteArray(), PageSource::parse);
+    return send("GET", path, BodyPublishers.noBody(), this::wholeBody, PageSource::parse);
   }
 
   /** Sends a document or a transaction, and returns the document of the answer. */
@@ -96,13 +105,22 @@ final class Api {
         "POST",
         path,
         BodyPublishers.ofByteArray(body),
-        BodyHandlers.ofByteArray(),
+        this::wholeBody,
         answer -> Json.parse(text(answer)));
   }
 
   /** Opens an answer without an end. */
   CompletableFuture<InputStream> open(String path) {
-    return send("GET", path, BodyPublishers.noBody(), BodyHandlers.ofInputStream(), body -> body);
+    BodyHandler<InputStream> handler =
+        response ->
+            response.statusCode() / 100 == 2
+                ? BodySubscribers.ofInputStream()
+                : BodySubscribers.mapping(wholeBody(response), ByteArrayInputStream::new);
+    return send("GET", path, BodyPublishers.noBody(), handler, body -> body);
+  }
+
+  private BodySubscriber<byte[]> wholeBody(HttpResponse.ResponseInfo response) {
+    return new TimedBody(timeout);
   }
 
   /** Repeats a request until its outcome is known, or the patience is over. */
@@ -156,7 +174,7 @@ final class Api {
         node = known.api().toString();
         request =
             HttpRequest.newBuilder(URI.create(node.replaceFirst("/$", "") + path))
-                .timeout(ANSWER)
+                .timeout(timeout)
                 .header("Authorization", "Bearer " + known.token())
                 .method(method, body)
                 .build();

@@ -1,10 +1,18 @@
 package dev.sorcha.peer.client;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamedSubscriber {
 
+  private static final Logger LOG = System.getLogger(PeerClient.class.getName());
+
   private final PeerClient client;
   private final Api api;
   private final String name;
@@ -20,7 +30,13 @@ public final class NamedSubscriber {
   /** The acknowledgement to be sent next; null if there is none. */
   private @Nullable Acknowledgement next;
 
-  private boolean sending;
+  /** The acknowledgement that is on its way; null if there is none. */
+  private @Nullable Acknowledgement sending;
+
+  /** Completes after all earlier acknowledgements. */
+  private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
+
+  private boolean closed;
 
   private static final class Acknowledgement {
     private final CompletableFuture<Void> written = new CompletableFuture<>();
@@ -59,7 +75,7 @@ public final class NamedSubscriber {
 
   /**
    * Acknowledges a delivery and all before it. Many calls become few requests, so a consumer may
-   * acknowledge each delivery.
+   * acknowledge each delivery. {@link PeerClient#close} waits for them.
    *
    * @return completes when the node has the cursor on its disk. Fails with {@link
    *     PeerException.NotSent} if the node restarted meanwhile: it sends the delivery again.
@@ -67,8 +83,12 @@ public final class NamedSubscriber {
   public CompletionStage<Void> acknowledge(long sequence) {
     Acknowledgement mine;
     synchronized (this) {
+      if (closed) {
+        return CompletableFuture.failedStage(new IllegalStateException("the client is closed"));
+      }
       if (next == null) {
         next = new Acknowledgement();
+        newest = next.written;
       }
       mine = next;
       mine.sequence = Math.max(mine.sequence, sequence);
@@ -77,14 +97,43 @@ public final class NamedSubscriber {
     return mine.written.minimalCompletionStage();
   }
 
+  /** Waits until the node has answered every acknowledgement made so far. */
+  void awaitAcknowledgements(long deadlineNanos) throws InterruptedException {
+    CountDownLatch answered = new CountDownLatch(1);
+    synchronized (this) {
+      var unused = newest.whenComplete((none, failure) -> answered.countDown());
+    }
+    // The caller abandons what is still open.
+    var unused = answered.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Fails the acknowledgements that the node has not answered, and refuses further ones. */
+  void abandon() {
+    List<Acknowledgement> open;
+    synchronized (this) {
+      closed = true;
+      open = Stream.of(sending, next).filter(Objects::nonNull).toList();
+      next = null;
+    }
+    if (!open.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "the node did not confirm the last acknowledgements of {0} and may deliver them again",
+          name);
+    }
+    for (Acknowledgement each : open) {
+      each.written.completeExceptionally(new CancellationException("the client closed"));
+    }
+  }
+
   private void send() {
     Acknowledgement sent;
     synchronized (this) {
       sent = next;
-      if (sending || sent == null) {
+      if (sending != null || sent == null) {
         return;
       }
-      sending = true;
+      sending = sent;
       next = null;
     }
     byte[] body = ("{\"sequence\":" + sent.sequence + "}").getBytes(StandardCharsets.US_ASCII);
@@ -93,7 +142,7 @@ public final class NamedSubscriber {
             .whenComplete(
                 (answer, failure) -> {
                   synchronized (this) {
-                    sending = false;
+                    sending = null;
                   }
                   send();
                   if (failure == null) {

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerClient implements AutoCloseable {
 
-  /** For submissions that are on their way when the client closes. */
+  /** Time for the work that is under way when the client closes. */
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(10);
 
   private final ExecutorService threads;
@@ -38,7 +39,7 @@ public final class PeerClient implements AutoCloseable {
   private final Submissions submissions;
   private final Map<String, NamedSubscriber> subscribers = new ConcurrentHashMap<>();
   private final Set<Reading> readings = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
+  private final AtomicBoolean closed = new AtomicBoolean();
 
   private PeerClient(Access.Source source, Optional<SSLContext> authorities, Duration patience) {
     this.threads =
@@ -48,7 +49,7 @@ public final class PeerClient implements AutoCloseable {
               thread.setDaemon(true);
               return thread;
             });
-    this.api = new Api(source, authorities, patience, threads);
+    this.api = new Api(source, authorities, patience, Api.TIMEOUT, threads);
     this.submissions = new Submissions(api);
   }
 
@@ -95,7 +96,8 @@ public final class PeerClient implements AutoCloseable {
    * comes. An application that saves the {@link Delivery#sequence} of the last handled delivery
    * misses nothing across restarts. The publisher has no end. It fails with {@link
    * PeerException.CursorTooOld} if the node has deleted later transactions; a {@linkplain
-   * #subscriber named subscriber} prevents that.
+   * #subscriber named subscriber} prevents that. If {@code onNext} throws, the subscription ends
+   * with {@code onError}.
    *
    * @param cursor last sequence that the application has handled; 0 for the beginning
    */
@@ -128,7 +130,7 @@ public final class PeerClient implements AutoCloseable {
     return subscriber -> {
       Reading reading = new Reading(api, subscriber, name, cursor);
       readings.add(reading);
-      if (closed) {
+      if (closed.get()) {
         throw new IllegalStateException("the client is closed");
       }
       threads.execute(
@@ -142,17 +144,31 @@ public final class PeerClient implements AutoCloseable {
     };
   }
 
-  /** Waits up to ten seconds for submissions on their way, and completes all subscriptions. */
+  /**
+   * Completes all subscriptions. Waits up to ten seconds in all for deliveries that are being
+   * handled, and for acknowledgements and submissions on their way. Those that are still open then
+   * fail with a {@link java.util.concurrent.CancellationException}.
+   */
   @Override
   public void close() {
-    closed = true;
+    if (closed.getAndSet(true)) {
+      return;
+    }
+    long deadlineNanos = System.nanoTime() + LAST_ANSWERS.toNanos();
     readings.forEach(Reading::close);
     try {
-      submissions.close(LAST_ANSWERS);
+      for (Reading reading : readings) {
+        reading.awaitHandler(deadlineNanos);
+      }
+      submissions.awaitAnswers(deadlineNanos);
+      for (NamedSubscriber subscriber : subscribers.values()) {
+        subscriber.awaitAcknowledgements(deadlineNanos);
+      }
     } catch (InterruptedException hurried) {
       Thread.currentThread().interrupt();
     }
     submissions.abandon();
+    subscribers.values().forEach(NamedSubscriber::abandon);
     threads.shutdown();
   }
 

@@ -2,8 +2,10 @@ package dev.sorcha.peer.client;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,9 @@ final class Reading implements Flow.Subscription, Runnable {
   /** Name under which the node keeps the cursor; empty if it is kept here. */
   private final Optional<String> name;
 
-  /** Last sequence told, or where to begin; -1 for the next transaction. */
+  /**
+   * Last sequence that the subscriber has handled, or where to begin; -1 for the next transaction.
+   */
   private long cursor;
 
   /** Whether the node is older than pages of deliveries. */
@@ -32,6 +36,9 @@ final class Reading implements Flow.Subscription, Runnable {
   private @Nullable IllegalArgumentException mistake;
   private @Nullable Source source;
   private int failures;
+
+  /** The thread that is in {@code onNext}; null between deliveries. */
+  private @Nullable Thread handler;
 
   Reading(
       Api api, Flow.Subscriber<? super Delivery> subscriber, Optional<String> name, long cursor) {
@@ -91,25 +98,68 @@ final class Reading implements Flow.Subscription, Runnable {
     }
   }
 
-  /** Reads until the subscription ends or the stream breaks. */
+  /**
+   * Reads until the subscription ends or the stream breaks. Only failures of the source are
+   * retried. An exception of the subscriber ends the subscription, whatever its type.
+   */
   private void read() {
-    try (Source opened = open()) {
-      for (long wanted = awaitDemand(); wanted > 0; wanted = awaitDemand()) {
-        for (Delivery delivery : opened.next(wanted)) {
-          if (isCancelled()) {
-            return;
-          }
-          took();
-          cursor = delivery.sequence();
-          subscriber.onNext(delivery);
-        }
-        failures = 0;
-      }
+    Source opened;
+    try {
+      opened = open();
     } catch (PeerException refusal) {
-      if (isClosed()) {
+      recover(refusal);
+      return;
+    }
+    Optional<PeerException> broken;
+    try (opened) {
+      broken = forward(opened);
+    }
+    broken.ifPresent(this::recover);
+  }
+
+  /** Returns the failure of the source, or nothing if the subscription has ended. */
+  private Optional<PeerException> forward(Source opened) {
+    for (long wanted = awaitDemand(); wanted > 0; wanted = awaitDemand()) {
+      List<Delivery> deliveries;
+      try {
+        deliveries = opened.next(wanted);
+      } catch (PeerException refusal) {
+        return Optional.of(refusal);
+      }
+      deliveries.forEach(this::deliver);
+      failures = 0;
+    }
+    return Optional.empty();
+  }
+
+  /** Calls the subscriber unless the subscription has ended, and then moves the cursor. */
+  private void deliver(Delivery delivery) {
+    synchronized (this) {
+      if (closed) {
         return;
       }
-      recover(refusal);
+      if (demand != Long.MAX_VALUE) {
+        demand--;
+      }
+      handler = Thread.currentThread();
+    }
+    try {
+      subscriber.onNext(delivery);
+      cursor = delivery.sequence();
+    } finally {
+      synchronized (this) {
+        handler = null;
+        notifyAll();
+      }
+    }
+  }
+
+  /** Waits until the subscriber has handled its current delivery, unless it is the caller. */
+  synchronized void awaitHandler(long deadlineNanos) throws InterruptedException {
+    for (long left = deadlineNanos - System.nanoTime();
+        handler != null && !handler.equals(Thread.currentThread()) && left > 0;
+        left = deadlineNanos - System.nanoTime()) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
     }
   }
 
@@ -135,6 +185,9 @@ final class Reading implements Flow.Subscription, Runnable {
   }
 
   private void recover(PeerException refusal) {
+    if (isClosed()) {
+      return;
+    }
     if (refusal instanceof PeerException.SubscriberSuspended && name.isPresent()) {
       resume(name.get(), refusal);
       return;
@@ -193,12 +246,6 @@ final class Reading implements Flow.Subscription, Runnable {
       }
     } catch (InterruptedException hurried) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private synchronized void took() {
-    if (demand != Long.MAX_VALUE) {
-      demand--;
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.client;
 
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -225,8 +224,7 @@ final class Submissions {
   }
 
   /** Refuses further submissions, and waits for those on their way. */
-  void close(Duration atMost) throws InterruptedException {
-    long deadline = System.nanoTime() + atMost.toNanos();
+  void awaitAnswers(long deadline) throws InterruptedException {
     synchronized (this) {
       closed = true;
       notifyAll();
@@ -242,6 +240,7 @@ final class Submissions {
   void abandon() {
     List<Waiting> left;
     synchronized (this) {
+      closed = true;
       paused = true;
       left = List.copyOf(queue);
       queue.clear();

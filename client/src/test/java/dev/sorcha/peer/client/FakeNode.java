@@ -53,9 +53,11 @@ final class FakeNode implements AutoCloseable {
   }
 
   PeerClient.Builder client() {
-    return PeerClient.builder()
-        .api(URI.create("http://127.0.0.1:" + server.getAddress().getPort()))
-        .token("token");
+    return PeerClient.builder().api(address()).token("token");
+  }
+
+  URI address() {
+    return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
   @Override

@@ -33,8 +33,13 @@ final class BoundedHttp implements AutoCloseable {
   record Answer(int status, ByteBuffer body) {}
 
   BoundedHttp(HttpClient.Builder builder, int mostBytes) {
+    // Some servers refuse the Upgrade header by which the client would ask for HTTP/2.
     this.client =
-        builder.connectTimeout(PATIENCE).followRedirects(HttpClient.Redirect.NEVER).build();
+        builder
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(PATIENCE)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .build();
     this.mostBytes = mostBytes;
   }
 

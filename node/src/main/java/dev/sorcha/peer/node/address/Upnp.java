@@ -100,10 +100,7 @@ final class Upnp implements PortProtocol {
 
   private BoundedHttp http() {
     return new BoundedHttp(
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .localAddress(gateway.local()),
+        HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).localAddress(gateway.local()),
         MOST_BYTES);
   }
 
