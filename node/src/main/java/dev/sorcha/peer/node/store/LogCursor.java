@@ -67,6 +67,11 @@ final class LogCursor {
     return Objects.requireNonNull(part).read(entry());
   }
 
+  /** The stage of a large transaction's file; empty if damage has made it unknown. */
+  Optional<Long> stage() throws IOException {
+    return read().map(LogRecord::stage);
+  }
+
   /** Reads the record without its content; empty if the head is damaged. */
   Optional<LogRecord> head() throws IOException {
     return Objects.requireNonNull(part).head(entry());

@@ -102,7 +102,7 @@ final class Retention {
       sums = sums.plusId(entry, horizon.hasId(entry) ? 1 : 0);
       sums = sums.plusBody(entry, horizon.hasBody(entry) ? 1 : 0);
       if (entry.is(LogRecord.LARGE) && horizon.hasBody(entry)) {
-        at.read().ifPresent(record -> store.stages.use(record.stage()));
+        store.stages.use(at);
       }
     }
   }
@@ -155,7 +155,7 @@ final class Retention {
         // Looked up again, because compaction moves records within their file.
         LogCursor at = store.log.reads().after(entry.place() - 1);
         if (at.next() && at.entry().place() == entry.place()) {
-          at.read().ifPresent(record -> store.stages.release(record.stage()));
+          store.stages.release(at);
         }
       } catch (IOException e) {
         log.error("cannot read the log: {}; check the disk", e.toString());

@@ -89,9 +89,15 @@ final class Segment implements LogPart {
     return open(file, first, Disk.REAL, false);
   }
 
-  /** Creates an empty segment in a new file, whose name survives a power cut. */
+  /**
+   * Creates an empty segment, whose name survives a power cut. It takes over the empty file of an
+   * attempt that failed.
+   */
   static Segment create(Path file, long first, Disk disk) throws IOException {
-    DiskFiles.force(DiskFiles.folderOf(DiskFiles.create(file)));
+    if (Files.notExists(file) || Files.size(file) > 0) {
+      DiskFiles.create(file);
+    }
+    DiskFiles.force(DiskFiles.folderOf(file));
     return new Segment(file, disk, open(file), new OpenIndex(first), 0);
   }
 

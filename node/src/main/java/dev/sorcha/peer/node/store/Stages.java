@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -37,8 +36,8 @@ final class Stages {
   /** The written chunks of each stage, by place. */
   private final Map<Long, Map<Integer, Written>> written = new HashMap<>();
 
-  /** Stages of transactions. */
-  private final Set<Long> used = new HashSet<>();
+  /** The number of records that name each stage. Earlier versions could give two the same one. */
+  private final Map<Long, Integer> used = new HashMap<>();
 
   private long last;
 
@@ -124,14 +123,25 @@ final class Stages {
     isUntidy = true;
   }
 
-  /** Assigns a file to a transaction. */
+  /** Assigns a file to a transaction. Its number is not given again, even if the file is lost. */
   synchronized void use(long stage) {
-    used.add(stage);
+    used.merge(stage, 1, Integer::sum);
+    last = Math.max(last, stage);
+  }
+
+  /** Assigns a file to the large transaction at a cursor. */
+  void use(LogCursor at) throws IOException {
+    at.stage().ifPresent(this::use);
+  }
+
+  /** Called when the large transaction at a cursor was pruned. */
+  void release(LogCursor at) throws IOException {
+    at.stage().ifPresent(this::release);
   }
 
   /** Called when the body of a transaction was pruned. */
   synchronized void release(long stage) {
-    used.remove(stage);
+    used.computeIfPresent(stage, (_, records) -> records > 1 ? records - 1 : null);
     isUntidy = true;
   }
 
@@ -149,7 +159,7 @@ final class Stages {
     try {
       Set<Long> unneeded = files.present();
       synchronized (this) {
-        unneeded.removeIf(stage -> used.contains(stage) || written.containsKey(stage));
+        unneeded.removeIf(stage -> used.containsKey(stage) || written.containsKey(stage));
       }
       for (long stage : unneeded) {
         Files.deleteIfExists(files.file(stage));

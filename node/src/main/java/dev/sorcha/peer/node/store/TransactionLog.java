@@ -196,6 +196,9 @@ final class TransactionLog implements AutoCloseable {
   void recover() throws IOException {
     if (open != null) {
       use(open.reopened(flushed));
+    } else {
+      // The next record begins a segment, which needs this to work.
+      DiskFiles.force(folder);
     }
   }
 

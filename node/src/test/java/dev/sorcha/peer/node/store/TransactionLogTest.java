@@ -289,6 +289,17 @@ final class TransactionLogTest {
   }
 
   @Test
+  void emptyFileOfAFailedAttemptDoesNotStopTheLog() throws Exception {
+    try (TransactionLog log = open()) {
+      Files.createFile(folder.resolve(Segment.name(1)));
+
+      fill(log, 1, 5);
+
+      assertThat(intact(log, 5)).isEqualTo(5);
+    }
+  }
+
+  @Test
   void failedFlushUndoesItsGroup() throws Exception {
     AtomicInteger failures = new AtomicInteger();
     Segment.Disk disk =
