@@ -142,9 +142,9 @@ final class DiskRoom {
     return low;
   }
 
-  /** Bytes to free while space is low. */
-  long wantedBytes() {
-    return 2 * latest.neededBytes() + missingBytes();
+  /** Bytes that must be freed before the node accepts transactions again; 0 if there is room. */
+  long shortfallBytes() {
+    return Math.max(0, latest.neededBytes() + missingBytes() - latest.freeBytes());
   }
 
   /** Whether the last check found too little space for a commit. */

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.store;
 
 import dev.sorcha.peer.core.model.TxId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -30,7 +31,8 @@ final class Horizon {
    * @param ids up to here neither IDs nor bodies are stored
    * @param own up to here no own bodies are stored
    * @param peers up to here no bodies of peers are stored
-   * @param kept ranges whose bodies are kept as long as own ones: those of the latest partitions
+   * @param kept ranges whose bodies are kept as long as own ones: those of the latest partitions,
+   *     in order. The range of a partition that goes on has no end
    */
   record Marks(long ids, long own, long peers, List<Range> kept) {
 
@@ -45,12 +47,36 @@ final class Horizon {
       if (entry.is(LogRecord.OWN)) {
         return true;
       }
-      for (Range range : kept) {
-        if (range.has(entry.place())) {
-          return true;
+      for (int i = kept.size() - 1; i >= 0; i--) {
+        if (entry.place() > kept.get(i).after()) {
+          return kept.get(i).has(entry.place());
         }
       }
       return false;
+    }
+
+    boolean isInPartition() {
+      return !kept.isEmpty() && kept.getLast().through() == Long.MAX_VALUE;
+    }
+
+    /** These marks with a partition that begins after a place. */
+    Marks withPartitionBegun(long after) {
+      List<Range> ranges = new ArrayList<>(kept);
+      ranges.add(new Range(after, Long.MAX_VALUE));
+      return new Marks(ids, own, peers, ranges);
+    }
+
+    /** These marks with the current partition, if there is one, ended at a place. */
+    Marks withPartitionEnded(long through) {
+      if (!isInPartition()) {
+        return this;
+      }
+      List<Range> ranges = new ArrayList<>(kept);
+      long after = ranges.removeLast().after();
+      if (through > after) {
+        ranges.add(new Range(after, through));
+      }
+      return new Marks(ids, own, peers, ranges);
     }
 
     boolean hasBody(SegmentEntry entry) {
@@ -90,6 +116,11 @@ final class Horizon {
 
   void spare(SegmentEntry entry) {
     spared.put(entry.id(), entry);
+  }
+
+  /** The record of a transaction that is spared. */
+  Optional<SegmentEntry> spared(TxId id) {
+    return Optional.ofNullable(spared.get(id));
   }
 
   /** Ends the exception for a transaction; returns its record if there was one. */

@@ -13,7 +13,7 @@ import java.time.Duration;
  */
 public record Keep(Duration age, long bytes, long count) {
 
-  /** Keeps everything: no clock runs for a century. */
+  /** Keeps everything. A store that has this for both kinds never prunes. */
   public static final Keep ALL = new Keep(Duration.ofDays(36_500), Long.MAX_VALUE, Long.MAX_VALUE);
 
   public Keep {

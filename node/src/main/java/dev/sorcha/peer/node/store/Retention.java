@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * <p>Pending transactions and dead letters stay. Transactions that a named subscriber has not
  * acknowledged outlive their age, and go only if their space is needed. The node then suspends the
  * subscriber, records its gap and reports it. Relaying never waits for subscribers.
+ *
+ * <p>A store that keeps {@link Keep#ALL} of both kinds is an archive and prunes nothing, even on a
+ * low disk.
  */
 final class Retention {
 
@@ -28,12 +31,16 @@ final class Retention {
   /** Most records to pass at a time: more than a group may add, so that pruning keeps up. */
   private static final int BATCH = 4_096;
 
-  /** Most suspected partitions to distinguish; beyond that, the two oldest are merged. A guess. */
-  private static final int MOST_PARTITIONS = 8;
+  /** Limit for suspected partitions whose bodies are kept for longer at a time. A guess. */
+  private static final int MAX_PARTITIONS = 256;
 
   private static final Logger log = LoggerFactory.getLogger(Retention.class);
 
-  private record Limits(Keep peers, Keep own) {}
+  private record Limits(Keep peers, Keep own) {
+    boolean isArchive() {
+      return peers.equals(Keep.ALL) && own.equals(Keep.ALL);
+    }
+  }
 
   /** The marks that a step moves. */
   private record Kind(boolean ids, boolean own, boolean peers) {
@@ -51,6 +58,7 @@ final class Retention {
 
   private final StoreParts store;
   private final Horizon horizon;
+  private final DiskRelief relief;
   private final Ages peers = new Ages();
   private final Ages own = new Ages();
 
@@ -58,7 +66,6 @@ final class Retention {
   private volatile int suspended;
   private volatile Limits limits;
   private volatile boolean partition;
-  private long partitionAfter = -1;
 
   /** Whether the last step ended before its goal. */
   private boolean isBusy;
@@ -71,13 +78,19 @@ final class Retention {
   Retention(StoreParts store) {
     this.store = store;
     this.horizon = store.horizon;
+    this.relief = new DiskRelief(store);
     this.limits = new Limits(store.config.peers(), store.config.own());
   }
 
   /** Sums what the log has, and spares pending transactions behind the marks. */
   void load() throws StoreException {
     store.file.query(this::countSuspended);
+    // A partition that was suspected when the node stopped ends with that run.
+    horizon.move(horizon.marks().withPartitionEnded(store.log.last()));
     long reached = Math.max(horizon.marks().own(), horizon.marks().peers());
+    for (Horizon.Range partition : horizon.marks().kept()) {
+      reached = Math.max(reached, partition.through());
+    }
     try {
       for (Map.Entry<Long, LogPart> part : store.log.reads().parts().entrySet()) {
         if (part.getKey() > reached
@@ -100,7 +113,7 @@ final class Retention {
         horizon.spare(entry);
       }
       sums = sums.plusId(entry, horizon.hasId(entry) ? 1 : 0);
-      sums = sums.plusBody(entry, horizon.hasBody(entry) ? 1 : 0);
+      sums = sums.plusBody(asCounted(entry), horizon.hasBody(entry) ? 1 : 0);
       if (entry.is(LogRecord.LARGE) && horizon.hasBody(entry)) {
         store.stages.use(at);
       }
@@ -134,22 +147,42 @@ final class Retention {
 
   /** Counts a new record. */
   void added(LogRecord record) {
-    sums = sums.plus(SegmentEntry.of(record, 0));
+    sums = sums.plus(asCounted(SegmentEntry.of(record, 0)));
+  }
+
+  /** A body that arrived during a partition counts towards the limits of own ones. */
+  private SegmentEntry asCounted(SegmentEntry entry) {
+    return entry.is(LogRecord.OWN) || !horizon.marks().countsAsOwn(entry)
+        ? entry
+        : new SegmentEntry(
+            entry.place(),
+            entry.id(),
+            entry.offset(),
+            entry.sizeBytes(),
+            entry.flags() | LogRecord.OWN);
   }
 
   /** Prunes released transactions that only the outbox kept. */
   void released(List<TxId> ids) {
-    for (TxId id : ids) {
-      SegmentEntry entry = horizon.drop(id).orElse(null);
-      if (entry != null && !horizon.hasBody(entry)) {
-        store.arrivals.prunedThrough(entry.place());
-        forget(entry, !entry.is(LogRecord.GONE), !horizon.hasId(entry));
-      }
+    if (ids.isEmpty()) {
+      return;
     }
+    List<SegmentEntry> pruned = new ArrayList<>();
+    for (TxId id : ids) {
+      horizon.spared(id).filter(entry -> !horizon.marks().hasBody(entry)).ifPresent(pruned::add);
+    }
+    try {
+      suspend(pruned).forEach(store.sink);
+    } catch (StoreException e) {
+      // Their cursors are refused all the same.
+      log.error("cannot suspend subscribers: {}; check the disk", e.toString());
+    }
+    ids.forEach(horizon::drop);
+    pruned.forEach(entry -> forget(entry, !entry.is(LogRecord.GONE), !horizon.hasId(entry)));
   }
 
   private void forget(SegmentEntry entry, boolean body, boolean id) {
-    sums = sums.plusBody(entry, body ? -1 : 0).plusId(entry, id ? -1 : 0);
+    sums = sums.plusBody(asCounted(entry), body ? -1 : 0).plusId(entry, id ? -1 : 0);
     if (body && entry.is(LogRecord.LARGE)) {
       try {
         // Looked up again, because compaction moves records within their file.
@@ -184,15 +217,19 @@ final class Retention {
 
   private void step() throws IOException, StoreException {
     Limits keep = limits;
+    if (keep.isArchive()) {
+      return;
+    }
     long now = store.nanos.getAsLong();
     long peersExpired = peers.expiredThrough(keep.peers().age(), store.log.last(), now);
     long ownExpired = own.expiredThrough(keep.own().age(), store.log.last(), now);
     lookAtPartition();
     long overRows = over(sums.ids(), store.config.maxRows(), toGoalRows);
-    long overBytes =
-        store.room.isLow()
-            ? store.room.wantedBytes()
-            : over(sums.bytes(), store.config.maxBytes(), toGoalBytes);
+    long forDisk = relief.pruneThrough();
+    if (forDisk > Kind.BODIES.from(horizon.marks())) {
+      pass(Kind.BODIES, forDisk, 1, _ -> 0);
+    }
+    long overBytes = over(sums.bytes(), store.config.maxBytes(), toGoalBytes);
     toGoalRows = overRows > 0 && pass(Kind.IDS, Long.MAX_VALUE, overRows, _ -> 1);
     toGoalBytes =
         overRows == 0
@@ -252,7 +289,7 @@ final class Retention {
         amount += weight.applyAsLong(entry);
       }
     }
-    List<Input.Suspended> gaps = pruned.isEmpty() ? List.of() : suspend(pruned.getLast().place());
+    List<Input.Suspended> gaps = suspend(pruned);
     pruned.forEach(entry -> forget(entry, horizon.hasBody(entry), kind.ids()));
     horizon.move(
         marks.through(
@@ -262,7 +299,17 @@ final class Retention {
   }
 
   /** Runs before the marks move, so that no reader skips transactions without learning of it. */
-  private List<Input.Suspended> suspend(long through) throws StoreException {
+  private List<Input.Suspended> suspend(List<SegmentEntry> pruned) throws StoreException {
+    // A returned body has a place in the log, but it is no delivery that a reader could miss.
+    long through =
+        pruned.stream()
+            .filter(entry -> !entry.is(LogRecord.RETURNED))
+            .mapToLong(SegmentEntry::place)
+            .max()
+            .orElse(0);
+    if (through == 0) {
+      return List.of();
+    }
     store.arrivals.prunedThrough(through);
     List<Input.Suspended> gaps = new ArrayList<>();
     if (store.file.query(on -> SubscriberRows.isAnyBehind(on, through))) {
@@ -272,20 +319,15 @@ final class Retention {
     return gaps;
   }
 
+  /**
+   * Records a partition in the marks as soon as it begins, so that a restart does not forget it.
+   */
   private void lookAtPartition() {
-    if (partition && partitionAfter < 0) {
-      partitionAfter = store.log.last();
-    } else if (!partition && partitionAfter >= 0) {
-      Horizon.Marks marks = horizon.marks();
-      List<Horizon.Range> kept = new ArrayList<>(marks.kept());
-      if (store.log.last() > partitionAfter) {
-        kept.add(new Horizon.Range(partitionAfter, store.log.last()));
-      }
-      if (kept.size() > MOST_PARTITIONS) {
-        kept.addFirst(new Horizon.Range(kept.removeFirst().after(), kept.removeFirst().through()));
-      }
-      horizon.move(new Horizon.Marks(marks.ids(), marks.own(), marks.peers(), kept));
-      partitionAfter = -1;
+    Horizon.Marks marks = horizon.marks();
+    if (!partition && marks.isInPartition()) {
+      horizon.move(marks.withPartitionEnded(store.log.last()));
+    } else if (partition && !marks.isInPartition() && marks.kept().size() < MAX_PARTITIONS) {
+      horizon.move(marks.withPartitionBegun(store.log.last()));
     }
   }
 }

@@ -180,6 +180,70 @@ final class RetentionTest {
   }
 
   @Test
+  void restartDuringAPartitionKeepsItsBodiesForAWeek() throws Exception {
+    try (OpenStore open = open(StoreConfig.DEFAULT)) {
+      open.store.partition(true);
+      passes(open, Duration.ofSeconds(1));
+      open.keep(PEERS, ALICE);
+    }
+    try (OpenStore open = open(StoreConfig.DEFAULT)) {
+      Transaction after = transaction("after");
+      open.keep(after, ALICE);
+      passes(open, HOUR.multipliedBy(2));
+
+      awaitPruned(open, after);
+      assertThat(has(open, PEERS)).isTrue();
+    }
+  }
+
+  @Test
+  void bodiesOfAPartitionDoNotDisplaceLaterOnes() throws Exception {
+    try (OpenStore open = open(StoreConfig.DEFAULT.withPeers(new Keep(HOUR, 1 << 20, 3)))) {
+      open.store.partition(true);
+      passes(open, Duration.ofSeconds(1));
+      for (int i = 0; i < 10; i++) {
+        open.keep(body(i), ALICE);
+      }
+      open.store.partition(false);
+      passes(open, Duration.ofSeconds(1));
+      open.keep(PEERS, ALICE);
+      passes(open, Duration.ofSeconds(1));
+
+      assertThat(open.store.deliveriesAfter(0, 100)).hasSize(11);
+    }
+  }
+
+  @Test
+  void pruningAReturnedBodyKeepsTheLastCursorValid() throws Exception {
+    try (OpenStore open = open(StoreConfig.DEFAULT)) {
+      for (int i = 0; i < 2; i++) {
+        open.keep(PEERS, ALICE);
+        passes(open, HOUR.plusMinutes(2));
+        awaitPruned(open, PEERS);
+      }
+
+      assertThat(open.store.lastSequence()).isEqualTo(1);
+      assertThat(open.store.firstSequence()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void pruningAReleasedEntrySuspendsTheSubscriberThatLacksIt() throws Exception {
+    try (OpenStore open = open(StoreConfig.DEFAULT)) {
+      open.accept(OWN);
+      passes(open, DAY.multipliedBy(8));
+      open.store.openSubscriber("app", 0).get();
+
+      open.store.save(new Change.Release(OWN.id()));
+      open.settle();
+
+      assertThat(has(open, OWN)).isFalse();
+      assertThat(kept(open, "app").suspended()).isTrue();
+      assertThat(kept(open, "app").gap().orElseThrow().through()).isEqualTo(1);
+    }
+  }
+
+  @Test
   void restartResetsTheAge() throws Exception {
     try (OpenStore open = open(StoreConfig.DEFAULT)) {
       open.keep(PEERS, ALICE);
