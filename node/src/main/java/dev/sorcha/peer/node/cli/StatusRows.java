@@ -171,7 +171,10 @@ final class StatusRows {
     int readers = history.path("readers").asInt(0);
     String progress =
         switch (phase) {
-          case "waiting" -> "waiting for an archive node";
+          case "waiting" ->
+              archive
+                  ? "has not compared its history with another archive node"
+                  : "waiting for an archive node";
           case "fetching" -> "fetching, " + done(history) + " % of the log is here";
           case "complete" -> "complete";
           default -> phase;
