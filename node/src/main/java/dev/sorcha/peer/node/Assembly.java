@@ -197,6 +197,7 @@ final class Assembly {
     DataDirectory directory = parts.add(DataDirectory.open(settings.dataDir()));
     InstantSource clock = NodeClock.PROCESS;
     NetworkSetup setup = NetworkSetup.of(directory.path(), settings.security(), clock);
+    PurposeFile.require(directory.path(), setup.purposes(settings));
     NodeIdentity identity = setup.identity();
     log.stage(
         "identity",

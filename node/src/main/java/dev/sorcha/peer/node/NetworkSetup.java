@@ -2,6 +2,8 @@ package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.config.Purpose;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.config.SecuritySettings.Trust;
 import dev.sorcha.peer.node.facts.Member;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The identity of a node and the rules of its network, from the configuration and the data folder.
@@ -210,5 +213,16 @@ record NetworkSetup(
     return network.isPresent() && network.get().member().readOnly()
         ? new Roles(false, false)
         : configured;
+  }
+
+  /** The purposes of this node, by its settings and its membership. */
+  Set<Purpose> purposes(NodeSettings settings) {
+    Set<Purpose> purposes = Purpose.of(settings);
+    if (network.isPresent()) {
+      purposes.add(Purpose.PRIVATE_NETWORK);
+      // A member uses its allow list only if Security.Trust says so.
+      purposes.removeIf(it -> it == Purpose.ALLOW_LIST && rules.mode() != TrustRules.Mode.LIST);
+    }
+    return purposes;
   }
 }

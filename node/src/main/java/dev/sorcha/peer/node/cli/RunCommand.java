@@ -2,17 +2,21 @@ package dev.sorcha.peer.node.cli;
 
 import dev.sorcha.peer.node.Networks;
 import dev.sorcha.peer.node.PeerNode;
+import dev.sorcha.peer.node.PurposeFile;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.config.ConfigException;
 import dev.sorcha.peer.node.config.Configuration;
 import dev.sorcha.peer.node.config.LiveConfiguration;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.config.Purpose;
 import dev.sorcha.peer.node.facts.Setting;
 import dev.sorcha.peer.node.service.Heartbeat;
 import dev.sorcha.peer.node.service.ServiceManager;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,8 +24,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Runs a node until SIGTERM, ^C or the end of a drain. */
 @Command(
@@ -54,6 +60,24 @@ final class RunCommand implements Callable<Integer> {
           "Join a private network with the line that 'network invite' printed. Ignored once the"
               + " node is a member.")
   private @Nullable String join;
+
+  @Option(
+      names = "--drop",
+      paramLabel = "PURPOSE",
+      converter = PurposeWord.class,
+      description =
+          "Confirm that the node gives up what its data folder was used for: archive,"
+              + " private-network, allow-list or trusted-cas. Needed for one start.")
+  private List<Purpose> drop = new ArrayList<>();
+
+  /** Reads a value of {@code --drop}. */
+  static final class PurposeWord implements ITypeConverter<Purpose> {
+    @Override
+    public Purpose convert(String word) {
+      return Purpose.named(word)
+          .orElseThrow(() -> new TypeConversionException("expected: " + Purpose.words()));
+    }
+  }
 
   RunCommand(Console console) {
     this.console = console;
@@ -176,6 +200,9 @@ final class RunCommand implements Callable<Integer> {
     AtomicReference<@Nullable PeerNode> running = new AtomicReference<>();
     Hangup.install(running, service);
     try {
+      if (!drop.isEmpty()) {
+        PurposeFile.drop(settings.dataDir(), drop);
+      }
       node = start(live, lines);
       running.set(node);
       shutdown.started(() -> Objects.requireNonNull(running.get()).close());

@@ -21,13 +21,20 @@ final class ConfigFile {
   private ConfigFile() {}
 
   /**
+   * @param mayBeEmpty whether the file may have nothing but comments
    * @param environment for {@code ${NAME}} in the file
    * @throws ConfigException if the file cannot be read at all
    */
-  static GivenKeys.Contents read(Path path, Map<String, String> environment)
+  static GivenKeys.Contents read(Path path, boolean mayBeEmpty, Map<String, String> environment)
       throws ConfigException {
+    String content = text(path);
+    if (!mayBeEmpty
+        && content.lines().allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
+      throw new ConfigException(
+          path + ": the file is empty (expected: the settings, or {} to return to the defaults)");
+    }
     return GivenKeys.read(
-        ConfigTree.parse(path.toString(), text(path)),
+        ConfigTree.parse(path.toString(), content),
         line -> path + ":" + line,
         text -> Variables.expand(text, environment));
   }

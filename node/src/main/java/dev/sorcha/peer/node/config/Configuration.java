@@ -76,11 +76,25 @@ public record Configuration(
   /** Collects what options, environment and file give, in this order of precedence. */
   static Draft draft(Optional<Path> file, Map<String, String> environment, ConfigOptions options)
       throws ConfigException {
+    return draft(file, true, environment, options);
+  }
+
+  /**
+   * Collects the given values.
+   *
+   * @param mayBeEmpty whether a file with nothing but comments stands for the defaults
+   */
+  static Draft draft(
+      Optional<Path> file,
+      boolean mayBeEmpty,
+      Map<String, String> environment,
+      ConfigOptions options)
+      throws ConfigException {
     Draft draft = new Draft(Map.of());
     options.given().forEach(draft::add);
     draft.add(EnvironmentKeys.read(environment));
     if (file.isPresent()) {
-      draft.add(ConfigFile.read(file.get(), environment));
+      draft.add(ConfigFile.read(file.get(), mayBeEmpty, environment));
     }
     options.defaults().forEach(draft::add);
     return draft;

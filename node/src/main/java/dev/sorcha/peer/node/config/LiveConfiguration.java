@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The configuration of a running node. It can be read again from the same file, environment and
@@ -42,12 +43,21 @@ public final class LiveConfiguration {
     return current;
   }
 
-  /** Reads the configuration again. After a mistake the old one stays in force. */
+  /**
+   * Reads the configuration again. The old one stays in force after a mistake, if the file has
+   * become empty, and if the new one lacks a {@link Purpose} of the node.
+   */
   public synchronized Reloaded reload() {
     Configuration.Draft read;
     try {
-      read = Configuration.draft(file, environment, options);
-      read.build();
+      // An empty file is usually a failed template or a full disk, not a wish for the defaults.
+      boolean mayBeEmpty = file.filter(current::isFrom).isEmpty();
+      read = Configuration.draft(file, mayBeEmpty, environment, options);
+      Set<Purpose> dropped = Purpose.of(current.settings());
+      dropped.removeAll(Purpose.of(read.build().settings()));
+      if (!dropped.isEmpty()) {
+        return Reloaded.refused(dropped.stream().map(Purpose::refusal).toList());
+      }
       List<Reloaded.Change> changed = new ArrayList<>();
       List<Reloaded.Change> needRestart = new ArrayList<>();
       Map<Key<?>, Given> next = new LinkedHashMap<>();

@@ -79,7 +79,7 @@ final class LiveConfigurationTest {
   @Test
   void removedKeyReturnsToItsDefault() throws Exception {
     LiveConfiguration live = live("offline-mode: {max-queue-size: 3}");
-    write("");
+    write("{}");
 
     assertThat(live.reload().changed())
         .containsExactly(new Reloaded.Change("OfflineMode.MaxQueueSize", "3", "10000", "default"));
@@ -103,5 +103,33 @@ final class LiveConfigurationTest {
 
     assertThat(result.needRestart()).hasSize(1);
     assertThat(result.toString()).doesNotContain("hunter");
+  }
+
+  @Test
+  void fileThatHasBecomeEmptyIsRefused() throws Exception {
+    LiveConfiguration live = live("offline-mode: {max-queue-size: 3}");
+
+    for (String empty : List.of("", "\n  \n", "# generated\n")) {
+      write(empty);
+      assertThat(live.reload().mistakes()).singleElement().asString().contains("is empty");
+    }
+    assertThat(live.current().settings().outbox().maxEntries()).isEqualTo(3);
+  }
+
+  @Test
+  void fileThatWasEmptyAtTheStartMayStayEmpty() throws Exception {
+    assertThat(live("# nothing yet").reload().mistakes()).isEmpty();
+  }
+
+  @Test
+  void reloadThatDropsAPurposeIsRefused() throws Exception {
+    LiveConfiguration live = live("retention: {archive: true}\nsecurity: {allowed-peers: peers}");
+    write("offline-mode: {max-queue-size: 3}");
+
+    assertThat(live.reload().mistakes())
+        .satisfiesExactly(
+            first -> assertThat(first).contains("--drop archive"),
+            second -> assertThat(second).contains("--drop allow-list"));
+    assertThat(live.current().settings().outbox().maxEntries()).isEqualTo(10_000);
   }
 }

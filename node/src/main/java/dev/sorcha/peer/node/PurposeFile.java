@@ -1,0 +1,104 @@
+package dev.sorcha.peer.node;
+
+import dev.sorcha.peer.node.config.Purpose;
+import dev.sorcha.peer.node.files.PrivateFile;
+import dev.sorcha.peer.node.store.DataDirectory;
+import dev.sorcha.peer.node.store.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The file {@value #NAME} in the data folder: every {@link Purpose} that the node has had, one per
+ * line. A start without one of them is refused until the operator drops it. A node without any has
+ * no such file.
+ */
+public final class PurposeFile {
+
+  static final String NAME = "purpose";
+
+  private static final int MAX_BYTES = 4_096;
+
+  private static final String HEADER =
+      "# The node does not start without these properties. To give one up, delete its line.\n";
+
+  private PurposeFile() {}
+
+  /**
+   * Checks that a starting node has all purposes of its folder, and records new ones.
+   *
+   * @throws StartException if one is missing, or the file cannot be used
+   */
+  static void require(Path dataDir, Set<Purpose> current) throws StartException {
+    try {
+      Set<Purpose> recorded = read(dataDir);
+      if (!current.containsAll(recorded)) {
+        recorded.removeAll(current);
+        throw new IOException(
+            recorded.stream().map(Purpose::refusal).collect(Collectors.joining("; ")));
+      }
+      if (!recorded.equals(current)) {
+        write(dataDir, current);
+      }
+    } catch (IOException refused) {
+      throw new StartException("config", 78, StartException.said(refused), refused);
+    }
+  }
+
+  /**
+   * Removes purposes from the folder of a stopped node.
+   *
+   * @throws StartException if a node runs in the folder, or the file cannot be used
+   */
+  public static void drop(Path dataDir, Collection<Purpose> dropped) throws StartException {
+    try (DataDirectory folder = DataDirectory.open(dataDir)) {
+      Set<Purpose> recorded = read(folder.path());
+      if (recorded.removeAll(dropped)) {
+        write(folder.path(), recorded);
+      }
+    } catch (StoreException inUse) {
+      throw new StartException("store", 75, StartException.said(inUse), inUse);
+    } catch (IOException unusable) {
+      throw new StartException("config", 78, StartException.said(unusable), unusable);
+    }
+  }
+
+  private static Set<Purpose> read(Path dataDir) throws IOException {
+    Path file = dataDir.resolve(NAME);
+    Set<Purpose> purposes = EnumSet.noneOf(Purpose.class);
+    if (Files.notExists(file)) {
+      return purposes;
+    }
+    String text;
+    try (InputStream in = Files.newInputStream(file)) {
+      text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+    }
+    if (text.isEmpty()) {
+      throw damaged(file);
+    }
+    for (String line : text.lines().map(String::strip).toList()) {
+      if (!line.isEmpty() && !line.startsWith("#")) {
+        purposes.add(Purpose.named(line).orElseThrow(() -> damaged(file)));
+      }
+    }
+    return purposes;
+  }
+
+  private static IOException damaged(Path file) {
+    return new IOException(
+        "%s is damaged (expected: lines with %s); check that the configuration is complete, then delete the file"
+            .formatted(file, Purpose.words()));
+  }
+
+  private static void write(Path dataDir, Set<Purpose> purposes) throws IOException {
+    PrivateFile.write(
+        dataDir.resolve(NAME),
+        purposes.stream().map(it -> it.word() + "\n").collect(Collectors.joining("", HEADER, "")));
+  }
+}

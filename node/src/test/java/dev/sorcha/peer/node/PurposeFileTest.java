@@ -1,0 +1,72 @@
+package dev.sorcha.peer.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.config.Purpose;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class PurposeFileTest {
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @EnumSource
+  void startWithoutAPurposeIsRefusedUntilItIsDropped(Purpose purpose) throws Exception {
+    PurposeFile.require(folder, Set.of(purpose));
+    PurposeFile.require(folder, Set.of(purpose));
+
+    assertThatThrownBy(() -> PurposeFile.require(folder, Set.of()))
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("--drop " + purpose.word());
+
+    PurposeFile.drop(folder, List.of(purpose));
+    PurposeFile.require(folder, Set.of());
+  }
+
+  @Test
+  void droppingOnePurposeKeepsTheOthers() throws Exception {
+    PurposeFile.require(folder, Set.of(Purpose.ARCHIVE));
+    PurposeFile.require(folder, Set.of(Purpose.ARCHIVE, Purpose.ALLOW_LIST));
+
+    PurposeFile.drop(folder, List.of(Purpose.ARCHIVE));
+
+    assertThatThrownBy(() -> PurposeFile.require(folder, Set.of()))
+        .hasMessageContaining("--drop allow-list")
+        .hasMessageNotContaining("--drop archive");
+  }
+
+  @Test
+  void damagedFileIsNotTakenForNoPurpose() throws Exception {
+    for (String damaged : List.of("", "archivd\n", "\0\0\0\0")) {
+      Files.writeString(folder.resolve(PurposeFile.NAME), damaged);
+
+      assertThatThrownBy(() -> PurposeFile.require(folder, Set.of()))
+          .hasMessageContaining("is damaged");
+    }
+  }
+
+  @Test
+  void archiveNodeDoesNotStartWithoutItsSetting() throws Exception {
+    try (Nodes nodes = new Nodes(folder)) {
+      NodeSettings ordinary = nodes.settings("elm");
+      NodeSettings archive =
+          ordinary.with(changes -> changes.retention = ordinary.retention().withArchive(true));
+      nodes.start(archive).close();
+
+      assertThatThrownBy(() -> nodes.start(ordinary))
+          .isInstanceOfSatisfying(
+              StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(78))
+          .hasMessageContaining("Retention.Archive");
+      nodes.start(archive);
+    }
+  }
+}
