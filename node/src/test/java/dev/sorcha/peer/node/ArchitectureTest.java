@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -273,6 +274,23 @@ final class ArchitectureTest {
                 describe(
                     "convert a time themselves",
                     access -> is(access, Instant.class, "toEpochMilli", "getEpochSecond"))));
+  }
+
+  /** These libraries are on the class path of the compiler and the tests, but not the program's. */
+  @Test
+  void compileTimeLibrariesAreUsedOnlyAsAnnotations() {
+    DescribedPredicate<JavaClass> absent = resideInAnyPackage("org.jspecify..", "io.soabase..");
+    check(
+        noClasses()
+            .should()
+            .accessClassesThat(absent)
+            .orShould(
+                ArchCondition.from(
+                    describe(
+                        "load a class that is absent at run time",
+                        (JavaClass type) ->
+                            type.getReferencedClassObjects().stream()
+                                .anyMatch(literal -> absent.test(literal.getValue()))))));
   }
 
   @Test

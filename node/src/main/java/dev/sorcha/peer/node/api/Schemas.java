@@ -11,9 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Describes records in JSON Schema, as {@link Json} writes them. Records of answers have names and
@@ -96,9 +96,10 @@ final class Schemas {
   private Map<String, Object> object(Class<?> type, boolean isRequest) {
     Map<String, Object> properties = new LinkedHashMap<>();
     List<String> required = new ArrayList<>();
+    Set<String> nullables = NullableComponents.of(type);
     for (RecordComponent part : type.getRecordComponents()) {
       Map<String, Object> schema = of(part.getGenericType());
-      boolean nullable = part.getAnnotatedType().isAnnotationPresent(Nullable.class);
+      boolean nullable = nullables.contains(part.getName());
       boolean optional = nullable && (isRequest || isLeftOut(part, type));
       if (!optional) {
         required.add(part.getName());
