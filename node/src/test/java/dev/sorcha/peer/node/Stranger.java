@@ -96,6 +96,11 @@ final class Stranger implements AutoCloseable {
     return HttpClient.newBuilder().sslContext(context).version(HttpClient.Version.HTTP_1_1).build();
   }
 
+  /** Returns the current connection for gRPC calls. */
+  ManagedChannel grpc() {
+    return channel;
+  }
+
   /** Continues with new connections. */
   void reconnect() throws Exception {
     close();
@@ -156,11 +161,11 @@ final class Stranger implements AutoCloseable {
             .POST(HttpRequest.BodyPublishers.ofByteArray(body.bytes())));
   }
 
-  private HttpRequest.Builder to(String path) {
+  HttpRequest.Builder to(String path) {
     return HttpRequest.newBuilder(URI.create("https://" + node + path));
   }
 
-  private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+  HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
     return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api;
 
 import dev.sorcha.peer.node.sockets.Buffers;
+import dev.sorcha.peer.node.sockets.InternalErrors;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -130,6 +131,7 @@ public final class GrpcApi implements AutoCloseable {
             .callExecutor(DIRECT)
             .intercept(new GrpcGate(names::get, tokens))
             .intercept(memory)
+            .intercept(new InternalErrors(NodeRpc.INTERNAL))
             .addStreamTracerFactory(memory)
             .addService(
                 // Messages are parsed behind the gate, which answers for invalid ones.

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.locks.LockSupport;
 
@@ -63,7 +64,9 @@ final class GrpcStream {
           ErrorCode.SHUTTING_DOWN.grpc("the caller disconnected, or the node is shutting down"));
     } catch (ApiException refused) {
       end(caller, refused.code().grpc(refused.detail()));
-    } catch (IllegalStateException bug) {
+    } catch (StatusRuntimeException cancelled) {
+      end(caller, cancelled.getStatus());
+    } catch (RuntimeException | Error bug) {
       end(caller, NodeRpc.internal(bug));
     }
   }

@@ -173,6 +173,16 @@ final class HttpListener implements AutoCloseable {
           log.error("{} {} failed", ctx.method(), ctx.path(), bug);
           refuse(ctx, ErrorCode.INTERNAL, "the node's log has the details");
         });
+    // Javalin's exception handlers do not see an Error.
+    config.router.handlerWrapper(
+        endpoint ->
+            ctx -> {
+              try {
+                endpoint.handler.handle(ctx);
+              } catch (Error bug) {
+                throw new IllegalStateException(bug);
+              }
+            });
     routes.accept(own);
   }
 

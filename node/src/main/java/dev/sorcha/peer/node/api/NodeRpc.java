@@ -55,6 +55,9 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
 
   private static final Logger log = LoggerFactory.getLogger(NodeRpc.class);
 
+  /** The status of a call that failed because of a defect. */
+  static final Status INTERNAL = ErrorCode.INTERNAL.grpc("the node's log has the details");
+
   private final LocalNode node;
   private final int maxBytes;
   private final Answers answers;
@@ -294,9 +297,9 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
   }
 
   /** Logs a defect and returns a status for the caller. */
-  static Status internal(RuntimeException bug) {
+  static Status internal(Throwable bug) {
     log.error("a call failed", bug);
-    return ErrorCode.INTERNAL.grpc("the node's log has the details");
+    return INTERNAL;
   }
 
   @Override

@@ -56,23 +56,23 @@ final class ChunkStreams {
     if (compress) {
       out.setCompression("gzip");
     }
-    var _ =
-        door.call(replyTo -> new Input.Received(caller, new Request.Stream(id, 0), replyTo))
-            .whenComplete(
-                (response, problem) -> {
-                  if (problem != null) {
-                    stream.fail(UnaryDoor.busy(String.valueOf(problem.getMessage())));
-                  } else if (response instanceof Response.Later(_, var pause)) {
-                    stream.fail(Postponed.status(Postponed.atLimit(pause), pause));
-                  } else if (response instanceof Response.Contents(var request, var manifest)) {
-                    stream.begin(manifest);
-                  } else {
-                    stream.fail(
-                        Status.NOT_FOUND
-                            .withDescription(id + ": this node does not have it")
-                            .asRuntimeException());
-                  }
-                });
+    FailedAnswers.whenComplete(
+        door.call(replyTo -> new Input.Received(caller, new Request.Stream(id, 0), replyTo)),
+        (response, problem) -> {
+          if (problem != null) {
+            stream.fail(UnaryDoor.busy(String.valueOf(problem.getMessage())));
+          } else if (response instanceof Response.Later(_, var pause)) {
+            stream.fail(Postponed.status(Postponed.atLimit(pause), pause));
+          } else if (response instanceof Response.Contents(var request, var manifest)) {
+            stream.begin(manifest);
+          } else {
+            stream.fail(
+                Status.NOT_FOUND
+                    .withDescription(id + ": this node does not have it")
+                    .asRuntimeException());
+          }
+        },
+        () -> stream.fail(FailedAnswers.STATUS.asRuntimeException()));
   }
 
   /** Number of bodies that are being streamed. */

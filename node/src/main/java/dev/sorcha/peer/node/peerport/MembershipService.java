@@ -148,6 +148,9 @@ final class MembershipService extends PeerMembershipGrpc.PeerMembershipImplBase 
               } catch (IOException | GeneralSecurityException broken) {
                 answer.onError(
                     Status.UNAVAILABLE.withDescription(broken.getMessage()).asException());
+              } catch (RuntimeException | Error bug) {
+                FailedAnswers.log(bug);
+                FailedAnswers.end(answer);
               } finally {
                 free.release();
               }

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.facts.Resource;
 import dev.sorcha.peer.node.sockets.Buffers;
+import dev.sorcha.peer.node.sockets.InternalErrors;
 import io.grpc.Server;
 import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
@@ -172,6 +173,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
             .intercept(new ServedProtocols(options.served()))
             .intercept(new Callers(identify, doorkeeper))
             .intercept(slow)
+            .intercept(new InternalErrors(FailedAnswers.STATUS))
             .addStreamTracerFactory(traffic.forServer())
             .addStreamTracerFactory(guard)
             .addStreamTracerFactory(new MessageMeter(memory, guard::disconnect))

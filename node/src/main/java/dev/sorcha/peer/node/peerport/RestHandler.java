@@ -159,7 +159,12 @@ final class RestHandler extends ChannelDuplexHandler {
       return;
     }
     try {
-      onRequest(context, request);
+      FailedAnswers.run(
+          () -> onRequest(context, request),
+          () -> {
+            ending = true;
+            answer(context, FailedAnswers.overRest(), false);
+          });
     } finally {
       request.release();
     }
@@ -211,7 +216,10 @@ final class RestHandler extends ChannelDuplexHandler {
     var _ =
         routes
             .serve(caller, read)
-            .thenAccept(answer -> context.executor().execute(() -> answer(context, answer, gzip)));
+            .thenAcceptAsync(
+                answer ->
+                    FailedAnswers.run(() -> answer(context, answer, gzip), () -> end(context)),
+                context.executor());
   }
 
   private RestRequest read(FullHttpRequest request, String encoding)

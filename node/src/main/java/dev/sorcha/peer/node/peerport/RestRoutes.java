@@ -79,21 +79,22 @@ final class RestRoutes {
               : RestAnswer.problem(400, "Bad Request", bad.detail()));
     }
     CompletableFuture<RestAnswer> answer = new CompletableFuture<>();
-    var _ =
-        door.call(replyTo -> new Input.Received(caller, request, replyTo))
-            .whenComplete(
-                (response, problem) -> {
-                  if (problem != null) {
-                    answer.complete(busy(String.valueOf(problem.getMessage())));
-                  } else if (response instanceof Response.NotFound(var get)) {
-                    var _ =
-                        large
-                            .read(caller, get.id())
-                            .thenAccept(found -> answer.complete(whole(http, get, found)));
-                  } else {
-                    answer.complete(answer(http, response));
-                  }
-                });
+    Runnable failed = () -> answer.complete(FailedAnswers.overRest());
+    FailedAnswers.whenComplete(
+        door.call(replyTo -> new Input.Received(caller, request, replyTo)),
+        (response, problem) -> {
+          if (problem != null) {
+            answer.complete(busy(String.valueOf(problem.getMessage())));
+          } else if (response instanceof Response.NotFound(var get)) {
+            FailedAnswers.whenComplete(
+                large.read(caller, get.id()),
+                (found, _) -> answer.complete(whole(http, get, found)),
+                failed);
+          } else {
+            answer.complete(answer(http, response));
+          }
+        },
+        failed);
     return answer;
   }
 

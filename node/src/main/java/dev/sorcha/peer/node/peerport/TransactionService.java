@@ -75,8 +75,10 @@ final class TransactionService extends TransactionDistributionGrpc.TransactionDi
             out.setMessageCompression(compress && Gzip.isWorthIt(found.getTransactionData()));
             answer(out, found);
           } else {
-            var _ =
-                large.read(caller, id).thenAccept(found -> answerLarge(out, id, found, handover));
+            FailedAnswers.whenComplete(
+                large.read(caller, id),
+                (found, _) -> answerLarge(out, id, found, handover),
+                () -> FailedAnswers.end(out));
           }
         },
         answer);

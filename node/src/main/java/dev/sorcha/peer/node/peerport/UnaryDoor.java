@@ -52,18 +52,18 @@ final class UnaryDoor {
       answer.onError(Statuses.refusal(bad));
       return;
     }
-    var _ =
-        door.call(replyTo -> new Input.Received(caller, request, replyTo))
-            .whenComplete(
-                (response, problem) -> {
-                  if (problem != null) {
-                    answer.onError(busy(String.valueOf(problem.getMessage())));
-                  } else if (response instanceof Response.Later(_, var pause)) {
-                    answer.onError(Postponed.status(Postponed.atLimit(pause), pause));
-                  } else {
-                    onResponse.accept(response);
-                  }
-                });
+    FailedAnswers.whenComplete(
+        door.call(replyTo -> new Input.Received(caller, request, replyTo)),
+        (response, problem) -> {
+          if (problem != null) {
+            answer.onError(busy(String.valueOf(problem.getMessage())));
+          } else if (response instanceof Response.Later(_, var pause)) {
+            answer.onError(Postponed.status(Postponed.atLimit(pause), pause));
+          } else {
+            onResponse.accept(response);
+          }
+        },
+        () -> FailedAnswers.end(answer));
   }
 
   static StatusException busy(String detail) {

@@ -58,18 +58,18 @@ final class WholeBodies {
   /** Reads a body that the core does not serve in one message. The answer never fails. */
   CompletableFuture<Found> read(Caller caller, TxId id) {
     CompletableFuture<Found> answer = new CompletableFuture<>();
-    var _ =
-        door.call(replyTo -> new Input.Received(caller, Request.Stream.forGet(id), replyTo))
-            .whenComplete(
-                (response, problem) -> {
-                  if (problem != null) {
-                    answer.complete(new Found.Busy(String.valueOf(problem.getMessage())));
-                  } else if (response instanceof Response.Contents(var request, var manifest)) {
-                    begin(caller, id, manifest, answer);
-                  } else {
-                    answer.complete(new Found.Absent());
-                  }
-                });
+    FailedAnswers.whenComplete(
+        door.call(replyTo -> new Input.Received(caller, Request.Stream.forGet(id), replyTo)),
+        (response, problem) -> {
+          if (problem != null) {
+            answer.complete(new Found.Busy(String.valueOf(problem.getMessage())));
+          } else if (response instanceof Response.Contents(var request, var manifest)) {
+            begin(caller, id, manifest, answer);
+          } else {
+            answer.complete(new Found.Absent());
+          }
+        },
+        () -> answer.complete(new Found.Busy("internal error")));
     return answer;
   }
 

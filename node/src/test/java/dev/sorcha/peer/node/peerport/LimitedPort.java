@@ -29,6 +29,12 @@ public final class LimitedPort {
     return open(folder, limits, call -> Optional.empty());
   }
 
+  /** A listening port on loopback with the usual limits, whose core answers calls in this way. */
+  public static PeerPort answering(Path folder, Function<Input, Optional<Response>> core)
+      throws Exception {
+    return open(folder, Limits.forBodies(1 << 20), core);
+  }
+
   /** A listening port on loopback whose core answers calls in this way. */
   static PeerPort open(Path folder, Limits limits, Function<Input, Optional<Response>> core)
       throws Exception {
