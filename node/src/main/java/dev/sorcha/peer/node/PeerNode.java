@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A running node. One process can run several, as the demo and tests do. */
-public final class PeerNode implements AutoCloseable {
+public final class PeerNode implements AutoCloseable, EarlierSignatures {
 
   /** Version in the node's hello and in {@code status}. */
   public static final String VERSION =
@@ -56,6 +56,18 @@ public final class PeerNode implements AutoCloseable {
       throws StartException {
     LibraryLogs.calm();
     return new Assembly(settings, log, SqliteStore::open, wire).start();
+  }
+
+  /**
+   * Starts a node with a network layer that implements the earlier name of {@link Wire}.
+   *
+   * @throws StartException if the start fails, with the reason and the remedy
+   */
+  public static PeerNode start(
+      NodeSettings settings, StartupLog log, dev.sorcha.peer.node.grpc.Wire wire)
+      throws StartException {
+    Wire current = wire::dialled;
+    return start(settings, log, current);
   }
 
   /** Returns the node's ID. */
@@ -99,6 +111,7 @@ public final class PeerNode implements AutoCloseable {
   }
 
   /** Returns the traffic of the peer port. */
+  @Override
   public Traffic traffic() {
     return built.port().traffic();
   }

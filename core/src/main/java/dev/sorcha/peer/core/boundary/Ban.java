@@ -35,6 +35,22 @@ public record Ban(
     }
   }
 
+  /** A ban of one peer by an operator, or the node's own first ban of it. */
+  public Ban(
+      PeerId peer,
+      Optional<PeerAddress> address,
+      String reason,
+      Instant since,
+      Optional<Instant> until,
+      boolean byOperator) {
+    this(peer, address, reason, since, until, byOperator ? 0 : 1, Optional.empty());
+  }
+
+  /** The earlier name of {@link #isByOperator}. */
+  public boolean byOperator() {
+    return isByOperator();
+  }
+
   /** A ban by an operator. */
   public static Ban byOperator(
       PeerId peer,

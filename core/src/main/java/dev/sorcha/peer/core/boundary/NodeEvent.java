@@ -198,7 +198,13 @@ public sealed interface NodeEvent {
    *
    * @param score of the peer, with this violation
    */
-  record Offended(PeerId peer, Offence offence, String detail, int score) implements NodeEvent {}
+  record Offended(PeerId peer, Offence offence, String detail, int score) implements NodeEvent {
+
+    /** An offence without a score. */
+    public Offended(PeerId peer, Offence offence, String detail) {
+      this(peer, offence, detail, 0);
+    }
+  }
 
   /**
    * A peer met one of its limits, for the first time in a minute.
@@ -211,7 +217,13 @@ public sealed interface NodeEvent {
   record ScoreChanged(PeerId peer, int score, String cause) implements NodeEvent {}
 
   /** A peer was banned for protocol violations. */
-  record Banned(PeerId peer, Duration time, String reason) implements NodeEvent {}
+  record Banned(PeerId peer, Duration time, String reason) implements NodeEvent {
+
+    /** A ban without a reason. */
+    public Banned(PeerId peer, Duration time) {
+      this(peer, time, "");
+    }
+  }
 
   /** An operator banned a peer; permanently if no time is given. */
   record BannedByOperator(PeerId peer, Optional<Duration> time, String reason)

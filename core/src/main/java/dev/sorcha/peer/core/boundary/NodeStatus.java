@@ -503,6 +503,11 @@ public record NodeStatus(
           points);
     }
 
+    /** A copy with the transports that were tried. */
+    public PeerView withWays(List<Way> tries) {
+      return with(tries, score);
+    }
+
     /** Whether the peer shows signs of life. */
     public Presence presence() {
       return signs.presence();

@@ -93,4 +93,24 @@ public record OutboxConfig(
       throw new IllegalArgumentException("pauses: empty (expected: at least one)");
     }
   }
+
+  /** Returns a copy with these limits for the outbox. */
+  public OutboxConfig withBounds(int entries, long bytes) {
+    return withMaxEntries(entries).withMaxBytes(bytes);
+  }
+
+  /** Returns a copy with these limits for dead letters. */
+  public OutboxConfig withDead(int entries, long bytes) {
+    return withMaxDead(entries).withMaxDeadBytes(bytes);
+  }
+
+  /** Returns a copy with these limits for entries in flight. */
+  public OutboxConfig withWindow(int entries, long bytes) {
+    return withMaxInFlight(entries).withMaxInFlightBytes(bytes);
+  }
+
+  /** Returns a copy with this duration of an attempt and these pauses between attempts. */
+  public OutboxConfig withPace(Duration time, List<Duration> between) {
+    return withAttemptTime(time).withPauses(between);
+  }
 }

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * Strict reader of a request's JSON object. It refuses unknown and duplicate members and wrong
  * types, and names the member: a misspelt limit must not become "no limit". The member {@code
- * schema} is always allowed; null means absent.
+ * schema} is always allowed; null means absent. Only {@link #readIgnoringUnknown} is more lenient.
  */
 final class JsonBody {
 
@@ -36,6 +36,15 @@ final class JsonBody {
     return of(bytes(ctx, mostBytes), example, members);
   }
 
+  /**
+   * Reads the body of a request and ignores the members that nobody asks for. This suits routes to
+   * which applications send back a whole delivery.
+   */
+  static JsonBody readIgnoringUnknown(Context ctx, int maxBytes, String example)
+      throws IOException {
+    return new JsonBody(parse(bytes(ctx, maxBytes), example));
+  }
+
   /** Reads the body of a request; empty if there is none. */
   static Optional<JsonBody> readIfAny(Context ctx, int mostBytes, String example, String... members)
       throws IOException {
@@ -52,7 +61,7 @@ final class JsonBody {
     return body;
   }
 
-  static JsonBody of(byte[] text, String example, String... members) {
+  private static JsonNode parse(byte[] text, String example) {
     JsonNode said;
     try {
       said = Json.parseStrictly(text);
@@ -62,6 +71,11 @@ final class JsonBody {
     if (!said.isObject()) {
       throw bad("body: not a JSON object (expected: such as " + example + ")");
     }
+    return said;
+  }
+
+  static JsonBody of(byte[] text, String example, String... members) {
+    JsonNode said = parse(text, example);
     List<String> known = List.of(members);
     for (String name : said.propertyNames()) {
       if (!known.contains(name) && !name.equals("schema")) {

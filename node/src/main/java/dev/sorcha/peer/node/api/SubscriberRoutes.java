@@ -82,7 +82,7 @@ final class SubscriberRoutes {
 
   void acknowledge(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
-    JsonBody said = JsonBody.read(ctx, MOST_ACK_BYTES, "{\"sequence\":7}", "sequence", "sequences");
+    JsonBody said = JsonBody.readIgnoringUnknown(ctx, MOST_ACK_BYTES, "{\"sequence\":7}");
     List<Long> single = said.numbers("sequences");
     long cursor =
         single.isEmpty()
@@ -95,13 +95,8 @@ final class SubscriberRoutes {
   void judge(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
     JsonBody said =
-        JsonBody.read(
-            ctx,
-            MOST_BYTES,
-            "{\"hash\":\"…\",\"accepted\":false,\"reason\":\"…\"}",
-            "hash",
-            "accepted",
-            "reason");
+        JsonBody.readIgnoringUnknown(
+            ctx, MOST_BYTES, "{\"hash\":\"…\",\"accepted\":false,\"reason\":\"…\"}");
     String hash = JsonBody.required("hash", said.text("hash"));
     boolean accepted = JsonBody.required("accepted", said.flag("accepted"));
     String words = said.text("reason").orElse("");

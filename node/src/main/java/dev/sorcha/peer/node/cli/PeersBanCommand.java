@@ -124,7 +124,7 @@ final class PeersBanCommand implements Callable<Integer> {
     return JsonMapper.shared().writeValueAsString(said);
   }
 
-  /** Returns the node's answer to this ban, with the additional member {@code dryRun}. */
+  /** Returns what the node would answer to this ban. */
   private JsonNode preview(PeerTargets.Target target, Instant now, Optional<Duration> length) {
     ObjectNode answer = JsonMapper.shared().createObjectNode().put("schema", "ban/v1");
     answer
@@ -137,13 +137,13 @@ final class PeersBanCommand implements Callable<Integer> {
         .put("byOperator", true)
         .put("number", 0)
         .put("range", "");
-    return answer.put("dryRun", true);
+    return answer;
   }
 
   private void print(PeerTargets.Target target, JsonNode answer) {
     console.print(
         output.isJson()
-            ? answer
+            ? ((ObjectNode) answer).put("id", target.id()).put("for", time).put("dryRun", dryRun)
             : "%s  %s  %s  for %s"
                 .formatted(
                     dryRun ? "would ban" : "banned",

@@ -106,6 +106,68 @@ public record NodeSettings(
     origins = List.copyOf(origins);
   }
 
+  /** Settings with the defaults for listeners, retention, reconciliation, limits and security. */
+  public NodeSettings(
+      String name,
+      Path dataDir,
+      Path queueFile,
+      String listenHost,
+      int port,
+      String externalHost,
+      int apiPort,
+      int apiGrpcPort,
+      int telemetryPort,
+      boolean localListeners,
+      boolean sharesThreads,
+      List<BootstrapNode> bootstrap,
+      Roles roles,
+      Duration cacheTtl,
+      MembershipConfig membership,
+      LinkConfig link,
+      GossipConfig gossip,
+      OutboxConfig outbox,
+      GuardConfig guard,
+      TraceConfig trace,
+      AddressSettings address,
+      Set<Protocol> served,
+      boolean compression,
+      Duration connectTimeout,
+      List<String> notInForce,
+      List<Setting> origins) {
+    this(
+        name,
+        dataDir,
+        queueFile,
+        listenHost,
+        port,
+        externalHost,
+        apiPort,
+        apiGrpcPort,
+        telemetryPort,
+        ListenerSettings.DEFAULT,
+        localListeners,
+        sharesThreads,
+        bootstrap,
+        roles,
+        cacheTtl,
+        RetentionSettings.DEFAULT,
+        membership,
+        link,
+        gossip,
+        outbox,
+        ReconcileConfig.DEFAULT,
+        guard,
+        LimitsConfig.DEFAULT,
+        trace,
+        address,
+        SecuritySettings.DEFAULT,
+        served,
+        compression,
+        connectTimeout,
+        notInForce,
+        origins);
+  }
+
   private static void port(String key, int value) {
     if (value < 0 || value > 65_535) {
       throw new IllegalArgumentException(key + ": " + value + " (expected: 0..65535)");

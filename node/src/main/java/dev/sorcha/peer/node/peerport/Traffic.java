@@ -8,26 +8,12 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts bytes of messages on the peer port, as gRPC frames them: protobuf and 5 bytes each,
  * without the framing of HTTP/2, TLS and TCP.
  */
-public final class Traffic {
-
-  private final LongAdder sent = new LongAdder();
-  private final LongAdder received = new LongAdder();
-
-  /** Bytes sent since the start. */
-  public long sentBytes() {
-    return sent.sum();
-  }
-
-  /** Bytes received since the start. */
-  public long receivedBytes() {
-    return received.sum();
-  }
+public final class Traffic extends dev.sorcha.peer.node.grpc.Traffic {
 
   /** Counts the bytes in a pipeline of HTTP/1.1, headers included. */
   ChannelHandler ofRest() {

@@ -8,7 +8,7 @@ import io.netty.channel.ChannelPipeline;
  * starts a node can.
  */
 @FunctionalInterface
-public interface Wire {
+public interface Wire extends dev.sorcha.peer.node.grpc.Wire {
 
   /** Connections go to the network unchanged. */
   Wire PLAIN = pipeline -> {};
@@ -18,5 +18,6 @@ public interface Wire {
    *
    * @param pipeline empty; handlers added here stay below TLS, and see the dial itself
    */
+  @Override
   void dialled(ChannelPipeline pipeline);
 }

@@ -176,8 +176,9 @@ final class OpenApiIT {
   void requestsTakeTheirMembers() throws Exception {
     for (Operation operation : Operations.ALL) {
       Optional<Class<?>> request = operation.body().flatMap(Operation.Content::document);
-      // With a token, signing in needs no body.
-      if (request.isPresent() && !operation.id().equals("signIn")) {
+      // With a token, signing in needs no body. The other two ignore unknown members.
+      if (request.isPresent()
+          && !Set.of("signIn", "acknowledge", "judge").contains(operation.id())) {
         String all =
             Stream.of(request.get().getRecordComponents())
                 .map(member -> "\"" + member.getName() + "\":null")
@@ -188,6 +189,18 @@ final class OpenApiIT {
             .as(operation.id())
             .contains("other: unknown member");
       }
+    }
+  }
+
+  @Test
+  void acknowledgementsAndVerdictsIgnoreUnknownMembers() throws Exception {
+    String delivery = "{\"sequence\":0,\"hash\":\"" + HASH + "\",\"size\":3,\"accepted\":true}";
+    for (String id : List.of("acknowledge", "judge")) {
+      Operation operation =
+          Operations.ALL.stream().filter(one -> one.id().equals(id)).findFirst().orElseThrow();
+
+      assertThat(ask(operation, delivery).statusCode()).as(id).isEqualTo(200);
+      assertThat(ask(operation, "{\"other\":1}").body()).as(id).contains(": missing");
     }
   }
 

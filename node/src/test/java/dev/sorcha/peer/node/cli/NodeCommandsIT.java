@@ -308,15 +308,19 @@ final class NodeCommandsIT {
   }
 
   @Test
-  void banPrintsTheNodesAnswerAsJson() {
+  void banPrintsTheNodesAnswerAndItsArgumentsAsJson() {
     assertThat(run("peers", "ban", "c0ffee", "--output", "json").out())
-        .isEqualTo(FakePeers.BAN.formatted(linked) + "\n");
+        .isEqualTo(
+            FakePeers.BAN.formatted(linked).replaceFirst("}$", "")
+                + ",\"id\":\"%s\",\"for\":\"24h\",\"dryRun\":false}\n".formatted(linked));
     assertThat(
             run("peers", "ban", "c0ffee", "--for", "good", "--dry-run", "--output", "json").out())
         .matches(
             "\\{\"schema\":\"ban/v1\",\"ban\":\\{\"id\":\""
                 + linked
-                + "\",\"address\":\"10\\.0\\.0\\.3:5001\",\"reason\":\"\",\"since\":\\d+,\"until\":null,\"byOperator\":true,\"number\":0,\"range\":\"\"},\"dryRun\":true}\n");
+                + "\",\"address\":\"10\\.0\\.0\\.3:5001\",\"reason\":\"\",\"since\":\\d+,\"until\":null,\"byOperator\":true,\"number\":0,\"range\":\"\"},\"id\":\""
+                + linked
+                + "\",\"for\":\"good\",\"dryRun\":true}\n");
     assertThat(node.peers.banned()).hasSize(1);
   }
 
