@@ -5,15 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.node.embed.EmbeddedNode;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
-import java.lang.reflect.GenericArrayType;
-import java.lang.reflect.Member;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -100,7 +91,7 @@ final class PublicApiTest {
         Stream.concat(TYPES.lines(), MENTIONED.stream())
             .map(OURS::concat)
             .collect(Collectors.toSet());
-    assertThat(publicTypes().stream().flatMap(PublicApiTest::signature).distinct())
+    assertThat(publicTypes().stream().flatMap(Signatures::of).distinct())
         .filteredOn(type -> !type.isPrimitive() && !known.contains(type.getName()))
         .extracting(Class::getPackageName)
         .contains("java.util.concurrent")
@@ -113,7 +104,7 @@ final class PublicApiTest {
     for (Class<?> one : List.of(PeerClient.class, EmbeddedNode.class, TestNetwork.class)) {
       for (String file : classFiles(one)) {
         Class<?> type = Class.forName(one.getPackageName() + "." + file);
-        if (isPublic(type)) {
+        if (Signatures.isPublic(type)) {
           types.add(type);
         }
       }
@@ -141,52 +132,5 @@ final class PublicApiTest {
           .map(file -> file.substring(0, file.length() - ".class".length()))
           .toList();
     }
-  }
-
-  private static boolean isPublic(Class<?> type) {
-    Class<?> outer = type.getEnclosingClass();
-    return Modifier.isPublic(type.getModifiers()) && (outer == null || isPublic(outer));
-  }
-
-  /** Returns the classes in the signatures of a type, as far as applications see them. */
-  private static Stream<Class<?>> signature(Class<?> type) {
-    List<Type> types = new ArrayList<>(List.of(type.getGenericInterfaces()));
-    types.add(type.getGenericSuperclass());
-    for (Field field : type.getDeclaredFields()) {
-      if (isVisible(field)) {
-        types.add(field.getGenericType());
-      }
-    }
-    for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-      if (isVisible(constructor)) {
-        types.addAll(List.of(constructor.getGenericParameterTypes()));
-      }
-    }
-    for (Method method : type.getDeclaredMethods()) {
-      if (isVisible(method)) {
-        types.add(method.getGenericReturnType());
-        types.addAll(List.of(method.getGenericParameterTypes()));
-        types.addAll(List.of(method.getGenericExceptionTypes()));
-      }
-    }
-    return types.stream().flatMap(PublicApiTest::classes);
-  }
-
-  private static boolean isVisible(Member member) {
-    return Modifier.isPublic(member.getModifiers()) || Modifier.isProtected(member.getModifiers());
-  }
-
-  private static Stream<Class<?>> classes(Type type) {
-    return switch (type) {
-      case Class<?> plain -> Stream.of(plain.isArray() ? plain.componentType() : plain);
-      case ParameterizedType generic ->
-          Stream.concat(
-              classes(generic.getRawType()),
-              Stream.of(generic.getActualTypeArguments()).flatMap(PublicApiTest::classes));
-      case GenericArrayType array -> classes(array.getGenericComponentType());
-      case WildcardType wildcard ->
-          Stream.of(wildcard.getUpperBounds()).flatMap(PublicApiTest::classes);
-      default -> Stream.empty();
-    };
   }
 }

@@ -1,0 +1,73 @@
+package dev.sorcha.peer.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.node.PeerNode;
+import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.MethodModel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compares the public Java types with those of the releases, using japicmp. A record that gains a
+ * component must keep its earlier constructor.
+ */
+final class ReleasedApiTest {
+
+  @Test
+  void typesOf38fcef5AreKept() throws Exception {
+    ReleasedApi api = new ReleasedApi("38fcef5");
+
+    assertThat(api.typeNames())
+        .contains(
+            "client.PeerClient",
+            "node.embed.EmbeddedNode",
+            "test.TestNetwork",
+            "node.config.NodeSettings",
+            "core.boundary.Report$Accepted");
+    assertThat(api.breaksIn(ReleasedApi.currentClassPath())).isEmpty();
+  }
+
+  /** The releases contradict each other in the listed members, and the newer one stands. */
+  @Test
+  void typesOf0fdb649AreKept() throws Exception {
+    assertThat(new ReleasedApi("0fdb649").breaksIn(ReleasedApi.currentClassPath()))
+        .map(line -> line.replaceFirst("\\(String, Path.*\\)", "(...)"))
+        .containsExactlyInAnyOrder(
+            // The parameter of "with" is a consumer of the generated builder.
+            "core.membership.MembershipConfig$Changes CLASS_REMOVED",
+            // The elements of "origins" are node.facts.Setting.
+            "node.config.Setting CLASS_REMOVED",
+            "node.config.NodeSettings(...) METHOD_PARAMETER_GENERICS_CHANGED",
+            "node.config.NodeSettings.origins METHOD_RETURN_TYPE_GENERICS_CHANGED",
+            "node.config.NodeSettings$Changes.origins FIELD_GENERICS_CHANGED");
+  }
+
+  @Test
+  void removedMethodIsReported(@TempDir Path classes) throws Exception {
+    Path file = classes.resolve(PeerNode.class.getName().replace('.', '/') + ".class");
+    Files.createDirectories(file.getParent());
+    try (InputStream original =
+        Objects.requireNonNull(PeerNode.class.getResourceAsStream("PeerNode.class"))) {
+      ClassTransform removal =
+          ClassTransform.dropping(
+              part ->
+                  part instanceof MethodModel method && method.methodName().equalsString("name"));
+      Files.write(
+          file,
+          ClassFile.of().transformClass(ClassFile.of().parse(original.readAllBytes()), removal));
+    }
+    List<String> classPath = new ArrayList<>(ReleasedApi.currentClassPath());
+    classPath.addFirst(classes.toString());
+
+    assertThat(new ReleasedApi("38fcef5").breaksIn(classPath))
+        .contains("node.PeerNode.name() METHOD_REMOVED");
+  }
+}
