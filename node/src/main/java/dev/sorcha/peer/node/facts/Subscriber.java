@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.facts;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -7,9 +9,10 @@ import java.util.Optional;
  *
  * @param acknowledged last acknowledged sequence, or the starting cursor
  * @param lastSeen time of the last new stream or acknowledgement
- * @param suspended whether unacknowledged transactions were pruned; delivery is then paused until
- *     an operator resumes it
+ * @param suspended whether unacknowledged transactions were pruned or lost; delivery is then paused
+ *     until an operator resumes it
  * @param gap range of missed sequences, if there is one
+ * @param handled what the workers of a shared subscriber acknowledged beyond the cursor
  */
 public record Subscriber(
     String name,
@@ -17,10 +20,43 @@ public record Subscriber(
     long createdAt,
     long lastSeen,
     boolean suspended,
-    Optional<Gap> gap) {
+    Optional<Gap> gap,
+    Handled handled) {
+
+  /** Creates a subscriber that has acknowledged nothing beyond its cursor. */
+  public Subscriber(
+      String name,
+      long acknowledged,
+      long createdAt,
+      long lastSeen,
+      boolean suspended,
+      Optional<Gap> gap) {
+    this(name, acknowledged, createdAt, lastSeen, suspended, gap, Handled.NONE);
+  }
 
   /**
-   * A range of sequences in which some transactions were pruned.
+   * Individual acknowledgements: all deliveries up to a sequence, with some exceptions.
+   *
+   * @param except the deliveries before {@code through} without an acknowledgement, ascending
+   */
+  public record Handled(long through, List<Long> except) {
+
+    /** No individual acknowledgements. */
+    public static final Handled NONE = new Handled(0, List.of());
+
+    /** Copies the list. */
+    public Handled {
+      except = List.copyOf(except);
+    }
+
+    /** Whether this delivery was acknowledged. */
+    public boolean contains(long sequence) {
+      return sequence <= through && Collections.binarySearch(except, sequence) < 0;
+    }
+  }
+
+  /**
+   * A range of sequences in which some transactions are missing.
    *
    * @param after the range begins after this sequence and ends with {@code through}
    * @param since time of the first suspension

@@ -177,6 +177,26 @@ final class LogReads implements AutoCloseable {
         });
   }
 
+  /** Counts the deliveries after a cursor whose IDs are stored. It scans at most one segment. */
+  long countAfter(long cursor) throws IOException {
+    long after = Math.max(cursor, horizon.marks().ids());
+    return locked(
+        () -> {
+          long count = 0;
+          for (Map.Entry<Long, LogPart> part : parts.entrySet()) {
+            if (part.getKey() > after && part.getValue() instanceof Segment whole) {
+              count += whole.sums().ids();
+            } else {
+              LogCursor at = new LogCursor(part.getValue(), Math.max(after, part.getKey() - 1));
+              while (at.next()) {
+                count += at.entry().is(LogRecord.RETURNED) ? 0 : 1;
+              }
+            }
+          }
+          return count;
+        });
+  }
+
   /** The newest IDs with their sizes, oldest first. */
   List<Announcement> newest(int most) throws IOException {
     return locked(

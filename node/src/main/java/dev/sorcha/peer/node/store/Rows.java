@@ -111,6 +111,13 @@ final class Rows {
         : until;
   }
 
+  /** Saves what a start has found. After a failure the node starts, and saves it later. */
+  void saveStart() {
+    if (store.cursors.needsCopy() || store.gaps.isAhead()) {
+      save(true);
+    }
+  }
+
   /** Saves at once what somebody waits for. */
   void saveIfAsked() {
     if (store.outbox.isUrgent() || !edits.isEmpty()) {
@@ -131,7 +138,10 @@ final class Rows {
       }
     }
     boolean isUntidy = store.stages.isUntidy();
-    if (isUntidy || store.outbox.isAhead() || !saved.equals(store.horizon.marks())) {
+    if (isUntidy
+        || store.outbox.isAhead()
+        || store.gaps.isAhead()
+        || !saved.equals(store.horizon.marks())) {
       rows.plan(Duration.ZERO);
     }
     if (rows.untilNanos() == 0 || store.log.last() - rowsThrough > MOST_AHEAD) {
@@ -157,23 +167,30 @@ final class Rows {
     Horizon.Marks marks = store.horizon.marks();
     LogState state =
         new LogState(marks, store.arrivals.first() - 1, store.log.last(), store.log.last());
+    // Compaction deletes the records behind saved marks.
+    boolean isFlushed = flushes || !marks.equals(saved) || store.gaps.isAhead();
     try {
-      // Compaction deletes the records behind saved marks.
       store.file.commit(
-          flushes || !marks.equals(saved),
+          isFlushed,
           on -> {
+            store.cursors.verify(on);
             store.outbox.write(on);
+            store.gaps.write(on);
             state.write(on);
             for (Edit<?> edit : taken) {
               answers.add(edit.apply(on));
             }
             retention.countSuspended(on);
+            store.cursors.seal(on);
           });
     } catch (StoreException e) {
       taken.forEach(edit -> edit.fail(e.getMessage()));
       return false;
     }
     store.outbox.written();
+    store.gaps.written();
+    // A flush without edits is rare: at a start, at a stop, or for a dead letter.
+    store.cursors.written(isFlushed, flushes && taken.isEmpty());
     saved = marks;
     answers.forEach(Runnable::run);
     return true;

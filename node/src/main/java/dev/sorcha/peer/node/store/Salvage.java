@@ -5,12 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /**
  * Opens the queue file even if it is damaged. The damaged file is kept as {@code
@@ -46,7 +49,7 @@ final class Salvage {
         salvage(earlier.getLast(), file);
       }
       try {
-        return openIntact(file, source);
+        return requireSealed(openIntact(file, source), file);
       } catch (StoreException e) {
         if (!Database.isDamage(e.getCause())) {
           throw e;
@@ -70,6 +73,20 @@ final class Salvage {
     } catch (StoreException damaged) {
       DiskFiles.close(opened);
       throw damaged;
+    }
+  }
+
+  /** A wrong checksum counts as damage: the file is kept, and its indexes are built again. */
+  private static Connection requireSealed(Connection opened, Path file) throws StoreException {
+    try {
+      if (CursorTables.isDamaged(opened)) {
+        throw new SQLiteException(
+            "cursors or marks differ from their checksum", SQLiteErrorCode.SQLITE_CORRUPT);
+      }
+      return opened;
+    } catch (SQLException e) {
+      DiskFiles.close(opened);
+      throw StoreException.unreadable(file, e);
     }
   }
 
@@ -99,28 +116,38 @@ final class Salvage {
       copyNumbered(from, table, inserter(into, table));
     }
     // Read up to the first damage: the node can learn the rest again.
-    for (String table : List.of("custody", "verdicts", "retention")) {
+    for (String table : List.of("custody", "verdicts", "retention", "gaps")) {
       select(from, "SELECT * FROM " + table, inserter(into, table));
     }
-    log.warn(
-        "saved {} rows of the damaged database", Sql.number(into, "SELECT total_changes() - 1"));
     // The copied marks replace those of a new file. Own transactions without a row are queued
     // again.
     Sql.execute(into, "DELETE FROM retention WHERE rowid < (SELECT max(rowid) FROM retention)");
     Sql.execute(into, "UPDATE retention SET queued_through = 0");
+    // Last, so that the old checksum tells whether all cursors and marks were saved.
+    select(from, "SELECT * FROM seal", inserter(into, "seal"));
+    Sql.execute(into, "DELETE FROM seal WHERE rowid < (SELECT max(rowid) FROM seal)");
+    Sql.execute(into, "UPDATE seal SET generation = 0 WHERE checksum IS NULL");
+    log.warn(
+        "saved {} entries of the outbox and {} subscribers of the damaged database",
+        Sql.number(into, "SELECT count(*) FROM transaction_queue"),
+        Sql.number(into, "SELECT count(*) FROM subscribers"));
   }
 
   private static Sql.Taker inserter(Connection into, String table) throws SQLException {
-    List<String> columns =
+    List<String> known =
         Sql.list(into, "SELECT name FROM pragma_table_info(?)", row -> row.getString(1), table);
-    String insert =
-        "INSERT OR IGNORE INTO " + table + " VALUES (?" + ", ?".repeat(columns.size() - 1) + ")";
     return row -> {
-      List<Object> values = new ArrayList<>();
-      for (String column : columns) {
-        values.add(Optional.ofNullable(row.getObject(column)));
+      // The damaged file may be of an older version, with fewer columns.
+      Map<String, Object> values = new LinkedHashMap<>();
+      for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+        values.put(row.getMetaData().getColumnName(i), Optional.ofNullable(row.getObject(i)));
       }
-      Sql.update(into, insert, values.toArray());
+      values.keySet().retainAll(known);
+      String insert =
+          "INSERT OR IGNORE INTO %s (%s) VALUES (?%s)"
+              .formatted(
+                  table, String.join(", ", values.keySet()), ", ?".repeat(values.size() - 1));
+      Sql.update(into, insert, values.values().toArray());
     };
   }
 

@@ -110,6 +110,42 @@ record Schema(String content, int applicationId, int before, List<String> steps)
                 queued_through INTEGER NOT NULL
               ) STRICT;
               INSERT INTO retention VALUES (0, 0, 0, 0, '', 0, 0);
+              """,
+              """
+              -- Ranges in which transactions are missing for another reason than pruning.
+              CREATE TABLE gaps (
+                gap_after INTEGER NOT NULL,
+                gap_through INTEGER NOT NULL,
+                cause TEXT NOT NULL,
+                since INTEGER NOT NULL
+              ) STRICT;
+              -- 1 if the subscriber's gap is one of those, and its other transactions are still kept.
+              ALTER TABLE subscribers ADD COLUMN gap_recorded INTEGER;
+              -- What the workers of a shared subscriber acknowledged beyond its cursor.
+              ALTER TABLE subscribers ADD COLUMN handled TEXT;
+              -- The checksum of subscribers, gaps and retention. Any statement on them clears it.
+              CREATE TABLE seal (
+                lineage INTEGER NOT NULL,
+                generation INTEGER NOT NULL,  -- 0 in a new database
+                checksum INTEGER,
+                version INTEGER  -- of the schema when the checksum was written
+              ) STRICT;
+              INSERT INTO seal (lineage, generation)
+                SELECT random(), user_version > 0 FROM pragma_user_version;
+              CREATE TRIGGER subscribers_inserted AFTER INSERT ON subscribers
+              BEGIN UPDATE seal SET checksum = NULL; END;
+              CREATE TRIGGER subscribers_updated AFTER UPDATE ON subscribers
+              BEGIN UPDATE seal SET checksum = NULL; END;
+              CREATE TRIGGER subscribers_deleted AFTER DELETE ON subscribers
+              BEGIN UPDATE seal SET checksum = NULL; END;
+              CREATE TRIGGER gaps_inserted AFTER INSERT ON gaps
+              BEGIN UPDATE seal SET checksum = NULL; END;
+              CREATE TRIGGER gaps_updated AFTER UPDATE ON gaps
+              BEGIN UPDATE seal SET checksum = NULL; END;
+              CREATE TRIGGER gaps_deleted AFTER DELETE ON gaps
+              BEGIN UPDATE seal SET checksum = NULL; END;
+              CREATE TRIGGER retention_updated AFTER UPDATE ON retention
+              BEGIN UPDATE seal SET checksum = NULL; END;
               """));
 
   /** Known peers. */

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.store;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,20 +29,76 @@ final class SequenceMark implements AutoCloseable {
   /** Sequences per write of the mark. A crash leaves at most as many unused. */
   static final int AHEAD = 1_000;
 
-  private static final int DIGITS = 19;
+  /** A line with the sequence, and a line with state and checksum that older versions lack. */
+  private static final Pattern FORMAT =
+      Pattern.compile("([0-9]{19})\n(?:(running|stopped|restored) *([0-9a-f]{8})\n)?");
+
+  /** Sequences stay below 2^53, so that every JSON parser reads them exactly. */
+  private static final long MAX_SEQUENCE = 1L << 53;
+
+  private static final int MAX_BYTES = 64;
   private static final Logger log = LoggerFactory.getLogger(SequenceMark.class);
+
+  /** What the file says about the node's last run. */
+  enum State {
+    /** There was no mark. */
+    MISSING,
+    /** The mark is unusable. */
+    DAMAGED,
+    /** The node ran, and may have left some of the sequences unused. */
+    RUNNING,
+    /** The node stopped in order, at exactly this sequence. */
+    STOPPED,
+    /** A restore wrote the mark, and no sequence was assigned since. */
+    RESTORED
+  }
+
+  private record Content(long last, State state) {
+
+    static Content read(FileChannel channel) throws IOException {
+      ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
+      DiskFiles.read(channel, bytes, 0);
+      String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
+      Matcher lines = FORMAT.matcher(text);
+      if (!lines.matches() || new BigInteger(lines.group(1)).bitLength() > Long.SIZE - 1) {
+        return new Content(0, text.isEmpty() ? State.RUNNING : State.DAMAGED);
+      }
+      long last = Long.parseLong(lines.group(1));
+      if (lines.group(2) == null) {
+        return last < MAX_SEQUENCE
+            ? new Content(last, State.RUNNING)
+            : new Content(0, State.DAMAGED);
+      }
+      Content found = new Content(last, State.valueOf(lines.group(2).toUpperCase(Locale.ROOT)));
+      return found.text().equals(text) ? found : new Content(0, State.DAMAGED);
+    }
+
+    /** The text has a fixed length and lies in one sector, so a write replaces all of it. */
+    String text() {
+      String text =
+          String.format(Locale.ROOT, "%019d\n%-9s", last, state.name().toLowerCase(Locale.ROOT));
+      return text + String.format(Locale.ROOT, "%08x\n", CursorTables.crc(text));
+    }
+
+    void write(FileChannel channel) throws IOException {
+      byte[] bytes = text().getBytes(StandardCharsets.US_ASCII);
+      channel.truncate(DiskFiles.write(channel, ByteBuffer.wrap(bytes), 0));
+      channel.force(false);
+    }
+  }
 
   private final Path file;
   private final FileChannel channel;
-  private final boolean isNew;
-  private long last;
+  private Content content;
   private boolean failing;
 
   private SequenceMark(Path file, FileChannel channel, boolean isNew) throws IOException {
     this.file = file;
     this.channel = channel;
-    this.isNew = isNew;
-    this.last = read();
+    this.content = isNew ? new Content(0, State.MISSING) : Content.read(channel);
+    if (content.state() == State.DAMAGED) {
+      log.error("{} is damaged; the node skips some sequences to be safe: check the disk", file);
+    }
   }
 
   /**
@@ -64,21 +123,30 @@ final class SequenceMark implements AutoCloseable {
     }
   }
 
-  private long read() throws IOException {
-    ByteBuffer digits = ByteBuffer.allocate(DIGITS);
-    channel.read(digits, 0);
-    String text = new String(digits.array(), 0, digits.position(), StandardCharsets.US_ASCII);
-    return text.matches("[0-9]{" + DIGITS + "}") ? Long.parseLong(text) : 0;
+  /** Replaces the mark of a restored folder: sequences continue after this one. */
+  static void writeRestored(Path dataDir, long last) throws IOException, StoreException {
+    try (SequenceMark mark = open(dataDir)) {
+      new Content(last, State.RESTORED).write(mark.channel);
+    }
   }
 
-  /** Whether this start created the mark. */
-  boolean isNew() {
-    return isNew;
+  /** Examines a mark without changing it. */
+  static State stateOf(Path file) throws IOException {
+    if (Files.notExists(file)) {
+      return State.MISSING;
+    }
+    try (FileChannel channel = FileChannel.open(file)) {
+      return Content.read(channel).state();
+    }
   }
 
-  /** No larger sequence was ever assigned; 0 if none was. */
+  State state() {
+    return content.state();
+  }
+
+  /** No larger sequence was ever assigned; 0 if none was, or if the mark is unusable. */
   long last() {
-    return last;
+    return content.last();
   }
 
   /**
@@ -86,26 +154,23 @@ final class SequenceMark implements AutoCloseable {
    * assigned.
    */
   void cover(long sequence) {
-    if (sequence > last) {
-      write(sequence + AHEAD);
+    if (sequence > last()) {
+      write(new Content(sequence + AHEAD, State.RUNNING));
     }
   }
 
   /** Sets the mark to the last assigned sequence when the node stops. */
   void settle(long given) {
-    if (given != last) {
-      write(given);
+    Content stopped = new Content(given, State.STOPPED);
+    if (!stopped.equals(content)) {
+      write(stopped);
     }
   }
 
-  private void write(long mark) {
+  private void write(Content next) {
     try {
-      byte[] digits =
-          String.format(Locale.ROOT, "%0" + DIGITS + "d\n", mark)
-              .getBytes(StandardCharsets.US_ASCII);
-      channel.write(ByteBuffer.wrap(digits), 0);
-      channel.force(false);
-      last = mark;
+      next.write(channel);
+      content = next;
       failing = false;
     } catch (IOException e) {
       // The database counts, too: only the loss of both repeats a sequence.

@@ -9,6 +9,8 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.facts.SubscriberVerdict;
 import java.io.IOException;
@@ -282,6 +284,30 @@ public final class SqliteStore implements AutoCloseable {
     return store.arrivals.first();
   }
 
+  /** The gaps in the delivery order that pruning did not cause. */
+  public KnownGaps gaps() {
+    return store.gaps.known();
+  }
+
+  /** Records a gap. Readers see it at once, and it is saved within seconds. */
+  public void addGap(long after, long through, Gap.Cause cause) {
+    store.gaps.add(after, through, cause);
+    writer.turns.wake();
+  }
+
+  /** Describes the recovery of cursors since the start; empty if none was needed. */
+  public String cursorProblem() {
+    return store.cursors.problem();
+  }
+
+  /** Counts the transactions that a subscriber has not acknowledged. */
+  public long backlog(Subscriber subscriber) throws StoreException {
+    Subscriber.Handled handled = subscriber.handled();
+    long cursor = Math.max(subscriber.acknowledged(), handled.through());
+    return handled.except().stream().filter(it -> it > subscriber.acknowledged()).count()
+        + (cursor < lastSequence() ? reader.ask(() -> records.countAfter(cursor)) : 0);
+  }
+
   /** Waits for a delivery after the cursor; false if the time ends or the store closes first. */
   public boolean awaitAfter(long cursor, Duration patience) throws InterruptedException {
     return store.arrivals.awaitAfter(cursor, patience);
@@ -299,6 +325,23 @@ public final class SqliteStore implements AutoCloseable {
   /** Moves a cursor forward, never back; returns it, or empty if the subscriber does not exist. */
   public CompletableFuture<OptionalLong> acknowledge(String name, long sequence) {
     return writer.edit(on -> SubscriberRows.acknowledge(on, name, sequence));
+  }
+
+  /** Moves the cursor of a shared subscriber, and replaces its individual acknowledgements. */
+  public CompletableFuture<OptionalLong> acknowledge(
+      String name, long sequence, Subscriber.Handled handled) {
+    return writer.edit(on -> SubscriberRows.acknowledge(on, name, sequence, handled));
+  }
+
+  /** Suspends a subscriber at a gap; false if it does not exist or knows of the gap already. */
+  public CompletableFuture<Boolean> suspendSubscriber(String name, Gap gap) {
+    return writer
+        .edit(on -> SubscriberRows.suspendAt(on, name, gap))
+        .thenApply(
+            suspended -> {
+              suspended.ifPresent(store.sink);
+              return suspended.isPresent();
+            });
   }
 
   /** Resumes a suspended subscriber without its pruned transactions; empty if it does not exist. */

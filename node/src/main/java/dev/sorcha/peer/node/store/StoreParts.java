@@ -14,16 +14,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The open files of a store, and the state that its writer and its reader share. */
 final class StoreParts implements AutoCloseable {
-
-  private static final Logger logger = LoggerFactory.getLogger(StoreParts.class);
-
-  /** Sequences by which the mark may be ahead of the log after a crash. */
-  private static final long MOST_AHEAD = 3L * SequenceMark.AHEAD;
 
   /**
    * The parts that tests replace.
@@ -64,6 +57,8 @@ final class StoreParts implements AutoCloseable {
   final Stages stages;
   final TransactionLog log;
   final SequenceMark mark;
+  final CursorGuard cursors;
+  final Gaps gaps;
   final BestEffortFile peers;
   final QueueFile file;
 
@@ -110,7 +105,12 @@ final class StoreParts implements AutoCloseable {
       boolean hadLife = Files.exists(peersFile) || Files.exists(dataDir.resolve(SequenceMark.FILE));
       boolean isWithoutDatabase = hadLife && Files.notExists(queueFile);
       Connection database = opened(Salvage.open(queueFile, machine.source()));
+      cursors = new CursorGuard(dataDir, nanos);
+      CursorGuard.Found found = cursors.recover(database);
       LogState saved = LogState.read(database);
+      arrivals.prunedThrough(saved.prunedThrough());
+      gaps = new Gaps(arrivals, nanos, wallClock);
+      gaps.load(database);
       horizon = new Horizon(saved.marks());
       large = LargeFiles.of(queueFile);
       stages = new Stages(large, Files.exists(logFolder) || Upgrade.isUnfinished(queueFile));
@@ -121,11 +121,15 @@ final class StoreParts implements AutoCloseable {
       upgrade.join(log);
       mark = opened(SequenceMark.open(dataDir));
       peers = opened(PeersFile.open(peersFile));
-      lostThrough = skipGiven(saved.given(), isWithoutDatabase, log, mark);
+      lostThrough =
+          new Continuation(log, mark, gaps, arrivals)
+              .skipGiven(found, saved.given(), isWithoutDatabase, wallClock.instant());
+      if (!found.hasMarks() && log.last() > 0) {
+        cursors.reportForgotten();
+      }
       lastGiven = log.last();
       outbox.load(database, log.reads().after(saved.queuedThrough()));
-      arrivals.advanceTo(Math.max(log.reads().lastDelivery(), saved.prunedThrough()));
-      arrivals.prunedThrough(Math.max(saved.prunedThrough(), lostThrough));
+      arrivals.advanceTo(Math.max(log.reads().lastDelivery(), arrivals.first() - 1));
       HeldPlace place = HeldPlace.of(dataDir.resolve(DataDirectory.LOCK), lock, queueFile);
       file = opened(new QueueFile(database, machine.source(), place, log, room, nanos));
       isOpen = true;
@@ -142,33 +146,6 @@ final class StoreParts implements AutoCloseable {
   private <T extends AutoCloseable> T opened(T part) {
     opened.push(part);
     return part;
-  }
-
-  /**
-   * Continues above all sequences assigned before, because the log may be new or an old copy.
-   *
-   * @param given the last sequence that the database knows
-   * @param isWithoutDatabase whether a node ran in this folder before, but its database is missing
-   * @return the last assigned sequence if transactions were lost; otherwise 0
-   */
-  private static long skipGiven(
-      long given, boolean isWithoutDatabase, TransactionLog log, SequenceMark mark) {
-    // Folders of older versions have no mark. Their sequences lie below the microseconds since
-    // 1970.
-    long marked =
-        isWithoutDatabase && mark.isNew() ? System.currentTimeMillis() * 1_000 : mark.last();
-    long before = Math.max(marked, given);
-    boolean isLoss = before - Math.max(log.last(), given) > (isWithoutDatabase ? 0 : MOST_AHEAD);
-    log.skipThrough(before);
-    mark.cover(log.last());
-    if (isLoss) {
-      logger.error(
-          "DATABASE_LOST: this node has assigned sequences up to {}, but its database is new or an"
-              + " old copy. The node continues after them. To recover the lost transactions, stop"
-              + " the node and put the old database back",
-          before);
-    }
-    return isLoss ? before : 0;
   }
 
   @Override

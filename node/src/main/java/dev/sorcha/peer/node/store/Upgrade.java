@@ -51,8 +51,10 @@ final class Upgrade {
               + " JOIN old.transactions t ON t.sequence = d.sequence",
           "INSERT INTO discarded SELECT d.sequence, t.hash, d.discarded_at FROM old.discarded d"
               + " JOIN old.transactions t ON t.sequence = d.sequence",
-          "INSERT INTO subscribers SELECT name, acknowledged, created_at, last_seen, suspended_at,"
-              + " gap_after, gap_through, gap_since FROM old.subscribers",
+          "UPDATE seal SET generation = 1",
+          "INSERT INTO subscribers (name, acknowledged, created_at, last_seen, suspended_at,"
+              + " gap_after, gap_through, gap_since) SELECT name, acknowledged, created_at,"
+              + " last_seen, suspended_at, gap_after, gap_through, gap_since FROM old.subscribers",
           "INSERT INTO verdicts SELECT t.hash, v.subscriber, v.sequence, v.accepted, v.reason,"
               + " v.judged_at FROM old.verdicts v JOIN old.transactions t"
               + " ON t.sequence = v.sequence",

@@ -57,6 +57,7 @@ final class Writer implements AutoCloseable {
     if (store.outbox.isAhead() && !rows.save(true)) {
       throw new StoreException("the outbox cannot be written; check the disk");
     }
+    rows.saveStart();
     store.upgrade.start(TransactionLog.folderOf(store.queue.file()), store.horizon);
     store.threads.writer().begin(turns, this::turn);
   }
