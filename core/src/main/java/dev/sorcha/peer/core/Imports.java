@@ -79,7 +79,6 @@ final class Imports {
       Transaction transaction = each.next();
       if (saving.putIfAbsent(transaction.id(), batch) == null) {
         batch.waiting++;
-        batch.known += gossip.holds(transaction.id()) ? 1 : 0;
         // One fsync covers all earlier commits.
         boolean urgent = !each.hasNext();
         if (imported.offered()) {
@@ -97,7 +96,6 @@ final class Imports {
     TxId id = imported.id();
     if (saving.putIfAbsent(id, batch) == null) {
       batch.waiting = 1;
-      batch.known = gossip.holds(id) ? 1 : 0;
       List<Chunk> chunks = imported.chunks();
       int sizeBytes = chunks.stream().mapToInt(Chunk::size).sum();
       staging.put(id, new Staging(sizeBytes, imported.from(), imported.offered(), chunks.size()));
@@ -118,7 +116,7 @@ final class Imports {
   }
 
   /** A transaction is committed. */
-  void onKept(TxId id, boolean flushed, Effects out) {
+  void onKept(TxId id, boolean flushed, boolean already, Effects out) {
     Staging body = staging.remove(id);
     if (body != null) {
       large.onImportEnded(id);
@@ -129,6 +127,7 @@ final class Imports {
     Batch batch = saving.remove(id);
     if (batch != null) {
       batch.stored++;
+      batch.known += already ? 1 : 0;
       batch.waiting--;
       batch.flushed &= flushed;
       answerIfDone(batch, out);

@@ -167,8 +167,7 @@ public final class PeerCore {
       case Input.Reconfigured(var settings) -> onReconfigured(settings, now, out);
       case Input.Submitted submitted -> submissions.onSubmitted(submitted, now, out);
       case Input.SubmittedStaged staged -> submissions.onSubmitted(staged, now, out);
-      case Input.CopiesAsked asked ->
-          outbox.onCopiesAsked(asked, gossip.holds(asked.id()), now, out);
+      case Input.CopiesAsked asked -> outbox.onCopiesAsked(asked, now, out);
       case Input.StatusAsked(var id, var replyTo) ->
           out.tell(
               replyTo,
@@ -231,9 +230,9 @@ public final class PeerCore {
           exclusions.onRemovals(removals, Optional.empty(), now, out);
 
       case Input.Accepted accepted -> submissions.onAccepted(accepted, now, out);
-      case Input.Kept(var id, var flushed) -> {
+      case Input.Kept(var id, var flushed, var already) -> {
         transactions.onKept(id, flushed, now, out);
-        imports.onKept(id, flushed, out);
+        imports.onKept(id, flushed, already, out);
       }
       case Input.Flushed() -> {
         transactions.onFlushed(now, out);

@@ -96,15 +96,18 @@ final class Submissions {
   /** An own submission is on disk. */
   void onAccepted(Input.Accepted accepted, Instant now, Effects out) {
     TxId id = accepted.id();
-    outbox
-        .onAccepted(id, accepted.sequence(), accepted.fresh(), now, out)
-        .ifPresent(
-            own ->
-                own.body()
-                    .map(gossip::onAccepted)
-                    .orElseGet(() -> large.onAccepted(own.what(), out))
-                    .forEach(peer -> outbox.onAnnounced(peer, id, now, out)));
+    outbox.onAccepted(accepted, now, out).ifPresent(own -> serve(own, now, out));
     reconcile.onKnown(id, now, out);
+  }
+
+  /** Serves a submission even if its bytes had been pruned, or a subscriber has rejected them. */
+  private void serve(Outbox.Own own, Instant now, Effects out) {
+    TxId id = own.what().id();
+    gossip.onTolerated(id, (int) own.what().sizeBytes());
+    own.body()
+        .map(gossip::onAccepted)
+        .orElseGet(() -> large.onAccepted(own.what(), out))
+        .forEach(peer -> outbox.onAnnounced(peer, id, now, out));
   }
 
   void onBodiesLoaded(List<TxId> ids, List<Transaction> bodies, Instant now, Effects out) {

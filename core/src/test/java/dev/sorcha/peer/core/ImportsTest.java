@@ -69,7 +69,7 @@ final class ImportsTest {
         .containsExactly(new Report.Imported(2, 0, Optional.empty(), ""));
 
     imports(true, ONE);
-    node.happens(new Input.Kept(ONE.id()));
+    node.happens(new Input.Kept(ONE.id(), true, true));
     assertThat(told(node.written()))
         .containsExactly(new Report.Imported(1, 1, Optional.empty(), ""));
   }

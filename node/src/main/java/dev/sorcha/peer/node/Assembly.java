@@ -535,7 +535,7 @@ final class Assembly {
    * was saved.
    */
   private void saved(Input outcome, NodeSpans spans) {
-    if (outcome instanceof Input.Kept(var id, var flushed) && !flushed && !spans.areMade()) {
+    if (outcome instanceof Input.Kept kept && !kept.flushed() && !spans.areMade()) {
       mailbox.putQuietly(outcome);
     } else {
       mailbox.put(outcome);

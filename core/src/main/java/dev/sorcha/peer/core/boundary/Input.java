@@ -280,17 +280,31 @@ public sealed interface Input {
   /**
    * An own submission is committed, and its fsync has returned.
    *
-   * @param sequence place in the delivery log
-   * @param fresh false if the store had these bytes before; the sequence is then the first one
+   * @param sequence place in the delivery log; for a known transaction, its first place
+   * @param fresh false if the intact bytes were already on disk, unless an operator discarded them
+   * @param queued whether the submission entered the outbox; false if it was already there or a
+   *     dead letter
    */
-  record Accepted(TxId id, long sequence, boolean fresh) implements OfStore {}
+  record Accepted(TxId id, long sequence, boolean fresh, boolean queued) implements OfStore {
+
+    /** A new transaction, or with {@code fresh} false, one that is still in the outbox. */
+    public Accepted(TxId id, long sequence, boolean fresh) {
+      this(id, sequence, fresh, fresh);
+    }
+  }
 
   /**
    * A body from a peer is committed: it survives the end of the process and may be delivered.
    *
    * @param flushed whether its fsync has returned, too; otherwise a {@link Flushed} follows
+   * @param already whether the intact bytes were already on disk
    */
-  record Kept(TxId id, boolean flushed) implements OfStore {
+  record Kept(TxId id, boolean flushed, boolean already) implements OfStore {
+
+    /** A commit of bytes that were not on disk. */
+    public Kept(TxId id, boolean flushed) {
+      this(id, flushed, false);
+    }
 
     /** A commit whose fsync has returned. */
     public Kept(TxId id) {

@@ -60,9 +60,11 @@ final class Holdings {
 
   // Arrival.
 
-  /** Notes that a transaction is on the disk. */
+  /** Notes that a transaction is on the disk, perhaps again after it was pruned. */
   void onHeld(Announcement what) {
-    seen.add(what.id(), (int) what.sizeBytes());
+    if (!seen.add(what.id(), (int) what.sizeBytes()) && !rejected.contains(what.id())) {
+      seen.back(what.id(), (int) what.sizeBytes());
+    }
   }
 
   /** Keeps a body in memory, because peers may request it soon. */
@@ -109,7 +111,7 @@ final class Holdings {
     if (saved != null) {
       saved.settle();
       savingBytes -= saved.transaction().size();
-      seen.add(id, saved.transaction().size());
+      onHeld(saved.announcement());
     }
     return saved != null;
   }

@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
-import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,18 +75,11 @@ final class CopyCallers {
     }
   }
 
-  /**
-   * The transaction is not in the outbox: answers all callers.
-   *
-   * @param reached whether it has enough copies
-   */
-  void onEnded(TxId id, boolean reached, Effects out) {
+  /** No further copies are expected: answers all callers. */
+  void onEnded(TxId id, Effects out) {
     List<Caller> waiting = callers.remove(id);
     if (waiting != null) {
-      for (Caller caller : waiting) {
-        List<PeerId> peers = known.apply(caller.asked()).peers();
-        tell(caller, new Report.Copies(id, reached, peers), out);
-      }
+      waiting.forEach(caller -> tell(caller, known.apply(caller.asked()), out));
     }
   }
 

@@ -352,13 +352,17 @@ final class CustodyQueue {
   }
 
   /**
-   * Whether enough nodes have an entry on disk.
+   * Whether enough peers acknowledged a copy of a submission.
    *
    * @param copies as in {@link Input.CopiesAsked}
    */
   boolean isCopied(TxId id, int copies) {
-    Entry entry = entry(id);
-    return (copies <= 2 && entry.receipt.custody() > 0) || isHeldByEnough(entry);
+    Entry entry = entries.get(id);
+    Receipt receipt = entry == null ? receipts.get(id) : entry.receipt;
+    if (receipt == null || receipt.custody() == 0) {
+      return false;
+    }
+    return copies <= 2 || (entry == null ? receipt.releasedAt.isPresent() : isHeldByEnough(entry));
   }
 
   private Optional<Receipt> receipt(TxId id) {
@@ -536,7 +540,7 @@ final class CustodyQueue {
     DeadLetter letter = entry.dead(now);
     dead.add(letter);
     out.save(new Change.Bury(letter));
-    callers.onEnded(entry.id, false, out);
+    callers.onEnded(entry.id, out);
     out.publish(new NodeEvent.DeadLettered(letter));
     return true;
   }

@@ -206,36 +206,37 @@ public final class Outbox {
   }
 
   /**
-   * The fsync of a submission returned. A dead letter that was submitted again returns to the
-   * outbox.
+   * The fsync of a submission returned. Known bytes enter the outbox like new ones, because earlier
+   * copies elsewhere may be gone. A dead letter that was submitted again returns to the outbox.
    *
-   * @return the transaction, if it is a new submission: then it may be announced
+   * @return the transaction, which may now be served; empty if no such submission was being saved
    */
-  public Optional<Own> onAccepted(TxId id, long sequence, boolean fresh, Instant now, Effects out) {
-    Optional<Saving> saved = saved(id);
-    if (saved.isEmpty()) {
+  public Optional<Own> onAccepted(Input.Accepted accepted, Instant now, Effects out) {
+    TxId id = accepted.id();
+    Saving saved = saved(id).orElse(null);
+    if (saved == null) {
       return Optional.empty();
     }
-    int sizeBytes = saved.get().sizeBytes();
-    List<ReplyTo<Report.OfSubmission>> waiting = saved.get().waiting();
-    for (int i = 0; i < waiting.size(); i++) {
-      boolean already = !fresh || i > 0;
-      out.tell(waiting.get(i), new Report.Accepted(id, sequence, already));
+    for (int i = 0; i < saved.waiting().size(); i++) {
+      boolean already = !accepted.fresh() || i > 0;
+      out.tell(saved.waiting().get(i), new Report.Accepted(id, accepted.sequence(), already));
     }
-    if (!fresh) {
-      dead.find(id).ifPresent(letter -> revive(List.of(letter), now, out));
-      if (queue.contains(id)) {
-        callers.onCopied(id, out);
-      } else {
-        callers.onEnded(id, true, out);
+    dead.find(id).ifPresent(letter -> revive(List.of(letter), now, out));
+    if (accepted.queued() && !queue.contains(id)) {
+      Entry entry =
+          new Entry(id, saved.sizeBytes(), accepted.sequence(), 0, now, saved.application());
+      entry.urgent = saved.urgent();
+      queue.add(entry, now, out);
+      if (accepted.fresh()) {
+        out.publish(new NodeEvent.Accepted(id, saved.sizeBytes()));
       }
-      return Optional.empty();
+    } else if (queue.contains(id)) {
+      callers.onCopied(id, out);
+    } else {
+      // It reached custody, or was discarded, while this submission was being saved.
+      callers.onEnded(id, out);
     }
-    Entry entry = new Entry(id, sizeBytes, sequence, 0, now, saved.get().application());
-    entry.urgent = saved.get().urgent();
-    queue.add(entry, now, out);
-    out.publish(new NodeEvent.Accepted(id, sizeBytes));
-    return Optional.of(new Own(new Announcement(id, sizeBytes), saved.get().body()));
+    return Optional.of(new Own(new Announcement(id, saved.sizeBytes()), saved.body()));
   }
 
   /** The commit failed: the submission is refused. */
@@ -250,7 +251,7 @@ public final class Outbox {
 
   private void refuseAll(TxId id, Report.Refusal code, String detail, Effects out) {
     saved(id).ifPresent(it -> it.waiting().forEach(to -> refuse(id, to, code, detail, out)));
-    callers.onEnded(id, false, out);
+    callers.onEnded(id, out);
   }
 
   private Optional<Saving> saved(TxId id) {
@@ -272,19 +273,12 @@ public final class Outbox {
     out.tell(replyTo, new Report.Refused(id, code, detail));
   }
 
-  /**
-   * An application waits for the copies of a submission.
-   *
-   * @param held whether the transaction is on this node's disk
-   */
-  public void onCopiesAsked(Input.CopiesAsked asked, boolean held, Instant now, Effects out) {
-    TxId id = asked.id();
-    if (queue.contains(id) || saving.containsKey(id)) {
+  /** An application waits for the copies of a submission. */
+  public void onCopiesAsked(Input.CopiesAsked asked, Instant now, Effects out) {
+    if (queue.contains(asked.id()) || saving.containsKey(asked.id())) {
       callers.add(asked, now, out);
     } else {
-      // It left the outbox with enough copies, or a peer is responsible for them.
-      boolean reached = held && dead.find(id).isEmpty();
-      out.tell(asked.replyTo(), new Report.Copies(id, reached, queue.keepers(id)));
+      out.tell(asked.replyTo(), copies(asked));
     }
   }
 
@@ -293,10 +287,12 @@ public final class Outbox {
     callers.expire(now, out);
   }
 
+  /** Acknowledgements of an earlier submission do not count for one that is being saved. */
   private Report.Copies copies(Input.CopiesAsked asked) {
     TxId id = asked.id();
-    boolean reached = queue.contains(id) && queue.isCopied(id, asked.copies());
-    return new Report.Copies(id, reached, queue.keepers(id));
+    return saving.containsKey(id) && !queue.contains(id)
+        ? new Report.Copies(id, false, List.of())
+        : new Report.Copies(id, queue.isCopied(id, asked.copies()), queue.keepers(id));
   }
 
   /** The node stops: new submissions are refused, those being saved still get their answer. */

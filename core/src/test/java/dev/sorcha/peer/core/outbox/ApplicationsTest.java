@@ -51,7 +51,10 @@ final class ApplicationsTest {
           .isEqualTo(Report.Refusal.QUEUE_FULL);
       return false;
     }
-    bench.act(out -> bench.outbox.onAccepted(transaction.id(), numbers, true, bench.now, out));
+    bench.act(
+        out ->
+            bench.outbox.onAccepted(
+                new Input.Accepted(transaction.id(), numbers, true), bench.now, out));
     bench.written();
     accepted.add(transaction);
     return true;

@@ -29,12 +29,11 @@ final class CopyCallersTest {
   private final OutboxBench bench = new OutboxBench(OutboxConfig.DEFAULT);
   private final Transaction t = tx("t");
 
-  private void asks(int copies, boolean held) {
+  private void asks(int copies) {
     bench.act(
         out ->
             bench.outbox.onCopiesAsked(
                 new Input.CopiesAsked(t.id(), copies, SECOND, new ReplyTo<>(copies)),
-                held,
                 bench.now,
                 out));
   }
@@ -56,8 +55,8 @@ final class CopyCallersTest {
     bench.up(A);
     bench.up(B);
     bench.accepts(t);
-    asks(2, true);
-    asks(3, true);
+    asks(2);
+    asks(3);
     assertThat(told()).isEmpty();
 
     bench.stored(A, t);
@@ -71,10 +70,10 @@ final class CopyCallersTest {
     bench.up(A);
     bench.accepts(t);
     for (int i = 0; i < CopyCallers.MOST; i++) {
-      asks(1, true);
+      asks(1);
     }
     assertThat(told()).isEmpty();
-    asks(1, true);
+    asks(1);
 
     assertThat(told()).containsExactly(copies(false));
     assertThat(bench.outbox.usage())
@@ -87,8 +86,8 @@ final class CopyCallersTest {
     bench.act(
         out ->
             bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
-    asks(2, false);
-    bench.act(out -> bench.outbox.onAccepted(t.id(), 1, true, bench.now, out));
+    asks(2);
+    bench.act(out -> bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out));
     assertThat(told()).isEmpty();
     bench.stored(A, t);
     assertThat(told()).containsExactly(copies(true, A));
@@ -99,7 +98,7 @@ final class CopyCallersTest {
     bench.up(A);
     bench.up(B);
     bench.accepts(t);
-    asks(3, true);
+    asks(3);
     bench.stored(A, t);
     assertThat(bench.written()).contains(new Effect.Schedule(SECOND, new Timer.CopiesExpired()));
 
@@ -122,7 +121,7 @@ final class CopyCallersTest {
     bench.act(
         out ->
             bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
-    asks(3, false);
+    asks(3);
     bench.act(out -> bench.outbox.onSaveFailed(t.id(), "disk full", out));
     assertThat(told()).containsExactly(copies(false));
   }
@@ -133,13 +132,13 @@ final class CopyCallersTest {
     bench.accepts(t);
     bench.stored(A, t);
     assertThat(bench.outbox.size()).isZero();
-    asks(3, true);
+    asks(3);
     assertThat(told()).containsExactly(copies(true, A));
   }
 
   @Test
   void unknownTransactionHasNoCopies() {
-    asks(3, false);
+    asks(3);
     assertThat(told()).containsExactly(copies(false));
   }
 
@@ -153,9 +152,65 @@ final class CopyCallersTest {
             bench.outbox.onSubmitted(
                 new Input.Submitted(t, "", true, OutboxBench.CALLER), bench.now, out));
     Effects out = effects();
-    bench.outbox.onAccepted(t.id(), 1, true, bench.now, out);
+    bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out);
     List<Outbox.Offer> offers = bench.outbox.offers(bench.now, any -> true);
     assertThat(offers).hasSize(1);
     assertThat(offers.getFirst().urged()).hasSize(4).contains(peer(20)).doesNotHaveDuplicates();
+  }
+
+  private void submitsKnownBytes() {
+    bench.act(
+        out ->
+            bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+  }
+
+  private void savesKnownBytes(boolean queued) {
+    bench.act(
+        out ->
+            bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, false, queued), bench.now, out));
+  }
+
+  @Test
+  void bytesKnownFromAPeerWaitForCopiesLikeNewOnes() {
+    submitsKnownBytes();
+    asks(2);
+    savesKnownBytes(true);
+    assertThat(told()).isEmpty();
+    bench.assertInOutbox(t);
+
+    bench.up(A);
+    bench.stored(A, t);
+    assertThat(told()).containsExactly(copies(true, A));
+    bench.assertInOutbox();
+  }
+
+  @Test
+  void acknowledgementsOfAnEarlierSubmissionDoNotCount() {
+    bench.up(A);
+    bench.accepts(t);
+    bench.stored(A, t);
+    bench.down(A);
+
+    submitsKnownBytes();
+    asks(2);
+    savesKnownBytes(true);
+    bench.now = bench.now.plus(SECOND);
+    bench.act(this::expires);
+
+    assertThat(told()).containsExactly(copies(false));
+    bench.assertInOutbox(t);
+  }
+
+  @Test
+  void custodyDuringTheSaveOfARepeatedSubmissionAnswersItsCaller() {
+    bench.up(A);
+    bench.accepts(t);
+    submitsKnownBytes();
+    bench.stored(A, t);
+    asks(3);
+    savesKnownBytes(false);
+
+    assertThat(told()).containsExactly(copies(true, A));
+    bench.assertInOutbox();
   }
 }

@@ -110,7 +110,7 @@ final class DrainTest {
             bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
     drains(MINUTE);
     assertThat(answers()).isEmpty();
-    bench.act(out -> bench.outbox.onAccepted(t.id(), 1, true, bench.now, out));
+    bench.act(out -> bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out));
     assertThat(only(Effect.Tell.class, bench.written()))
         .contains(new Effect.Tell(OutboxBench.CALLER, new Report.Accepted(t.id(), 1, false)));
     expiresAfter(MINUTE);

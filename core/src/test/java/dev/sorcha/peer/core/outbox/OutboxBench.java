@@ -148,7 +148,7 @@ final class OutboxBench implements Surroundings {
   /** Submits a transaction and saves it. */
   void accepts(Transaction transaction) {
     act(out -> outbox.onSubmitted(new Input.Submitted(transaction, CALLER), now, out));
-    act(out -> outbox.onAccepted(transaction.id(), ++sequence, true, now, out));
+    act(out -> outbox.onAccepted(new Input.Accepted(transaction.id(), ++sequence, true), now, out));
   }
 
   Report submits(Transaction transaction) {

@@ -54,7 +54,7 @@ final class OutboxTest {
   }
 
   private void saved(Transaction transaction, long sequence, boolean fresh) {
-    outbox.onAccepted(transaction.id(), sequence, fresh, START, out);
+    outbox.onAccepted(new Input.Accepted(transaction.id(), sequence, fresh), START, out);
   }
 
   private Report.Refusal refusal(ReplyTo<Report.OfSubmission> replyTo, List<Effect> written) {
@@ -94,7 +94,7 @@ final class OutboxTest {
   void repeatedSubmissionReturnsFirstSequence() {
     bench.accepts(t);
     submits(t, SECOND);
-    assertThat(outbox.onAccepted(t.id(), 1, false, START, out)).isEmpty();
+    saved(t, 1, false);
     assertThat(told()).containsExactly(new Report.Accepted(t.id(), 1, true));
     assertThat(outbox.size()).isEqualTo(1);
   }

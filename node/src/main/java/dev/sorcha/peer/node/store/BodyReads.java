@@ -34,6 +34,16 @@ record BodyReads(LogReads records, LargeFiles files) {
         .toList();
   }
 
+  /** Reads a body of any size, and returns whether all of its bytes are stored and undamaged. */
+  boolean isIntact(TxId id) throws IOException {
+    LogRecord record = records.read(id).orElse(null);
+    if (record == null || !record.is(LogRecord.LARGE)) {
+      return record != null && whole(record).isPresent();
+    }
+    return IntStream.range(0, Chunk.countOf(record.sizeBytes()))
+        .allMatch(place -> verified(record, place).isPresent());
+  }
+
   /** A body of any size; empty if it is missing or damaged. */
   Optional<Transaction> whole(TxId id) throws IOException {
     return records.read(id).flatMap(this::whole);

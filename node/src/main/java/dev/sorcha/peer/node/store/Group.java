@@ -11,18 +11,22 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Bodies that are written with one append, and their answers. */
 final class Group {
 
   private final StoreParts store;
+  private final BodyReads bodies;
   private final Instant now;
   private final SequencedMap<TxId, LogRecord> records = new LinkedHashMap<>();
   private final Map<TxId, Transaction> small = new HashMap<>();
@@ -30,6 +34,16 @@ final class Group {
   /** They change state, and so run after the append: a failed one is repeated with a new group. */
   private final List<Supplier<Input>> answers = new ArrayList<>();
 
+  /** Submissions that enter the outbox with this group. */
+  private final Set<TxId> entering = new HashSet<>();
+
+  /**
+   * Those of them that were known. The log does not show them, so their rows precede the answer.
+   */
+  private final List<Delivery> requeued = new ArrayList<>();
+
+  private Set<TxId> discarded = Set.of();
+  private @Nullable String requeueFailure;
   private long queuedBytes;
 
   /** Whether an answer promises that everything survives a power cut. */
@@ -37,6 +51,7 @@ final class Group {
 
   Group(StoreParts store) {
     this.store = store;
+    this.bodies = new BodyReads(store.log.reads(), store.large);
     this.now = Instant.ofEpochMilli(store.wallClock.millis());
     this.queuedBytes = store.outbox.bytes();
   }
@@ -74,6 +89,13 @@ final class Group {
 
   /** Sends the answers to a written group, in order. */
   void answer() {
+    if (!requeued.isEmpty()) {
+      try {
+        discarded = store.outbox.requeue(store.file, requeued);
+      } catch (StoreException e) {
+        requeueFailure = String.valueOf(e.getMessage());
+      }
+    }
     answers.forEach(answer -> store.sink.accept(answer.get()));
   }
 
@@ -102,40 +124,57 @@ final class Group {
         flags | (from.isEmpty() ? LogRecord.OWN : 0), place, place, id, size, now, from, content);
   }
 
+  /**
+   * A known body is written again only if its bytes were pruned or are damaged. It keeps its
+   * sequence and is not delivered again.
+   */
   private void add(Change.OfBody change, LogRecord record) throws IOException {
-    LogRecord here = records.get(record.id());
-    Optional<LogReads.Known> known =
+    TxId id = record.id();
+    LogRecord here = records.get(id);
+    Optional<Long> sequence =
         here == null
-            ? store.log.reads().known(record.id())
-            : Optional.of(new LogReads.Known(here.sequence(), here.sizeBytes(), true));
-    Optional<Input> refusal = known.isEmpty() ? refusal(change, record) : Optional.empty();
+            ? store.log.reads().known(id).map(LogReads.Known::sequence)
+            : Optional.of(here.sequence());
+    boolean already = here != null || (sequence.isPresent() && bodies.isIntact(id));
+    boolean enters = record.is(LogRecord.OWN) && !store.outbox.has(id) && !entering.contains(id);
+    Optional<Input> refusal = refusal(change, already, enters ? record.sizeBytes() : 0);
     if (refusal.isPresent()) {
       answers.add(refusal::get);
       return;
     }
-    LogRecord stored = known.map(it -> record.returned(it.sequence())).orElse(record);
-    if (known.isEmpty() || !known.get().hasBody()) {
-      records.put(record.id(), stored);
+    LogRecord stored = sequence.map(record::returned).orElse(record);
+    if (!already) {
+      records.put(id, stored);
+    }
+    if (enters) {
+      entering.add(id);
+      queuedBytes += record.sizeBytes();
     }
     isPromised |= record.is(LogRecord.OWN | LogRecord.LARGE);
     if (!record.is(LogRecord.OWN)) {
-      answers.add(() -> kept(record));
-    } else if (known.isEmpty()) {
-      queuedBytes += record.sizeBytes();
+      answers.add(() -> kept(record, already));
+    } else if (sequence.isEmpty()) {
       answers.add(() -> accepted(record));
+    } else if (enters) {
+      requeued.add(stored.delivery());
+      answers.add(() -> acceptedAgain(change, stored, already));
     } else {
-      answers.add(() -> acceptedAgain(change, stored));
+      answers.add(() -> new Input.Accepted(id, stored.sequence(), !already, false));
     }
   }
 
-  /** Refuses a new body for which there is no space. A peer's large one is on disk already. */
-  private Optional<Input> refusal(Change.OfBody change, LogRecord record) {
-    long most = store.config.maxQueuedBytes();
-    if (store.room.isLow() && !(change instanceof Change.Large.Keep)) {
+  /**
+   * Refuses a body for which there is no space. A peer's large one is on disk already.
+   *
+   * @param queuesBytes bytes that the change adds to the outbox
+   */
+  private Optional<Input> refusal(Change.OfBody change, boolean already, int queuesBytes) {
+    long max = store.config.maxQueuedBytes();
+    if (store.room.isLow() && !already && !(change instanceof Change.Large.Keep)) {
       return Optional.of(store.room.refusal(change));
     }
-    if (record.is(LogRecord.OWN) && queuedBytes + record.sizeBytes() > most) {
-      String detail = queuedBytes + " bytes wait for peers (at most " + most + "); try again";
+    if (queuesBytes > 0 && queuedBytes + queuesBytes > max) {
+      String detail = queuedBytes + " bytes wait for peers (at most " + max + "); try again";
       return Optional.of(
           new Input.SaveRefused(
               change, Report.Refusal.QUEUE_FULL, detail + " when some have left"));
@@ -143,11 +182,11 @@ final class Group {
     return Optional.empty();
   }
 
-  private Input kept(LogRecord record) {
+  private Input kept(LogRecord record, boolean already) {
     if (record.is(LogRecord.LARGE)) {
       store.stages.leave(record.id());
     }
-    return new Input.Kept(record.id(), !store.log.isUnflushed());
+    return new Input.Kept(record.id(), !store.log.isUnflushed(), already);
   }
 
   private Input accepted(LogRecord record) {
@@ -155,13 +194,12 @@ final class Group {
     return new Input.Accepted(record.id(), record.sequence(), true);
   }
 
-  /** Accepts a known transaction; one that an operator discarded enters the outbox again. */
-  private Input acceptedAgain(Change.OfBody change, LogRecord record) {
-    try {
-      boolean isTakenBack = store.outbox.takesBack(store.file, record.delivery());
-      return new Input.Accepted(record.id(), record.sequence(), isTakenBack);
-    } catch (StoreException e) {
-      return new Input.SaveFailed(change, String.valueOf(e.getMessage()));
+  /** Answers the submission of a known transaction that was not in the outbox. */
+  private Input acceptedAgain(Change.OfBody change, LogRecord record, boolean already) {
+    if (requeueFailure != null) {
+      return new Input.SaveFailed(change, requeueFailure);
     }
+    boolean fresh = !already || discarded.contains(record.id());
+    return new Input.Accepted(record.id(), record.sequence(), fresh, true);
   }
 }

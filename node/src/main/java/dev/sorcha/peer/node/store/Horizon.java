@@ -146,7 +146,7 @@ final class Horizon {
   }
 
   boolean hasBody(SegmentEntry entry, Marks by) {
-    return !entry.is(LogRecord.GONE) && (by.hasBody(entry) || spared.containsKey(entry.id()));
+    return !entry.is(LogRecord.GONE) && (by.hasBody(entry) || isSpared(entry));
   }
 
   /** Whether the ID of a record is stored. */
@@ -155,6 +155,11 @@ final class Horizon {
   }
 
   boolean hasId(SegmentEntry entry, Marks by) {
-    return entry.place() > by.ids() || spared.containsKey(entry.id());
+    return entry.place() > by.ids() || isSpared(entry);
+  }
+
+  private boolean isSpared(SegmentEntry entry) {
+    SegmentEntry kept = spared.get(entry.id());
+    return kept != null && kept.place() == entry.place();
   }
 }

@@ -100,6 +100,17 @@ final class LogReads implements AutoCloseable {
     return null;
   }
 
+  /** Whether the log has a later record of the same transaction. Store thread only. */
+  boolean isSuperseded(SegmentEntry entry) throws IOException {
+    for (LogPart part : parts.descendingMap().values()) {
+      Optional<SegmentEntry> newest = part.find(entry.id());
+      if (newest.isPresent()) {
+        return newest.get().place() > entry.place();
+      }
+    }
+    return false;
+  }
+
   /** Looks up a transaction. */
   Optional<Known> known(TxId id) throws IOException {
     return locked(

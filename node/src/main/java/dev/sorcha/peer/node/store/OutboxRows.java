@@ -109,14 +109,18 @@ final class OutboxRows {
     }
   }
 
-  static boolean isDiscarded(Connection on, TxId id) throws SQLException {
-    return Sql.number(on, "SELECT count(*) FROM discarded WHERE hash = ?", id.toBytes()) > 0;
-  }
-
-  /** Queues a discarded transaction again. */
-  static void takeBack(Connection on, Delivery discarded) throws SQLException {
-    Sql.update(on, "DELETE FROM discarded WHERE hash = ?", discarded.id().toBytes());
-    add(on, List.of(discarded));
+  /** Queues known transactions again, and returns those that had been discarded. */
+  static List<TxId> requeue(Connection on, List<Delivery> known) throws SQLException {
+    List<TxId> discarded = new ArrayList<>();
+    for (Delivery delivery : known) {
+      byte[] hash = delivery.id().toBytes();
+      if (Sql.number(on, "SELECT count(*) FROM discarded WHERE hash = ?", hash) > 0) {
+        Sql.update(on, "DELETE FROM discarded WHERE hash = ?", hash);
+        discarded.add(delivery.id());
+      }
+    }
+    add(on, known);
+    return discarded;
   }
 
   static List<StoredState.OutboxRow> waiting(Connection on) throws SQLException {

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,17 +94,22 @@ final class OutboxState {
   }
 
   /**
-   * Returns a discarded transaction to the outbox, with a commit and fsync of its own.
+   * Adds known transactions that were submitted again, with one commit and fsync. Waiting changes
+   * are written first: an earlier release must not delete the new rows.
    *
-   * @return whether it had been discarded
+   * @return those that an operator had discarded
    */
-  boolean takesBack(QueueFile file, Delivery known) throws StoreException {
-    boolean wasDiscarded = file.query(on -> OutboxRows.isDiscarded(on, known.id()));
-    if (wasDiscarded) {
-      file.commit(true, on -> OutboxRows.takeBack(on, known));
-      count(known.id(), known.sizeBytes());
-    }
-    return wasDiscarded;
+  Set<TxId> requeue(QueueFile file, List<Delivery> known) throws StoreException {
+    Set<TxId> discarded = new HashSet<>();
+    file.commit(
+        true,
+        on -> {
+          write(on);
+          discarded.addAll(OutboxRows.requeue(on, known));
+        });
+    written();
+    known.forEach(it -> count(it.id(), it.sizeBytes()));
+    return discarded;
   }
 
   /** Whether a transaction waits for peers or is a dead letter: it must not be pruned. */

@@ -109,7 +109,7 @@ final class Retention {
   private void load(LogCursor at) throws IOException {
     while (at.next()) {
       SegmentEntry entry = at.entry();
-      if (store.outbox.has(entry.id())) {
+      if (isPending(entry)) {
         horizon.spare(entry);
       }
       sums = sums.plusId(entry, horizon.hasId(entry) ? 1 : 0);
@@ -118,6 +118,11 @@ final class Retention {
         store.stages.use(at);
       }
     }
+  }
+
+  /** Whether the outbox needs this record. Of a body that returned, it needs only the newest. */
+  private boolean isPending(SegmentEntry entry) throws IOException {
+    return store.outbox.has(entry.id()) && !store.log.reads().isSuperseded(entry);
   }
 
   /** The sums of all that is stored. Any thread. */
@@ -282,7 +287,7 @@ final class Retention {
         reached = entry.place() - 1;
         isBusy = true;
         break;
-      } else if (isMeant && store.outbox.has(entry.id())) {
+      } else if (isMeant && isPending(entry)) {
         horizon.spare(entry);
       } else if (isMeant) {
         pruned.add(entry);

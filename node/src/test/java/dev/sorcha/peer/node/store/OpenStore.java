@@ -94,8 +94,8 @@ final class OpenStore implements AutoCloseable {
 
   /** Hides fsyncs, whose time matters only to {@link FlushedTest}. */
   private static void said(Input input, BlockingQueue<Input> said) {
-    if (input instanceof Input.Kept(var id, var flushed)) {
-      said.add(new Input.Kept(id));
+    if (input instanceof Input.Kept kept) {
+      said.add(new Input.Kept(kept.id(), true, kept.already()));
     } else if (!(input instanceof Input.Flushed)) {
       said.add(input);
     }
@@ -140,7 +140,8 @@ final class OpenStore implements AutoCloseable {
 
   void keep(Transaction transaction, PeerId from) throws InterruptedException {
     assertThat(answerTo(new Change.Keep(transaction, from)))
-        .isEqualTo(new Input.Kept(transaction.id()));
+        .isInstanceOfSatisfying(
+            Input.Kept.class, kept -> assertThat(kept.id()).isEqualTo(transaction.id()));
   }
 
   /** Waits until all answered changes have their rows, without waiting for the regular write. */

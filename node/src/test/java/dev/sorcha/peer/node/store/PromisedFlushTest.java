@@ -61,7 +61,7 @@ final class PromisedFlushTest {
 
       store.save(new Change.Accept(ARRIVED));
 
-      assertThat(next()).isEqualTo(new Input.Accepted(ARRIVED.id(), 1, false));
+      assertThat(next()).isEqualTo(new Input.Accepted(ARRIVED.id(), 1, false, true));
       assertThat(flushes.get()).isGreaterThan(before);
       assertThat(next()).isEqualTo(new Input.Flushed());
     }

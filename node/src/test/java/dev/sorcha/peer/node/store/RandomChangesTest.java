@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,10 +82,21 @@ final class RandomChangesTest {
       sequences.put(body.id(), open.store.lastSequence());
     }
     long sequence = Objects.requireNonNull(sequences.get(body.id()));
+    // Pruning runs concurrently, so only pending bytes are certain to be still there.
+    boolean already =
+        answer instanceof Input.Accepted accepted
+            ? !accepted.fresh()
+            : answer instanceof Input.Kept kept && kept.already();
+    boolean wasPending = pending.contains(body);
+    if (isNew || wasPending) {
+      assertThat(already).isEqualTo(wasPending);
+    }
     assertThat(answer)
         .isEqualTo(
-            isOwn ? new Input.Accepted(body.id(), sequence, isNew) : new Input.Kept(body.id()));
-    if (isOwn && isNew) {
+            isOwn
+                ? new Input.Accepted(body.id(), sequence, !already, !wasPending)
+                : new Input.Kept(body.id(), true, already));
+    if (isOwn) {
       pending.add(body);
     }
   }
@@ -120,7 +132,11 @@ final class RandomChangesTest {
     open.settle();
     assertThat(open.store.storedState().outbox())
         .extracting(StoredState.OutboxRow::id)
-        .containsExactlyElementsOf(pending.stream().map(Transaction::id).toList());
+        .containsExactlyElementsOf(
+            pending.stream()
+                .map(Transaction::id)
+                .sorted(Comparator.comparing(id -> Objects.requireNonNull(sequences.get(id))))
+                .toList());
     for (Transaction body : pending) {
       assertThat(open.store.find(body.id()).orElseThrow().bytes()).isEqualTo(body.bytes());
     }

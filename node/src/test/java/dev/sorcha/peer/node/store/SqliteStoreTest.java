@@ -162,7 +162,7 @@ final class SqliteStoreTest {
       assertThat(open.next()).isEqualTo(new Input.Accepted(ONE.id(), 1, true));
       assertThat(open.next()).isEqualTo(new Input.Accepted(TWO.id(), 2, true));
       assertThat(open.next()).isEqualTo(new Input.Accepted(TWO.id(), 2, false));
-      assertThat(open.next()).isEqualTo(new Input.Kept(TWO.id()));
+      assertThat(open.next()).isEqualTo(new Input.Kept(TWO.id(), true, true));
       assertThat(open.store.status().rows()).isEqualTo(2);
     }
   }
@@ -193,17 +193,6 @@ final class SqliteStoreTest {
       for (Path file : files.skip(1).toList()) {
         Files.copy(file, to.resolve(from.relativize(file)));
       }
-    }
-  }
-
-  @Test
-  void doesNotQueueASubmissionKnownFromAPeer() throws Exception {
-    try (OpenStore open = OpenStore.in(folder)) {
-      open.keep(ONE, ALICE);
-
-      assertThat(open.answerTo(new Change.Accept(ONE)))
-          .isEqualTo(new Input.Accepted(ONE.id(), 1, false));
-      assertThat(open.store.storedState().outbox()).isEmpty();
     }
   }
 

@@ -75,7 +75,7 @@ final class LegacyNode implements Party {
         held.put(transaction.id(), transaction);
         out.add(new Effect.Save(new Change.Accept(transaction)));
       }
-      case Input.Accepted(var id, var sequence, var fresh) -> {
+      case Input.Accepted(var id, var sequence, var fresh, _) -> {
         ReplyTo<Report.OfSubmission> reply = Objects.requireNonNull(submitted.remove(id));
         out.add(new Effect.Tell(reply, new Report.Accepted(id, sequence, !fresh)));
         // A legacy peer has no outbox.

@@ -42,7 +42,7 @@ final class Requests {
       }
       case Input.Answered(var from, var response) -> onAnswered(from, response.request());
       case Input.CallFailed(var to, var request, var failure) -> onAnswered(to, request);
-      case Input.Accepted(var id, var sequence, var fresh) -> inFlight.remove(id);
+      case Input.Accepted accepted -> inFlight.remove(accepted.id());
       default -> {}
     }
   }

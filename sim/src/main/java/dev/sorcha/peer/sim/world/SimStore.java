@@ -146,7 +146,11 @@ final class SimStore {
   void forgetBodies(Duration age) {
     long before = agenda.nowNanos() - age.toNanos();
     while (!learned.isEmpty() && learned.getFirst().atNanos() < before) {
-      bodies.put(learned.removeFirst().id(), GONE);
+      TxId id = learned.removeFirst().id();
+      if (!outbox.containsKey(id) && !dead.containsKey(id)) {
+        bodies.put(id, GONE);
+        kept.remove(id);
+      }
     }
   }
 
@@ -206,16 +210,17 @@ final class SimStore {
         boolean fresh = put(transaction);
         TxId id = transaction.id();
         long sequence = sequences.getOrDefault(id, 0L);
-        if (fresh) {
+        boolean queued = !outbox.containsKey(id) && !dead.containsKey(id);
+        if (queued) {
           outbox.put(id, entry(id, sequence));
           ledger.onOutboxChanged(1);
         }
-        tell(new Input.Accepted(id, sequence, fresh));
+        tell(new Input.Accepted(id, sequence, fresh, queued));
       }
       case Change.Keep(var transaction, var from, var urgent) -> {
-        put(transaction);
+        boolean already = !put(transaction);
         learned.add(new Learned(transaction.id(), agenda.nowNanos()));
-        tell(new Input.Kept(transaction.id(), false));
+        tell(new Input.Kept(transaction.id(), false, already));
         if (urgent) {
           tell(new Input.Flushed());
         } else {
@@ -397,17 +402,22 @@ final class SimStore {
     return membership.maxPeers() + membership.maxDeparted();
   }
 
-  /** Returns whether the transaction is new. */
+  private boolean isStored(TxId id) {
+    return bodies.getOrDefault(id, GONE).length > 0;
+  }
+
+  /** Returns whether the bytes were missing. Pruned bytes return without a second delivery. */
   private boolean put(Transaction transaction) {
     TxId id = transaction.id();
-    if (bodies.containsKey(id)) {
+    if (isStored(id)) {
       return false;
     }
     byte[] written = sabotage.onDisk(node.index(), transaction.bytes());
-    bodies.put(id, written);
-    sequences.put(id, (long) bodies.size());
-    order.add(id);
-    ledger.onDelivered(node, id, written);
+    if (bodies.put(id, written) == null) {
+      sequences.put(id, (long) bodies.size());
+      order.add(id);
+      ledger.onDelivered(node, id, written);
+    }
     return true;
   }
 
