@@ -7,14 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * An Internet of network namespaces on this machine, created by the script {@code lab.sh}. {@code
- * NETLAB} names its folder; the default is beside the project.
- */
+/** An Internet of network namespaces on this machine, created by {@code build/netlab/lab.sh}. */
 final class NetLab implements AutoCloseable {
 
   /** Prefix of the lab's addresses, which look public to a node. No packet leaves the machine. */
@@ -25,38 +21,25 @@ final class NetLab implements AutoCloseable {
   /** Labs with different names can run side by side. */
   private static final String NAME = System.getenv().getOrDefault("LAB", "sorcha");
 
-  private final Path script;
+  private static final Path SCRIPT = folder().resolve("lab.sh");
 
   private final MachineTurn turn = MachineTurn.take();
 
-  private NetLab(Path script) {
-    this.script = script;
+  private NetLab() {
     // Removes the remains of a killed test.
     run("down");
   }
 
   /** Returns the missing requirement; empty if the lab can run. */
   static Optional<String> missing() {
-    if (!"root".equals(System.getProperty("user.name"))) {
-      return Optional.of("network namespaces need root");
-    }
-    return script().isPresent()
+    return "root".equals(System.getProperty("user.name"))
         ? Optional.empty()
-        : Optional.of("no lab.sh was found; NETLAB names its folder");
-  }
-
-  private static Optional<Path> script() {
-    List<Path> places = new ArrayList<>();
-    Optional.ofNullable(System.getenv("NETLAB")).map(Path::of).ifPresent(places::add);
-    for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
-      places.add(at.resolve("shared/netlab"));
-    }
-    return places.stream().map(at -> at.resolve("lab.sh")).filter(Files::isRegularFile).findFirst();
+        : Optional.of("network namespaces need root");
   }
 
   /** Starts a lab with this number of public hosts, from {@code pub1} on. */
   static NetLab up(int hosts) {
-    NetLab lab = new NetLab(script().orElseThrow());
+    NetLab lab = new NetLab();
     lab.run("up", "-p", String.valueOf(hosts));
     return lab;
   }
@@ -77,7 +60,7 @@ final class NetLab implements AutoCloseable {
   }
 
   static NetLab up(Sites sites) {
-    NetLab lab = new NetLab(script().orElseThrow());
+    NetLab lab = new NetLab();
     List<String> command = new ArrayList<>(List.of("up"));
     command.addAll(sites.options);
     lab.run(command.toArray(String[]::new));
@@ -86,7 +69,7 @@ final class NetLab implements AutoCloseable {
 
   /** Returns the folder of the lab's programs. */
   static Path folder() {
-    return Objects.requireNonNull(script().orElseThrow().getParent());
+    return Checkout.root().resolve("build/netlab");
   }
 
   /** Changes the public address of a site. */
@@ -233,7 +216,7 @@ final class NetLab implements AutoCloseable {
   }
 
   private Ended ended(String... arguments) {
-    List<String> command = new ArrayList<>(List.of(script.toString()));
+    List<String> command = new ArrayList<>(List.of(SCRIPT.toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("LAB", NAME);
