@@ -100,11 +100,9 @@ class HostileTest {
   }
 
   /** Sixteen announcers can fill every place, so that honest ones come too late. */
-  @Test
-  void fetchesFromHonestPeersDespiteManyFalseAnnouncers() {
-    int[][] nodesAndSeeds = {{60, 231}, {48, 260}, {54, 324}};
-    for (int[] row : nodesAndSeeds) {
-      Runs.complete(Scenario.calm(row[0], row[1]).withTransactions(10).withSilent(row[0] / 3));
-    }
+  @ParameterizedTest
+  @CsvSource({"60, 231", "52, 248", "48, 260", "54, 288", "54, 314", "54, 324"})
+  void fetchesFromHonestPeersDespiteManyFalseAnnouncers(int nodes, int seed) {
+    Runs.complete(Scenario.calm(nodes, seed).withTransactions(10).withSilent(nodes / 3));
   }
 }

@@ -85,6 +85,8 @@ class MembershipTest {
         Runs.run(new Members(40, 3, 8, Duration.ofSeconds(31), Duration.ofSeconds(93)));
 
     assertThat(report.number("members whose certificate has expired")).isPositive();
+    assertThat(report.number("ms until all do after the halves have met, most"))
+        .isLessThanOrEqualTo(1_000);
   }
 
   @Test

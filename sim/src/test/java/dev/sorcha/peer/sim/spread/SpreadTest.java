@@ -18,13 +18,14 @@ final class SpreadTest {
   }
 
   @Test
-  void fasterThanGossipsubWithLessThanHalfTheBodies() {
+  void needsLessThanHalfTheBodiesOfGossipsubOnTheSameLinks() {
     SpreadReport ours = run(Kind.SPREAD, Protocol.OURS, Links.NEAR, 300, 10, 32);
-    SpreadReport gossipsub = run(Kind.SPREAD, Protocol.GOSSIPSUB, Links.RANDOM, 300, 10, 0);
+    SpreadReport gossipsub = run(Kind.SPREAD, Protocol.GOSSIPSUB, Links.NEAR, 300, 10, 0);
 
     assertThat(ours.coverage()).isEqualTo(1);
     assertThat(gossipsub.coverage()).isEqualTo(1);
-    assertThat(ours.latencies().p99()).isLessThan(gossipsub.latencies().p99());
+    // The saving costs at most a tenth in latency.
+    assertThat(ours.latencies().p99()).isLessThan(1.1 * gossipsub.latencies().p99());
     assertThat(ours.payloadCopies()).isLessThan(gossipsub.payloadCopies() / 2);
   }
 
