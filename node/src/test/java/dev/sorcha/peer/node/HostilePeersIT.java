@@ -201,9 +201,12 @@ final class HostilePeersIT {
             });
   }
 
+  private static int exchanges;
+
   /** Submits small, medium and large transactions at each node, and waits until all have them. */
   private static void exchange() {
-    long seed = System.nanoTime();
+    // Each exchange needs transactions that the nodes have not seen.
+    long seed = 1_000L * ++exchanges;
     List<Transaction> sent = new ArrayList<>();
     for (int round = 0; round < 10; round++) {
       for (PeerNode node : honest) {

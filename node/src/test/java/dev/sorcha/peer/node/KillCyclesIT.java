@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Random;
@@ -15,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Guarantees D1 to D3, crash points C1 to C7 and C18: a node is repeatedly killed at a random
- * moment while four applications submit, and restarted.
+ * moment while four applications submit, and restarted. The restart times are printed for the
+ * performance page; they depend on the machine and are not part of the test.
  */
 @Tag("promise")
 @Tag("system")
@@ -29,9 +29,6 @@ final class KillCyclesIT {
    * Rows after which the test uses a new folder, because its outbox would fill up without peers.
    */
   private static final int MOST_ROWS = 6_000;
-
-  /** Longest restart on a machine with an idle processor. */
-  private static final Duration RESTART = Duration.ofSeconds(2);
 
   @TempDir Path root;
 
@@ -129,9 +126,6 @@ final class KillCyclesIT {
         load(),
         Runtime.getRuntime().availableProcessors());
     assertThat(acknowledged).isGreaterThan(cycles);
-    if (loadBefore < 1) {
-      assertThat(Duration.ofMillis(percentile(restartMillis, 99))).isLessThan(RESTART);
-    }
   }
 
   private static QueueFileAudit audit(Path data, SubmitLog log, long seed, int cycle)

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * sorcha-peer run}. The peers are cores with real ports but without disks, each with its own key.
  */
 @Tag("bench")
+@Tag("long")
 final class ManyLinksIT {
 
   private static final int LINKS = Integer.getInteger("links", 1_000);
@@ -58,7 +59,7 @@ final class ManyLinksIT {
   }
 
   @Test
-  void aThousandLinksAreHeldAtLittleCost() throws Exception {
+  void aThousandIdleLinksNeedLessThan500MegabytesAndATenthOfACore() throws Exception {
     Path config =
         Files.writeString(
             root.resolve("appsettings.yaml"),
@@ -104,6 +105,8 @@ final class ManyLinksIT {
           idle.residentBytes() / MEBI,
           linked.cores() * 100,
           idle.cores() * 100);
+      assertThat(linked.residentBytes()).isLessThan(500_000_000);
+      assertThat(linked.cores() - idle.cores()).isLessThan(0.1);
     } finally {
       callers.forEach(LoneCaller::close);
     }

@@ -168,7 +168,7 @@ public final class NodeProcess implements AutoCloseable {
           }
         });
     command.addAll(given);
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder builder = heedingHangUps(command).redirectErrorStream(true);
     // Like the start script.
     builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "1");
     builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "524288");
@@ -190,6 +190,18 @@ public final class NodeProcess implements AutoCloseable {
     // Reads the further output, which would otherwise fill the pipe and block the node.
     Thread.ofVirtual().start(() -> readOn(reader));
     return node;
+  }
+
+  /** Prepares a command that receives SIGHUP even if the tests run under {@code nohup}. */
+  static ProcessBuilder heedingHangUps(List<String> command) throws IOException {
+    Path status = Path.of("/proc/self/status");
+    // The last hexadecimal digit of the mask is odd if SIGHUP is ignored, which children inherit.
+    boolean ignored =
+        Files.exists(status)
+            && Files.readAllLines(status).stream()
+                .anyMatch(line -> line.matches("SigIgn:.*[13579bdf]"));
+    List<String> prefix = ignored ? List.of("env", "--default-signal=HUP") : List.of();
+    return new ProcessBuilder(Stream.concat(prefix.stream(), command.stream()).toList());
   }
 
   private static void readOn(BufferedReader reader) {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.service.NotifyListener;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -59,7 +58,6 @@ class ServiceIT {
   /** {@code systemctl reload} sends the signal, and waits for the two messages. */
   @Test
   void hangupReloadsTheConfigurationOfAService() throws Exception {
-    assumeHangUpCounts();
     String socket = root.resolve("notify").toString();
     Path file = Files.writeString(root.resolve("peer.yaml"), LONELY);
     try (NotifyListener listener = NotifyListener.open(socket);
@@ -86,25 +84,25 @@ class ServiceIT {
   /** A closed terminal also sends SIGHUP, and people expect their program to end. */
   @Test
   void closedTerminalEndsItsNodeAndAnOpenOneDoesNot() throws Exception {
-    assumeHangUpCounts();
     assumeThat(Path.of("/usr/bin/script")).exists();
     Path data = root.resolve("data");
     Path file = Files.writeString(root.resolve("peer.yaml"), LONELY);
     ProcessBuilder builder =
-        new ProcessBuilder(
-            "/usr/bin/script",
-            "--quiet",
-            "--command",
-            "exec "
-                + Path.of(System.getProperty("java.home"), "bin", "java")
-                + " -XX:TieredStopAtLevel=1 -Xmx256m --enable-native-access=ALL-UNNAMED "
-                + NodeProcess.Program.PLAIN.mainClass()
-                + " run --listen-address 127.0.0.1 --port 0 --api-port 0 --api-grpc-port 0"
-                + " --telemetry-port 0 --config "
-                + file
-                + " --data-dir "
-                + data,
-            "/dev/null");
+        NodeProcess.heedingHangUps(
+            List.of(
+                "/usr/bin/script",
+                "--quiet",
+                "--command",
+                "exec "
+                    + Path.of(System.getProperty("java.home"), "bin", "java")
+                    + " -XX:TieredStopAtLevel=1 -Xmx256m --enable-native-access=ALL-UNNAMED "
+                    + NodeProcess.Program.PLAIN.mainClass()
+                    + " run --listen-address 127.0.0.1 --port 0 --api-port 0 --api-grpc-port 0"
+                    + " --telemetry-port 0 --config "
+                    + file
+                    + " --data-dir "
+                    + data,
+                "/dev/null"));
     builder.environment().put("CLASSPATH", NodeProcess.Program.PLAIN.classPath());
     Path shown = root.resolve("shown");
     Process terminal = builder.redirectOutput(shown.toFile()).start();
@@ -123,20 +121,6 @@ class ServiceIT {
       terminal.descendants().forEach(ProcessHandle::destroyForcibly);
       terminal.destroyForcibly();
     }
-  }
-
-  /** Under {@code nohup}, programs inherit that the signal is ignored, and a JVM obeys. */
-  private static void assumeHangUpCounts() throws IOException {
-    Path status = Path.of("/proc/self/status");
-    assumeThat(status).exists();
-    String ignored =
-        Files.readAllLines(status).stream()
-            .filter(line -> line.startsWith("SigIgn:"))
-            .findFirst()
-            .orElseThrow();
-    // The last digit has the signals 1 to 4.
-    boolean ignoresHangUp = Character.digit(ignored.charAt(ignored.length() - 1), 16) % 2 == 1;
-    assumeThat(ignoresHangUp).as("SIGHUP is ignored here").isFalse();
   }
 
   private static void hangUp(long pid) throws Exception {

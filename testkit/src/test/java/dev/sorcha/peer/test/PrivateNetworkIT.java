@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.store.Delivery;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -40,9 +38,6 @@ final class PrivateNetworkIT {
   /** Promise for a removal on connected nodes. */
   private static final Duration REMOVED_WITHIN = Duration.ofSeconds(10);
 
-  /** Promise for a removal after the nodes meet again, and for the links of a changed key. */
-  private static final Duration SECOND = Duration.ofSeconds(1);
-
   @TempDir private Path stolen;
   private final Members acme = new Members(Duration.ofDays(90));
   private final TestNetwork network = acme.network;
@@ -74,20 +69,6 @@ final class PrivateNetworkIT {
   void stopMembers() {
     load.close();
     network.close();
-  }
-
-  /**
-   * Whether a thread gets a processor almost whenever it wants one. A busier machine cannot keep
-   * promises of a second.
-   */
-  private static boolean isMachineFree() {
-    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    long began = System.nanoTime();
-    long used = threads.getCurrentThreadCpuTime();
-    while (threads.getCurrentThreadCpuTime() - used < 100_000_000) {
-      Thread.onSpinWait();
-    }
-    return System.nanoTime() - began < 150_000_000;
   }
 
   private void remove(TestNode node, String reason) {
@@ -124,8 +105,9 @@ final class PrivateNetworkIT {
     System.out.printf("removal: %d transactions on all %d others%n", kept, nodes.size());
   }
 
+  /** The simulator checks the tighter target of one second, in virtual time. */
   @Test
-  void cutOffHalfEnforcesARemovalASecondAfterReconnecting() {
+  void cutOffHalfEnforcesARemovalWithinTenSecondsOfReconnecting() {
     TestNode removed = network.node(4);
     List<TestNode> right = nodes.stream().filter(node -> node.number() % 2 == 0).skip(1).toList();
     List<TestNode> left = nodes.stream().filter(node -> !right.contains(node)).toList();
@@ -135,7 +117,6 @@ final class PrivateNetworkIT {
     // The right half has not heard of it.
     assertThat(linkedTo(removed, right)).hasSize(right.size() - 1);
 
-    boolean free = isMachineFree();
     network.heal();
     network.await(() -> isLinked(right, left));
     long met = System.nanoTime();
@@ -145,9 +126,7 @@ final class PrivateNetworkIT {
     System.out.printf("removal after a cut: %d ms%n", enforced.toMillis());
     stop(removed);
     load.awaitHeld(network, nodes);
-    if (free) {
-      assertThat(enforced).isLessThanOrEqualTo(SECOND);
-    }
+    assertThat(enforced).isLessThanOrEqualTo(REMOVED_WITHIN);
   }
 
   private boolean isLinked(List<TestNode> some, List<TestNode> others) {
@@ -165,7 +144,6 @@ final class PrivateNetworkIT {
     assertThat(readAsSubscriber(changing, "--after", "0")).isEqualTo(delivered.getFirst());
     copyKeys(changing.dataFolder(), stolen);
 
-    boolean free = isMachineFree();
     try (LinkWatch links = new LinkWatch(acme, nodes)) {
       acme.changeKey(changing);
       acme.awaitMesh(nodes);
@@ -173,15 +151,12 @@ final class PrivateNetworkIT {
 
       Duration longest = links.longestGap();
       System.out.printf(
-          "links of the changed member were down for %d ms at most%s%n",
-          longest.toMillis(), free ? "" : " (busy machine)");
+          "links of the changed member were down for %d ms at most%n", longest.toMillis());
       assertThat(changing.id()).isNotEqualTo(before);
       assertThat(firstDeliveries(changing)).isEqualTo(delivered);
       assertThat(readAsSubscriber(changing)).isEqualTo(delivered.get(1));
       load.awaitHeld(network, nodes);
-      if (free) {
-        assertThat(longest).isLessThanOrEqualTo(SECOND);
-      }
+      assertThat(longest).isLessThanOrEqualTo(REMOVED_WITHIN);
     }
     refuseOldKey(before);
   }

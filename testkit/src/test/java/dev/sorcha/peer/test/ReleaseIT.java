@@ -1,7 +1,6 @@
 package dev.sorcha.peer.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -47,9 +46,6 @@ final class ReleaseIT {
       api-grpc-port: 0
       telemetry-port: 0
       """;
-
-  private static final Pattern UNREACHABLE =
-      Pattern.compile("Could not transfer artifact|npm ERR! code (ENOTFOUND|ECONN|ETIMEDOUT)");
 
   @TempDir static Path root;
   private final List<Process> running = new ArrayList<>();
@@ -110,8 +106,6 @@ final class ReleaseIT {
     Process process = begin(folder, log, command);
     assertThat(process.waitFor(15, TimeUnit.MINUTES)).isTrue();
     String said = Files.readString(log);
-    assumeFalse(
-        UNREACHABLE.matcher(said).find(), () -> "a package repository cannot be reached: " + said);
     assertThat(process.exitValue()).as("%s: %s", String.join(" ", command), said).isZero();
     return said;
   }

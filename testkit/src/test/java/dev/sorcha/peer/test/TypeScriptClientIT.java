@@ -28,8 +28,7 @@ final class TypeScriptClientIT {
   void ordersArriveOnceWhileTheNodeRestarts() throws Exception {
     assumeTrue(isInstalled("node") && isInstalled("npm"), "Node.js or npm is not installed");
     if (Files.notExists(PACKAGE.resolve("node_modules"))) {
-      int fetched = exitCode(run("npm", "ci", "--no-audit", "--no-fund"));
-      assumeTrue(fetched == 0, "npm could not fetch the compiler");
+      assertThat(exitCode(run("npm", "ci", "--no-audit", "--no-fund"))).as("npm ci").isZero();
     }
     assertThat(exitCode(run("npm", "test"))).as("npm test").isZero();
 

@@ -9,13 +9,18 @@ import org.junit.jupiter.api.Test;
 /** Runs a small bench, and the real one. */
 final class BenchIT {
 
+  /** The target of 500 ms depends on the machine, and is left to the long test. */
   @Test
-  void everyCriterionIsMeasured() throws Exception {
-    BenchReport report = run(new BenchSettings(4, 1, 10, 20, 200));
+  void smallNetworkMeetsEveryTargetButThatOfLatency() throws Exception {
+    List<Criterion> criteria = run(new BenchSettings(4, 1, 10, 20, 200)).criteria();
 
-    assertThat(report.criteria())
-        .hasSize(6)
-        .allSatisfy(one -> assertThat(one.value()).as(one.id()).isPositive().isLessThan(1_000_000));
+    assertThat(criteria)
+        .extracting(Criterion::id)
+        .containsExactly("SC-001", "SC-002", "SC-003", "SC-004", "SC-005", "SC-006");
+    assertThat(criteria).allSatisfy(one -> assertThat(one.value()).as(one.id()).isPositive());
+    assertThat(criteria).filteredOn(one -> !one.id().equals("SC-004")).allMatch(Criterion::pass);
+    // The 95th percentile cannot exceed the slowest transaction.
+    assertThat(criteria.get(3).value()).isLessThanOrEqualTo(criteria.get(2).value());
   }
 
   @Test
