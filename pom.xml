@@ -57,9 +57,11 @@
 
     <!-- Classes of tests at a time. -->
     <tests.forks>1</tests.forks>
-    <!-- JUnit tags left out; -Dlong leaves them in. -->
-    <tests.excluded>long,bench</tests.excluded>
-    <tests.included/>
+    <!-- The JUnit tag expression that selects the tests. ./verify passes one for each tier. -->
+    <tests.selected>!long &amp; !bench</tests.selected>
+    <!-- With -Dtest or -Dit.test, most modules of the build have no such test. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Of the tests' JVM, where a quarter of the machine's memory is too little. -->
     <tests.heap/>
     <!-- The quick compiler alone, where tests end before the optimising one has paid off. -->
@@ -70,6 +72,9 @@
     <!-- JaCoCo's prepare-agent fills this in; empty when it is skipped. -->
     <argLine/>
     <tests.jvm>--enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=simple</tests.jvm>
+
+    <!-- The exec plugin looks this name up in the toolchain, if Maven has selected one. -->
+    <java.program>java</java.program>
 
     <!-- check: fail on a file that is not formatted; fix: rewrite it. -->
     <format.mode>check</format.mode>
@@ -547,40 +552,16 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Error Prone needs the exports below in javac's own JVM. -->
           <fork>true</fork>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
+          <!-- The profile "checks" adds the static checks. -->
           <compilerArgs>
-            <!-- Left out: processing (annotations nobody processes), classfile (annotations of libraries that
-                 are not on the class path), serial (we never serialise an exception). -->
-            <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.sorcha.peer -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+            <!-- A compiler run is over before the optimising JIT compiler or a parallel collector pays off. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms512m</arg>
           </compilerArgs>
           <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${version.error-prone}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${version.nullaway}</version>
-            </path>
             <path>
               <groupId>io.soabase.record-builder</groupId>
               <artifactId>record-builder-processor</artifactId>
@@ -595,8 +576,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>@{argLine} ${tests.heap} ${tests.compiler} ${tests.jvm}</argLine>
-          <groups>${tests.included}</groups>
-          <excludedGroups>${tests.excluded}</excludedGroups>
+          <groups>${tests.selected}</groups>
           <forkCount>${tests.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -607,22 +587,35 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Tests of durability, trust and fuzzing get no second chance. -->
+            <id>promises</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>(${tests.selected}) &amp; promise</groups>
+              <reportNameSuffix>promise</reportNameSuffix>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Any other test may fail once. ./verify then names it as flaky. -->
+            <id>others</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
+            <configuration>
+              <groups>(${tests.selected}) &amp; !promise</groups>
+              <rerunFailingTestsCount>1</rerunFailingTestsCount>
+            </configuration>
           </execution>
         </executions>
         <configuration>
           <argLine>@{argLine} ${tests.compiler} ${tests.jvm}</argLine>
-          <groups>${tests.included}</groups>
-          <excludedGroups>${tests.excluded}</excludedGroups>
           <forkCount>${tests.forks}</forkCount>
           <!-- Those that need the whole machine take turns: apart from each other, they wait least. -->
           <runOrder>alphabetical</runOrder>
           <trimStackTrace>false</trimStackTrace>
-          <!-- A test that passes only the second time is listed under "Flakes": see CONTRIBUTING.md. -->
-          <rerunFailingTestsCount>1</rerunFailingTestsCount>
         </configuration>
       </plugin>
 
@@ -631,103 +624,152 @@
         <artifactId>jacoco-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- One file for *Test and *IT: both run with this agent and append to it. -->
             <id>coverage-agent</id>
             <goals>
               <goal>prepare-agent</goal>
             </goals>
-          </execution>
-          <execution>
-            <id>coverage-report</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>report</goal>
-            </goals>
             <configuration>
-              <excludes>
-                <!-- Generated from the protos. -->
-                <exclude>dev/sorcha/peer/wire/**</exclude>
-                <!-- Generated from records. -->
-                <exclude>**/*Builder*</exclude>
-              </excludes>
+              <includes>
+                <include>dev.sorcha.peer.*</include>
+              </includes>
             </configuration>
           </execution>
         </executions>
-      </plugin>
-
-      <!-- The format of all modules is looked at once, in the parent, in one JVM. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>fetch-formatter</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.googlejavaformat</groupId>
-                  <artifactId>google-java-format</artifactId>
-                  <version>${version.google-java-format}</version>
-                  <classifier>all-deps</classifier>
-                  <destFileName>google-java-format.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>format (run ./verify --format)</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>java</executable>
-              <arguments>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                <argument>--class-path=${project.build.directory}/google-java-format.jar</argument>
-                <argument>${project.basedir}/build/Format.java</argument>
-                <argument>${format.mode}</argument>
-                <argument>${project.basedir}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <!-- All modules append to one file, because the tests of one module also run the code of others. -->
+          <destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</destFile>
+          <dataFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</dataFile>
+          <excludes>
+            <!-- Generated from the protos. -->
+            <exclude>dev/sorcha/peer/wire/**</exclude>
+            <!-- Generated from records. -->
+            <exclude>**/*Builder*</exclude>
+          </excludes>
+        </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Several at a time need a Maven that can load them. -->
-      <id>forks</id>
+      <!-- Maven itself runs on a JDK 25, so it selects no toolchain and can load the test classes. -->
+      <id>maven-on-jdk-25</id>
       <activation>
         <jdk>[25,)</jdk>
       </activation>
       <properties>
         <tests.forks>2</tests.forks>
+        <java.program>${java.home}/bin/java</java.program>
+        <maven.compiler.executable>${java.home}/bin/javac</maven.compiler.executable>
       </properties>
     </profile>
     <profile>
-      <!-- mvn verify -Dlong: the batteries that take minutes, too. -->
+      <!-- mvn verify -Pchecks: the format, javac's lint, Error Prone and NullAway. ./verify always uses it. -->
+      <id>checks</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <!-- Left out: processing (annotations nobody processes), classfile (annotations of libraries that
+                     are not on the class path), serial (we never serialise an exception). -->
+                <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.sorcha.peer -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${version.error-prone}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${version.nullaway}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+
+          <!-- The format of all modules is checked once, in the parent, in one JVM. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>fetch-formatter</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>com.google.googlejavaformat</groupId>
+                      <artifactId>google-java-format</artifactId>
+                      <version>${version.google-java-format}</version>
+                      <classifier>all-deps</classifier>
+                      <destFileName>google-java-format.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>format (run ./verify --format)</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.program}</executable>
+                  <arguments>
+                    <argument>-XX:+UseSerialGC</argument>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
+                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
+                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
+                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
+                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
+                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
+                    <argument>--class-path=${project.build.directory}/google-java-format.jar</argument>
+                    <argument>${project.basedir}/build/Format.java</argument>
+                    <argument>${format.mode}</argument>
+                    <argument>${project.basedir}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- mvn verify -Dlong: also the tests that take minutes, and new seeds for random tests. -->
       <id>long</id>
       <activation>
         <property>
@@ -735,11 +777,11 @@
         </property>
       </activation>
       <properties>
-        <tests.excluded>bench</tests.excluded>
+        <tests.selected>long | !bench</tests.selected>
       </properties>
     </profile>
     <profile>
-      <!-- mvn verify -Pcoverage: which lines the tests reach, in target/site/jacoco of each module. -->
+      <!-- ./verify with the option "coverage" records the lines that the tests reach, and then reports them. -->
       <id>coverage</id>
       <properties>
         <jacoco.skip>false</jacoco.skip>
@@ -826,9 +868,8 @@
       <!-- mvn verify -Pbench: the benchmarks of docs/performance.md, and no test. -->
       <id>bench</id>
       <properties>
-        <tests.excluded/>
         <tests.forks>1</tests.forks>
-        <tests.included>bench</tests.included>
+        <tests.selected>bench</tests.selected>
       </properties>
     </profile>
   </profiles>

@@ -314,7 +314,12 @@
               <annotationProcessorPaths combine.self="override"/>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:none</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms512m</arg>
               </compilerArgs>
+              <!-- Compiles changed files only. They use none of our classes, so an edit of ours leaves them alone. -->
+              <useIncrementalCompilation>false</useIncrementalCompilation>
               <showWarnings>false</showWarnings>
               <proc>none</proc>
             </configuration>
@@ -332,7 +337,12 @@
               <annotationProcessorPaths combine.self="override"/>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:none</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms512m</arg>
               </compilerArgs>
+              <!-- Compiles changed files only. They use none of our classes, so an edit of ours leaves them alone. -->
+              <useIncrementalCompilation>false</useIncrementalCompilation>
               <showWarnings>false</showWarnings>
               <proc>none</proc>
             </configuration>
@@ -390,9 +400,10 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.program}</executable>
               <arguments>
                 <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>${project.basedir}/../build/Upgrade.java</argument>
                 <argument>${project.build.directory}/lib/picocli-${version.picocli}.jar</argument>
               </arguments>

@@ -10,12 +10,15 @@ import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Actions of the dashboard: each one works, shows its command, and is in the events. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
+@Tag("browser")
 final class ActionsIT {
 
   @RegisterExtension static final Stage STAGE = new Stage();

@@ -13,11 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests invitations and removals in the dashboards of a private network's real nodes. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
+@Tag("browser")
 final class MembersIT {
 
   private static Chromium chromium;

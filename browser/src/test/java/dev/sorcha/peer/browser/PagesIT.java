@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * browser/target/screenshots}.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
+@Tag("browser")
 final class PagesIT {
 
   private static final Path PICTURES = Path.of("target", "screenshots");

@@ -15,12 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The way of a transaction: who told whom, and the same again from its beginning. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
+@Tag("browser")
 final class TraceIT {
 
   private static final String VALUE = "aria-valuetext";

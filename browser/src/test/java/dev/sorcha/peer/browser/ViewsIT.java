@@ -9,12 +9,15 @@ import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.Media;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The dashboard in half a screen, on paper, after a reload, and at an address that is wrong. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
+@Tag("browser")
 final class ViewsIT {
 
   @RegisterExtension static final Stage STAGE = new Stage();

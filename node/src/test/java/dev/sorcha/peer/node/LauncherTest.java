@@ -83,6 +83,35 @@ final class LauncherTest {
         .doesNotContain(".jar");
   }
 
+  @Test
+  void buildAfterAnEditSkipsChecksAndTrainingAndDropsTheCaches() throws Exception {
+    build();
+    Files.createFile(home.resolve("target/trained"));
+    Files.createFile(Files.createDirectory(home.resolve("target/caches")).resolve("command.aot"));
+    Files.createFile(home.resolve("pom.xml"));
+
+    String output = start(List.of(home + "/sorcha-peer", "version"));
+
+    assertThat(output)
+        .contains("building, because pom.xml is newer", "without start-up caches")
+        .doesNotContain("making the start-up caches", "AOTCache")
+        .endsWith(" dev.sorcha.peer.node.Main version\n0");
+    assertThat(home.resolve("target/build.log"))
+        .content()
+        .contains("package")
+        .doesNotContain("checks");
+  }
+
+  @Test
+  void neverRunsTheJarsAlthoughASourceIsNewer() throws Exception {
+    build();
+    Files.createFile(home.resolve("pom.xml"));
+
+    assertThat(start(List.of("env", "SORCHA_PEER_BUILD=never", home + "/sorcha-peer", "version")))
+        .doesNotContain("building")
+        .endsWith(" dev.sorcha.peer.node.Main version\n0");
+  }
+
   private void build() throws IOException {
     copyScript();
     for (String module : List.of("core", "sim", "node")) {
@@ -102,7 +131,7 @@ final class LauncherTest {
     }
     Path programs = Files.createDirectories(home.resolve("jdk/bin"));
     Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
-    for (String name : List.of("java", "javac")) {
+    for (String name : List.of("java", "javac", "mvn")) {
       Path program = Files.writeString(programs.resolve(name), "#!/bin/sh\necho \"$@\"\n");
       assertThat(program.toFile().setExecutable(true)).isTrue();
     }
@@ -124,6 +153,7 @@ final class LauncherTest {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("SORCHA_PEER_JAVA_HOME", home.resolve("jdk").toString());
     builder.environment().remove("SORCHA_PEER_OPTS");
+    builder.environment().remove("SORCHA_PEER_BUILD");
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return output + process.waitFor();

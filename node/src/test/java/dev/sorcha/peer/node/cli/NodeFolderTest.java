@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ final class NodeFolderTest {
   }
 
   @Test
+  @Tag("system")
   void folderOfAnotherUserIsNamedWithItsOwner() throws IOException {
     assumeThat(System.getProperty("user.name")).isEqualTo("root");
     Files.setOwner(

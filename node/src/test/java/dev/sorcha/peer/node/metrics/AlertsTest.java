@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -90,6 +91,7 @@ final class AlertsTest {
   }
 
   @Test
+  @Tag("system")
   void promtoolAcceptsTheRulesAndEveryAlertFires() throws Exception {
     Promtool promtool = Promtool.in(folder());
     assertThat(promtool.run("check", "rules", "alerts.yml")).contains("SUCCESS");
@@ -101,6 +103,7 @@ final class AlertsTest {
 
   /** Except one name of the original services. */
   @Test
+  @Tag("system")
   void promtoolAcceptsTheMetricsPage() throws Exception {
     String said = Promtool.in(folder()).reads(MetricReference.page(), "check", "metrics");
 

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,7 @@ final class GrafanaTest {
   }
 
   @Test
+  @Tag("system")
   void prometheusAcceptsEveryQuery(@TempDir Path folder) throws Exception {
     StringBuilder rules = new StringBuilder("groups:\n- name: grafana\n  rules:\n");
     for (String question : questions()) {

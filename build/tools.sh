@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# Fetches the programs that checks and tests need beyond the JDK. Sourced in the project's folder.
+# A program that cannot be fetched is reported here, and the tests that need it are then named as skipped.
+
+tools=$PWD/target/tools
+PATH=$PATH:$tools/usr/bin:$tools/usr/sbin:$tools/conda/bin
+
+# Installs a Debian package, as root, unless its program is there.
+#   need PROGRAM PACKAGE
+need() {
+  fetch install_package "$@"
+}
+
+# Takes one program out of a Debian package that would start a server if it were installed.
+#   need_unpacked PROGRAM PACKAGE
+need_unpacked() {
+  fetch unpack_program "$@"
+}
+
+# Installs a conda-forge package with micromamba. Debian 12 lacks these programs.
+#   need_from_conda PROGRAM
+need_from_conda() {
+  fetch install_from_conda "$1" "$1"
+}
+
+fetch() {
+  local method=$1 program=$2 package=$3 log=$tools/$3.log
+  ! command -v "$program" >/dev/null || return 0
+  mkdir -p "$tools"
+  echo "fetching $package"
+  ("$method" "$package" "$program") >"$log" 2>&1 </dev/null ||
+    echo "$program is missing and could not be fetched (see $log): install the package $package" >&2
+}
+
+install_package() {
+  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$1"
+}
+
+unpack_program() {
+  cd "$tools" || return
+  apt-get download -q "$1" || { apt-get update -q && apt-get download -q "$1"; } || return
+  dpkg-deb --fsys-tarfile "$1"_*.deb | tar -x --wildcards "./usr/*bin/$2" && rm -- "$1"_*.deb
+}
+
+install_from_conda() {
+  local action=create
+  [ ! -d "$tools/conda" ] || action=install
+  micromamba "$action" -y -p "$tools/conda" -c conda-forge "$1"
+}
