@@ -50,7 +50,7 @@ final class ApplicationsPageIT {
               .collect(Collectors.joining("\n"));
     }
     assertThat(Stream.concat(programs("java").stream(), programs("js").stream()))
-        .hasSize(4)
+        .hasSize(6)
         .allSatisfy(code -> assertThat(examples).contains(withoutIndents(code)));
   }
 

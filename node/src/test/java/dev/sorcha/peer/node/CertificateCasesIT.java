@@ -46,8 +46,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,7 +101,7 @@ final class CertificateCasesIT {
   }
 
   /**
-   * A row of the table in the documentation.
+   * A certificate and the expected decision about it.
    *
    * @param verdict {@code accepted} or the word of the refusal
    */
@@ -498,17 +496,11 @@ final class CertificateCasesIT {
     }
   }
 
-  /** The documentation has one row for each case. */
   @Test
-  void tableInTheDocumentationIsThisList() throws IOException {
-    Path page = Path.of("docs/networks.md");
-    String text = Files.readString(Files.exists(page) ? page : Path.of("..").resolve(page));
-    Matcher rows = Pattern.compile("(?m)^\\| ([^|]+) \\| `?([a-z-]+)`? \\|$").matcher(text);
-    List<String> told = new ArrayList<>();
-    while (rows.find()) {
-      told.add(rows.group(1) + ": " + rows.group(2));
-    }
-    assertThat(told)
-        .containsAll(cases().stream().map(one -> one.name() + ": " + one.verdict()).toList());
+  void documentationExplainsEveryReasonForARefusal() throws IOException {
+    String page = Checkout.read("docs/networks.md");
+
+    assertThat(Exclusion.values())
+        .allSatisfy(reason -> assertThat(page).contains("\n| `" + reason.word() + "` | "));
   }
 }

@@ -62,7 +62,18 @@ final class FullBoundsIT {
   /** The heap that is in use after a full collection. */
   private static final String LIVE = "jvm_gc_live_data_size_bytes";
 
-  /** Heap for the bounds that stay below their limits, as docs/threats.md calculates it. */
+  /**
+   * Heap reserved for the limits that this test does not fill, calculated from those limits:
+   *
+   * <ul>
+   *   <li>5 MB for 10,000 rate-limited peers, which would all have to call within a minute
+   *   <li>10 MB for removed members and certificate requests, which need a private network
+   *   <li>5 MB for inputs and for requests and reads of bodies and chunks, which never pile up here
+   *   <li>2 MB for events, dial-backs, retried calls, unidentified addresses and refetched bodies
+   * </ul>
+   *
+   * <p>Imports, sketches and gRPC messages count towards the API memory, which the test does fill.
+   */
   private static final long UNFILLED_BYTES = 22_000_000;
 
   /** One survivor space of the heap is always empty. */

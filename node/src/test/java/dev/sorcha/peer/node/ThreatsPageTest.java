@@ -56,7 +56,7 @@ final class ThreatsPageTest {
     }
     String page = Checkout.read("docs/threats.md");
     List<String[]> bounds =
-        page.substring(page.indexOf("## Bounds"), page.indexOf("## Memory at the bounds"))
+        page.substring(page.indexOf("## Resource limits"), page.indexOf("## Worst-case memory"))
             .lines()
             .filter(line -> line.startsWith("| ") && !line.startsWith("| resource |"))
             .map(line -> line.split(" ?\\| ?", -1))

@@ -36,12 +36,9 @@ final class ConfigurationPageTest {
     if (!key.fallback().isEmpty()) {
       assertThat(cells.get(3)).isEqualTo("`" + key.fallback() + "`");
     }
-    assertThat(cells.get(4))
-        .isEqualTo(
-            switch (key.standing()) {
-              case IN_FORCE -> "yes";
-              case NOT_YET -> "not yet";
-            });
+    if (key.standing() == Key.Standing.NOT_YET) {
+      assertThat(cells.get(4)).startsWith("Has no effect.");
+    }
   }
 
   @Test
@@ -72,7 +69,7 @@ final class ConfigurationPageTest {
     String wanted =
         rows().stream()
             .map(row -> row.split(" \\| "))
-            .map(cells -> cells[0].replaceAll("[|` ]", "") + "=" + plain(cells[4]) + "\n")
+            .map(cells -> cells[0].replaceAll("[|` ]", "") + "=" + plain(cells[3]) + "\n")
             .collect(Collectors.joining("", "# From docs/configuration.md\n", ""));
     if (System.getProperty("update") != null) {
       Files.writeString(file, wanted);
