@@ -3,17 +3,11 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +44,7 @@ final class NetworksPageIT {
   void printedCommandsCreateANetworkAndRemoveAMember() throws Exception {
     List<String> lines = commands();
     assertThat(lines).hasSize(6);
-    installProgram();
+    InstalledProgram.in(root.resolve("bin"));
     try (NetLab lab = NetLab.up(2)) {
       assertThat(run(lab, FIRST, lines.get(0))).contains("created  network acme");
       start(lab, FIRST, lines.get(1));
@@ -80,23 +74,6 @@ final class NetworksPageIT {
     String page = Checkout.read(PAGE);
     int begin = page.indexOf("```sh\n") + "```sh\n".length();
     return page.substring(begin, page.indexOf("```", begin)).lines().toList();
-  }
-
-  /** Puts the program on the path of the shell, as an installation does. */
-  private void installProgram() throws IOException {
-    List<String> words = new ArrayList<>(NetLab.sorchaPeer());
-    // The shell runs in another folder than this test.
-    words.replaceAll(
-        word -> word.equals(words.get(words.indexOf("-cp") + 1)) ? absolute(word) : word);
-    Path script = Files.createDirectories(root.resolve("bin")).resolve("sorcha-peer");
-    Files.writeString(script, "#!/bin/sh\nexec '" + String.join("' '", words) + "' \"$@\"\n");
-    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
-  }
-
-  private static String absolute(String classPath) {
-    return Arrays.stream(classPath.split(File.pathSeparator, -1))
-        .map(entry -> Path.of(entry).toAbsolutePath().toString())
-        .collect(Collectors.joining(File.pathSeparator));
   }
 
   private String inFolder(String line) {

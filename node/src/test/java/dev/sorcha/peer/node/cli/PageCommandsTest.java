@@ -42,7 +42,7 @@ final class PageCommandsTest {
 
   /** The shell's, and what stands for more of the same. */
   private static final Set<String> ENDS =
-      Set.of("|", ">", ">>", "<", "&", "&&", ";", "…", "OPTIONS");
+      Set.of("|", ">", ">>", "<", "&", "&&", ";", "…", "OPTIONS", "\"${@:2}\"");
 
   /** Examples for values that have a form. */
   private static final Map<String, String> EXAMPLES =

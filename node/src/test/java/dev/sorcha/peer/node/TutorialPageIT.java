@@ -1,0 +1,135 @@
+package dev.sorcha.peer.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the commands of {@code docs/tutorial.md} in one shell and compares their output with the
+ * page. Only the three peer ports are replaced, by free ones.
+ */
+@Tag("system")
+final class TutorialPageIT {
+
+  /** A block of commands, and the block of expected output if one follows it directly. */
+  private static final Pattern STEP =
+      Pattern.compile("```sh\n(.*?)```\n(?:\n```text\n(.*?)```)?", Pattern.DOTALL);
+
+  private static final String END_OF_STEP = "--- end of step ---";
+
+  @TempDir Path root;
+
+  private record Step(String commands, List<String> expected) {}
+
+  @Test
+  @Timeout(value = 6, unit = TimeUnit.MINUTES)
+  void commandsPrintWhatThePageShows() throws Exception {
+    List<Step> steps = steps(withFreePorts(Checkout.read("docs/tutorial.md")));
+    assertThat(steps).filteredOn(step -> !step.expected().isEmpty()).hasSizeGreaterThan(5);
+
+    String[] outputs = run(steps).split(END_OF_STEP, -1);
+
+    assertThat(outputs).hasSize(steps.size() + 1);
+    for (int i = 0; i < steps.size(); i++) {
+      assertThat(missing(steps.get(i).expected(), outputs[i]))
+          .as("%s printed:%n%s", steps.get(i).commands(), outputs[i])
+          .isEmpty();
+    }
+    assertThat(root.resolve("tutorial")).doesNotExist();
+  }
+
+  @Test
+  void eachExpectedLineNeedsItsOwnMatchingLine() {
+    assertThat(missing(List.of("ready … ms", "ready … ms", "order 1"), "ready  7 ms\norder 12"))
+        .containsExactly("ready … ms", "order 1");
+  }
+
+  private static List<Step> steps(String page) {
+    return STEP.matcher(page)
+        .results()
+        .map(
+            found ->
+                new Step(
+                    found.group(1),
+                    found.group(2) == null ? List.of() : found.group(2).lines().toList()))
+        .toList();
+  }
+
+  private static String withFreePorts(String page) throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket one = new ServerSocket(0, 1, loopback);
+        ServerSocket two = new ServerSocket(0, 1, loopback);
+        ServerSocket three = new ServerSocket(0, 1, loopback)) {
+      List<ServerSocket> free = List.of(one, two, three);
+      return Pattern.compile("\\b510([123])\\b")
+          .matcher(page)
+          .replaceAll(port -> "" + free.get(Integer.parseInt(port.group(1)) - 1).getLocalPort());
+    }
+  }
+
+  private String run(List<Step> steps) throws IOException, InterruptedException {
+    InstalledProgram.in(root);
+    Path output = root.resolve("output");
+    Path script = root.resolve("steps.sh");
+    Files.writeString(
+        script,
+        steps.stream()
+            .map(step -> step.commands() + "echo '" + END_OF_STEP + "'\n")
+            .collect(Collectors.joining()));
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", script.toString())
+            .directory(root.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    // A mistake on the page must not make the test contact public servers or the router.
+    builder.environment().put("PeerService__NetworkAddress__StunServers", "[]");
+    builder.environment().put("PeerService__NetworkAddress__HttpLookupServices", "[]");
+    builder.environment().put("PeerService__NetworkAddress__PortMapping", "false");
+    Process shell = builder.start();
+    try {
+      boolean finished = shell.waitFor(5, TimeUnit.MINUTES);
+      String printed = Files.readString(output);
+      assertThat(finished).as("finished after printing:%n%s", printed).isTrue();
+      return printed;
+    } finally {
+      List<ProcessHandle> children = shell.descendants().toList();
+      shell.destroyForcibly();
+      children.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  /** Returns the expected lines that were not printed. Order and column widths do not matter. */
+  private static List<String> missing(List<String> expected, String output) {
+    List<String> printed = new ArrayList<>(output.lines().map(TutorialPageIT::squeezed).toList());
+    List<String> missing = new ArrayList<>();
+    for (String line : expected) {
+      String pattern =
+          Arrays.stream(squeezed(line).split("…", -1))
+              .map(Pattern::quote)
+              .collect(Collectors.joining(".*"));
+      printed.stream()
+          .filter(candidate -> candidate.matches(pattern))
+          .findFirst()
+          .ifPresentOrElse(printed::remove, () -> missing.add(line));
+    }
+    return missing;
+  }
+
+  private static String squeezed(String line) {
+    return line.strip().replaceAll("\\s+", " ");
+  }
+}
