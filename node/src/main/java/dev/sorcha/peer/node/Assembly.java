@@ -310,7 +310,11 @@ final class Assembly {
     SubscriberWatch subscribers =
         parts.add(
             new SubscriberWatch(
-                store::subscribers, store::lastSequence, clock, metrics::subscribersLag));
+                store::subscribers,
+                store::backlog,
+                store::lastSequence,
+                clock,
+                metrics::subscribersLag));
     HealthWatch health =
         parts.add(
             new HealthWatch(

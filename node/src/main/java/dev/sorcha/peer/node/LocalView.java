@@ -20,6 +20,8 @@ import dev.sorcha.peer.node.api.Measured;
 import dev.sorcha.peer.node.api.NetworkAdmin;
 import dev.sorcha.peer.node.api.NodeFacts;
 import dev.sorcha.peer.node.api.Witness;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.facts.LoggedEvent;
 import dev.sorcha.peer.node.facts.Reloaded;
 import dev.sorcha.peer.node.facts.Subscriber;
@@ -365,6 +367,27 @@ final class LocalView implements LocalNode {
   @Override
   public CompletableFuture<OptionalLong> acknowledge(String name, long sequence) {
     return saved(store.acknowledge(name, sequence));
+  }
+
+  @Override
+  public CompletableFuture<OptionalLong> acknowledge(
+      String name, long sequence, Subscriber.Handled handled) {
+    return saved(store.acknowledge(name, sequence, handled));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> suspendSubscriber(String name, Gap gap) {
+    return saved(store.suspendSubscriber(name, gap));
+  }
+
+  @Override
+  public long backlog(Subscriber subscriber) {
+    return read(() -> store.backlog(subscriber));
+  }
+
+  @Override
+  public KnownGaps gaps() {
+    return store.gaps();
   }
 
   @Override

@@ -11,6 +11,8 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.config.LiveConfiguration;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.facts.Reloaded;
 import dev.sorcha.peer.node.peerport.Traffic;
 import dev.sorcha.peer.node.peerport.Wire;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A running node. One process can run several, as the demo and tests do. */
@@ -159,22 +162,44 @@ public final class PeerNode implements AutoCloseable, EarlierSignatures {
    * @param most limit of deliveries, 1 to {@value SqliteStore#MOST_DELIVERIES}
    * @param patience longest wait for the first delivery
    * @return the deliveries; empty after the time-out
-   * @throws CursorTooOldException if deliveries after the cursor were pruned
+   * @throws CursorTooOldException if deliveries after the cursor were pruned or are lost
    * @throws StoreException if the deliveries cannot be read
    */
   public List<Delivery> deliveriesAfter(long cursor, int most, Duration patience)
       throws CursorTooOldException, StoreException, InterruptedException {
     SqliteStore store = built.store();
+    long deadline = System.nanoTime() + patience.toNanos();
     if (!store.awaitAfter(cursor, patience)) {
       return List.of();
     }
-    List<Delivery> found = store.deliveriesAfter(cursor, most);
-    // Checked after the read: rows pruned earlier are missing from the list.
-    long first = store.firstSequence();
-    if (cursor + 1 < first) {
-      throw new CursorTooOldException(cursor, first - 1);
+    while (true) {
+      long last = store.lastSequence();
+      KnownGaps before = store.gaps();
+      List<Delivery> found = store.deliveriesAfter(cursor, most);
+      // Checked after the read: rows pruned or found damaged earlier are missing from the list.
+      long first = store.firstSequence();
+      KnownGaps gaps = store.gaps();
+      if (cursor + 1 < first) {
+        throw new CursorTooOldException(cursor, gaps.before(cursor, first));
+      }
+      KnownGaps.Step step = gaps.step(before, cursor, found, Delivery::sequence, last);
+      if (step.gap().isPresent()) {
+        throw new CursorTooOldException(cursor, step.gap().get());
+      }
+      long left = deadline - System.nanoTime();
+      if (!step.mustWait() || left <= 0) {
+        return found.subList(0, step.readable());
+      }
+      TimeUnit.NANOSECONDS.sleep(Math.min(left, KnownGaps.REPAIR_POLL.toNanos()));
     }
-    return found;
+  }
+
+  /**
+   * Returns the gap between a cursor and the delivery that follows it. After a restore or a long
+   * absence the node may lack transactions there, although {@link #deliveriesAfter} continues.
+   */
+  public Optional<Gap> gapBetween(long cursor, long nextSequence) {
+    return built.store().gaps().notice(cursor, nextSequence);
   }
 
   /** Returns the largest cursor that this node may have given out. A larger one is of another. */

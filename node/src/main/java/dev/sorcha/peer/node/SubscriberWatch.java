@@ -22,6 +22,7 @@ final class SubscriberWatch implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
   private final Subscribers subscribers;
+  private final Counter counter;
   private final LongSupplier newest;
   private final InstantSource clock;
   private final Consumer<List<Facts.Backlog>> lags;
@@ -38,6 +39,12 @@ final class SubscriberWatch implements AutoCloseable {
     List<Subscriber> all() throws StoreException;
   }
 
+  /** Counts the transactions that a subscriber has not acknowledged. */
+  @FunctionalInterface
+  interface Counter {
+    long backlog(Subscriber subscriber) throws StoreException;
+  }
+
   private record Mark(long sequence, Instant at) {}
 
   /**
@@ -46,10 +53,12 @@ final class SubscriberWatch implements AutoCloseable {
    */
   SubscriberWatch(
       Subscribers subscribers,
+      Counter counter,
       LongSupplier newest,
       InstantSource clock,
       Consumer<List<Facts.Backlog>> lags) {
     this.subscribers = subscribers;
+    this.counter = counter;
     this.newest = newest;
     this.clock = clock;
     this.lags = lags;
@@ -80,8 +89,12 @@ final class SubscriberWatch implements AutoCloseable {
   void look() {
     long last = newest.getAsLong();
     List<Subscriber> all;
+    Map<String, Long> counts = new HashMap<>();
     try {
       all = subscribers.all();
+      for (Subscriber each : all) {
+        counts.put(each.name(), counter.backlog(each));
+      }
     } catch (StoreException unreadable) {
       // Another finding reports the disk.
       return;
@@ -91,12 +104,15 @@ final class SubscriberWatch implements AutoCloseable {
     List<Facts.Backlog> found = new ArrayList<>();
     List<Facts.Backlog> reported = new ArrayList<>();
     for (Subscriber each : all) {
+      long lag = counts.getOrDefault(each.name(), 0L);
       Mark mark = marks.get(each.name());
-      if (mark == null || mark.sequence <= each.acknowledged()) {
+      if (mark == null || lag == 0 || mark.sequence <= each.acknowledged()) {
         mark = new Mark(last, now);
       }
-      kept.put(each.name(), mark);
-      long lag = Math.max(0, last - each.acknowledged());
+      // Without a backlog, the newest sequence may be one that no transaction has.
+      if (lag > 0) {
+        kept.put(each.name(), mark);
+      }
       Facts.Backlog backlog = new Facts.Backlog(each.name(), lag, Duration.between(mark.at, now));
       found.add(backlog);
       if (lag > 0 && !each.suspended()) {

@@ -14,10 +14,16 @@ final class SubscriberWatchTest {
 
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private long newest;
+  private long unused;
   private List<Subscriber> subscribers = List.of();
   private List<Facts.Backlog> lags = List.of();
   private final SubscriberWatch watch =
-      new SubscriberWatch(() -> subscribers, () -> newest, () -> now, found -> lags = found);
+      new SubscriberWatch(
+          () -> subscribers,
+          each -> newest - unused - each.acknowledged(),
+          () -> newest,
+          () -> now,
+          found -> lags = found);
 
   private static Subscriber billing(long acknowledged, boolean suspended) {
     return new Subscriber("billing", acknowledged, 0, 0, suspended, Optional.empty());
@@ -43,6 +49,16 @@ final class SubscriberWatchTest {
     look(12, 40, billing(9, false));
     assertThat(watch.backlogs()).containsExactly(new Facts.Backlog("billing", 31, Duration.ZERO));
     assertThat(lags).isEqualTo(watch.backlogs());
+  }
+
+  @Test
+  void unusedSequencesAreNoBacklog() {
+    unused = 1_000;
+    look(0, 1_005, billing(5, false));
+    assertThat(watch.backlogs()).isEmpty();
+
+    look(30, 1_006, billing(5, false));
+    assertThat(watch.backlogs()).containsExactly(new Facts.Backlog("billing", 1, Duration.ZERO));
   }
 
   @Test

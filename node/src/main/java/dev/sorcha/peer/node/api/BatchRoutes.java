@@ -125,10 +125,16 @@ final class BatchRoutes {
     String after = ctx.queryParam("after");
     int limit = Parameter.number(ctx, "limit", MOST, 1, MOST);
     int seconds = Parameter.number(ctx, "wait", 0, 0, LONGEST_WAIT);
-    DeliveryFeed feed = new DeliveryFeed(node, after == null ? 0 : HttpDeliveries.cursor(after));
+    DeliveryFeed feed =
+        DeliveryFeed.after(
+            node, after == null ? 0 : HttpDeliveries.cursor(after), ctx.queryParam("afterHash"));
     List<Delivered> rows = new ArrayList<>();
     if (seconds == 0 || HttpListener.isHead(ctx)) {
       rows.addAll(next(feed, Duration.ZERO, limit));
+      if (feed.isAwaitingRepair()) {
+        // An empty response would say that the reader has everything.
+        throw new ApiException(ErrorCode.BUSY, "the next transaction is being repaired; try again");
+      }
     } else {
       streams.enter();
       try {
@@ -151,12 +157,14 @@ final class BatchRoutes {
     }
   }
 
-  /** Returns the first rows that fit into an answer, and at least one. */
+  /**
+   * Returns the first rows that fit into an answer, and at least one. A gap begins a new answer.
+   */
   private static List<Delivered> fitting(List<Delivered> rows) {
     long bytes = 0;
     for (int i = 0; i < rows.size(); i++) {
       bytes += HEAD_BYTES + rows.get(i).sizeBytes();
-      if (bytes > MOST_BYTES && i > 0) {
+      if ((bytes > MOST_BYTES || rows.get(i).gap().isPresent()) && i > 0) {
         return rows.subList(0, i);
       }
     }
@@ -165,6 +173,9 @@ final class BatchRoutes {
 
   private void write(Context ctx, List<Delivered> rows) throws IOException {
     ctx.contentType("application/octet-stream");
+    if (!rows.isEmpty()) {
+      rows.getFirst().gap().ifPresent(gap -> ctx.header(GapJson.HEADER, GapJson.of(gap).text()));
+    }
     if (rows.size() == 1 && rows.getFirst().sizeBytes() > Frame.MAX_WHOLE) {
       writeLarge(ctx, rows.getFirst());
     } else {

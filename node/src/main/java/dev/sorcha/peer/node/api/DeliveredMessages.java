@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.wire.node.v1.Gap;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
 import java.util.Optional;
@@ -76,6 +77,14 @@ final class DeliveredMessages {
             .setReceivedAt(row.receivedAtMillis())
             .setFromPeer(row.fromPeer())
             .setDeliveries(deliveries);
+    row.gap()
+        .ifPresent(
+            gap ->
+                message.setGap(
+                    Gap.newBuilder()
+                        .setAfter(gap.after())
+                        .setThrough(gap.through())
+                        .setCause(gap.cause().word())));
     if (request.getWithoutData()) {
       send(message, out);
     } else if (row.sizeBytes() <= Frame.MAX_WHOLE) {

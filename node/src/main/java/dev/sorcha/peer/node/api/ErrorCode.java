@@ -57,11 +57,11 @@ enum ErrorCode {
   /** A newer stream uses the subscriber's name. */
   SUBSCRIBER_TAKEN(409, Status.Code.ABORTED),
   /**
-   * Unacknowledged transactions of this subscriber were pruned. Delivery is paused until it is
-   * resumed.
+   * Unacknowledged transactions of this subscriber were pruned or are lost. Delivery is paused
+   * until it is resumed.
    */
   SUBSCRIBER_SUSPENDED(409, Status.Code.FAILED_PRECONDITION),
-  /** Transactions after the cursor were pruned. */
+  /** Transactions after the cursor were pruned or are lost. */
   CURSOR_TOO_OLD(410, Status.Code.FAILED_PRECONDITION),
   /** The node has never given out this cursor: it belongs to another or a lost data folder. */
   CURSOR_AHEAD(410, Status.Code.OUT_OF_RANGE),

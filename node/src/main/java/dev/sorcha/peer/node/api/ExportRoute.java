@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.exchange.FileHead;
 import dev.sorcha.peer.node.exchange.TransactionWriter;
+import dev.sorcha.peer.node.facts.KnownGaps;
 import io.javalin.http.Context;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -71,7 +72,9 @@ final class ExportRoute {
   }
 
   void export(Context ctx) {
-    write(ctx, Range.of(ctx, node), 0, 0, row -> true);
+    Range range = Range.of(ctx, node);
+    DeliveryFeed.requireSameHistory(node, range.after(), ctx.queryParam("afterHash"));
+    write(ctx, range, 0, 0, row -> true);
   }
 
   /**
@@ -127,6 +130,7 @@ final class ExportRoute {
     long gone = 0;
     while (cursor < range.through() && !streams.closing()) {
       List<Delivered> rows = node.after(cursor, bundle ? range.through() : 0, ROWS);
+      gone += lost(Math.max(cursor, head.start()), rows, range.through());
       for (Delivered row : rows) {
         if (row.sequence() <= range.through() && wanted.test(row)) {
           gone += write(out, file, row) ? 0 : 1;
@@ -137,6 +141,19 @@ final class ExportRoute {
     if (!streams.closing()) {
       file.end(range.through(), gone);
     }
+  }
+
+  /** Counts the sequences before and between some rows that damage or a lost log has taken. */
+  private long lost(long cursor, List<Delivered> rows, long through) {
+    KnownGaps gaps = node.gaps();
+    long lost = 0;
+    long previous = cursor;
+    for (int i = 0; i < Math.max(1, rows.size()); i++) {
+      long next = Math.min(through + 1, rows.isEmpty() ? Long.MAX_VALUE : rows.get(i).sequence());
+      lost += gaps.blocking(previous, next).map(gap -> gap.through() - gap.after()).orElse(0L);
+      previous = Math.max(previous, next);
+    }
+    return lost;
   }
 
   /** Returns false if the bytes were pruned. */

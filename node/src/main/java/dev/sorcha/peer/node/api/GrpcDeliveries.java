@@ -60,7 +60,7 @@ final class GrpcDeliveries {
           "after: " + request.getAfter() + " (expected: a whole number from 0)");
     }
     if (request.getSubscriber().isEmpty() && !request.hasShared()) {
-      return new DeliveryFeed(node, request.getAfter());
+      return DeliveryFeed.after(node, request.getAfter(), request.getAfterHash());
     }
     OptionalLong after =
         request.hasAfter() ? OptionalLong.of(request.getAfter()) : OptionalLong.empty();

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -16,6 +17,9 @@ final class GrpcStream {
    * and wake for every few transactions.
    */
   private static final int WAITING_BYTES = 256 << 10;
+
+  private static final Metadata.Key<String> GAP =
+      Metadata.Key.of(GapJson.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
   private GrpcStream() {}
 
@@ -63,7 +67,9 @@ final class GrpcStream {
           caller,
           ErrorCode.SHUTTING_DOWN.grpc("the caller disconnected, or the node is shutting down"));
     } catch (ApiException refused) {
-      end(caller, refused.code().grpc(refused.detail()));
+      Metadata trailers = new Metadata();
+      refused.gap().ifPresent(gap -> trailers.put(GAP, GapJson.of(gap).text()));
+      end(caller, refused.code().grpc(refused.detail()), trailers);
     } catch (StatusRuntimeException cancelled) {
       end(caller, cancelled.getStatus());
     } catch (RuntimeException | Error bug) {
@@ -72,8 +78,12 @@ final class GrpcStream {
   }
 
   private static void end(ServerCallStreamObserver<?> caller, Status status) {
+    end(caller, status, new Metadata());
+  }
+
+  private static void end(ServerCallStreamObserver<?> caller, Status status, Metadata trailers) {
     if (!caller.isCancelled()) {
-      caller.onError(status.asException());
+      caller.onError(status.asException(trailers));
     }
   }
 

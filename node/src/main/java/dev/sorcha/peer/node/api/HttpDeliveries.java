@@ -39,6 +39,7 @@ final class HttpDeliveries {
 
   /**
    * @param deliveries only on a shared stream
+   * @param gap only on the first delivery after a gap
    */
   record Row(
       long sequence,
@@ -46,7 +47,8 @@ final class HttpDeliveries {
       int size,
       long receivedAt,
       String from,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer deliveries) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer deliveries,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable GapJson gap) {
 
     static Row of(Delivered row) {
       return of(row, 0);
@@ -59,7 +61,8 @@ final class HttpDeliveries {
           row.sizeBytes(),
           row.receivedAtMillis(),
           row.fromPeer(),
-          deliveries == 0 ? null : deliveries);
+          deliveries == 0 ? null : deliveries,
+          row.gap().map(GapJson::of).orElse(null));
     }
   }
 
@@ -74,8 +77,9 @@ final class HttpDeliveries {
       streams.write(
           Admission.callerOf(ctx),
           () -> {
-            try (Feed feed = feed(ctx)) {
-              write(ctx, feed);
+            long newest = node.lastSequence();
+            try (Feed feed = feed(ctx, newest)) {
+              write(ctx, feed, newest);
             }
           });
     } catch (InterruptedException ended) {
@@ -84,7 +88,7 @@ final class HttpDeliveries {
     }
   }
 
-  private Feed feed(Context ctx) {
+  private Feed feed(Context ctx, long newest) {
     String name = ctx.queryParam("subscriber");
     String after = ctx.queryParam("after");
     boolean shared = isShared(ctx);
@@ -99,8 +103,19 @@ final class HttpDeliveries {
     // The header of a reconnecting client overrides its original parameter. Without either, the
     // stream starts with new deliveries.
     String said = ctx.header("Last-Event-ID");
-    said = said == null ? after : said;
-    return new DeliveryFeed(node, said == null ? node.lastSequence() : cursor(said));
+    if (said != null) {
+      return new DeliveryFeed(node, cursor(said));
+    }
+    return after == null
+        ? new DeliveryFeed(node, newest)
+        : DeliveryFeed.after(node, cursor(after), ctx.queryParam("afterHash"));
+  }
+
+  /** Whether the reader has left it to the node where the stream begins. */
+  private static boolean beginsAtNewest(Context ctx) {
+    return ctx.queryParam("subscriber") == null
+        && ctx.queryParam("after") == null
+        && ctx.header("Last-Event-ID") == null;
   }
 
   private static boolean isShared(Context ctx) {
@@ -151,12 +166,16 @@ final class HttpDeliveries {
         ErrorCode.BAD_CURSOR, "after: '" + shown + "' (expected: a whole number from 0)");
   }
 
-  private void write(Context ctx, Feed feed) throws InterruptedException {
+  private void write(Context ctx, Feed feed, long newest) throws InterruptedException {
     if (HttpListener.stream(ctx, HttpListener.EVENTS_TYPE)) {
       return;
     }
     try {
       OutputStream out = ctx.res().getOutputStream();
+      if (beginsAtNewest(ctx)) {
+        // An ID without data is no event, but a client that reconnects sends it back.
+        out.write(("id: " + newest + "\n\n").getBytes(StandardCharsets.US_ASCII));
+      }
       // Some proxies forward the headers only with the first bytes of the body.
       out.write(HEARTBEAT);
       ctx.res().flushBuffer();
@@ -205,7 +224,7 @@ final class HttpDeliveries {
             default -> "lagged";
           };
       out.write(("event: " + event + "\ndata: ").getBytes(StandardCharsets.US_ASCII));
-      out.write(Json.problem(refused.code(), refused.detail()));
+      out.write(Json.problem(refused));
       out.write(END_OF_EVENT);
       out.flush();
     } catch (IOException gone) {

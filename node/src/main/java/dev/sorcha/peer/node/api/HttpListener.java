@@ -161,8 +161,7 @@ final class HttpListener implements AutoCloseable {
     config.jetty.modifyServletContextHandler(
         context -> context.getServletHandler().setDecodeAmbiguousURIs(true));
     RoutesConfig own = config.routes;
-    own.exception(
-        ApiException.class, (refused, ctx) -> refuse(ctx, refused.code(), refused.detail()));
+    own.exception(ApiException.class, (refused, ctx) -> refuse(ctx, refused));
     own.exception(HttpResponseException.class, (refused, ctx) -> refuse(ctx, refused));
     own.exception(IOException.class, (gone, ctx) -> cutOff(ctx, gone));
     own.error(408, HttpListener::timedOut);
@@ -332,13 +331,18 @@ final class HttpListener implements AutoCloseable {
   }
 
   private static void refuse(Context ctx, ErrorCode code, String detail) {
+    refuse(ctx, new ApiException(code, detail));
+  }
+
+  private static void refuse(Context ctx, ApiException refused) {
+    ErrorCode code = refused.code();
     if (code.httpStatus() == 401) {
       ctx.header("WWW-Authenticate", "Bearer");
     }
     if (code.retryAfterSeconds() > 0) {
       ctx.header("Retry-After", Integer.toString(code.retryAfterSeconds()));
     }
-    ctx.status(code.httpStatus()).contentType(Json.PROBLEM_TYPE).result(Json.problem(code, detail));
+    ctx.status(code.httpStatus()).contentType(Json.PROBLEM_TYPE).result(Json.problem(refused));
   }
 
   private static void refuse(Context ctx, HttpResponseException refused) {

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.loop.NodeClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -77,27 +79,47 @@ final class Json {
     return time.isPresent() ? Math.round(time.get().toNanos() / 1e3) / 1e3 : null;
   }
 
-  /** Problem details (RFC 9457); only {@code code} is stable. */
-  record Problem(String type, String title, int status, String detail, String code)
+  /**
+   * Problem details (RFC 9457); the title and the detail are for people.
+   *
+   * @param gap the missing transactions at which a reader is stopped
+   * @param resumeAfter the cursor with which a reader that accepts the gap continues
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Problem(
+      String type,
+      String title,
+      int status,
+      String detail,
+      String code,
+      @Nullable GapJson gap,
+      @Nullable Long resumeAfter)
       implements BatchRoutes.Outcome {
 
     static Problem of(ApiException refused) {
-      return of(refused.code().httpStatus(), refused.code(), refused.detail());
+      return of(refused.code().httpStatus(), refused.code(), refused.detail(), refused.gap());
     }
 
-    private static Problem of(int status, ErrorCode code, String detail) {
-      return new Problem("about:blank", HttpStatus.getMessage(status), status, detail, code.name());
+    private static Problem of(int status, ErrorCode code, String detail, Optional<Gap> gap) {
+      return new Problem(
+          "about:blank",
+          HttpStatus.getMessage(status),
+          status,
+          detail,
+          code.name(),
+          gap.map(GapJson::of).orElse(null),
+          gap.filter(_ -> code == ErrorCode.CURSOR_TOO_OLD).map(Gap::through).orElse(null));
     }
   }
 
-  static byte[] problem(ErrorCode code, String detail) {
-    return problem(code.httpStatus(), code, detail);
+  static byte[] problem(ApiException refused) {
+    return bytes(Problem.of(refused));
   }
 
   /**
    * @param status HTTP status, which may be more specific than the code: 431 is a BAD_REQUEST, too
    */
   static byte[] problem(int status, ErrorCode code, String detail) {
-    return bytes(Problem.of(status, code, detail));
+    return bytes(Problem.of(status, code, detail, Optional.empty()));
   }
 }

@@ -8,6 +8,8 @@ import dev.sorcha.peer.core.health.Verdict;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.facts.LoggedEvent;
 import dev.sorcha.peer.node.facts.Reloaded;
 import dev.sorcha.peer.node.facts.Subscriber;
@@ -225,6 +227,34 @@ public interface LocalNode {
    * @return the cursor; empty if no subscriber has this name
    */
   CompletableFuture<OptionalLong> acknowledge(String name, long sequence);
+
+  /**
+   * Moves the cursor of a shared subscriber, and saves what its workers acknowledged beyond it.
+   * Completes like {@link #acknowledge(String, long)}.
+   */
+  default CompletableFuture<OptionalLong> acknowledge(
+      String name, long sequence, Subscriber.Handled handled) {
+    return acknowledge(name, sequence);
+  }
+
+  /**
+   * Suspends a subscriber whose stream has reached a gap. Completes after the fsync.
+   *
+   * @return whether that changed the subscriber
+   */
+  default CompletableFuture<Boolean> suspendSubscriber(String name, Gap gap) {
+    return CompletableFuture.completedFuture(false);
+  }
+
+  /** Counts the transactions that a subscriber has not acknowledged. Blocks for the disk. */
+  default long backlog(Subscriber subscriber) {
+    return Math.max(0, lastSequence() - subscriber.acknowledged());
+  }
+
+  /** Returns the gaps that pruning did not cause. Does not block. */
+  default KnownGaps gaps() {
+    return KnownGaps.NONE;
+  }
 
   /**
    * Resumes a suspended subscriber. Completes after the fsync. The subscriber gets the transactions

@@ -27,6 +27,9 @@ final class Operations {
   private static final Query AFTER =
       number("after", 0, Long.MAX_VALUE, "Cursor: the sequence of the last known entry");
 
+  private static final Query AFTER_HASH =
+      text("afterHash", "Hash of the transaction at the cursor; another one there refuses it");
+
   private static final Query LIMIT = number("limit", 1, RowQuery.MOST, "Most entries");
 
   private static final Query REASON = text("reason", "Only reasons that contain this text");
@@ -101,12 +104,14 @@ final class Operations {
         read("readBatch", "GET /api/v1/transactions/batch", "Read deliveries with their bytes")
             .with(
                 AFTER,
+                AFTER_HASH,
                 number("limit", 1, BatchRoutes.MOST, "Most transactions"),
                 number("wait", 0, BatchRoutes.LONGEST_WAIT, "Longest wait for one, in seconds"))
             .answers(BYTES),
         read("streamDeliveries", "GET /api/v1/transactions/stream", "Stream deliveries")
             .with(
                 AFTER,
+                AFTER_HASH,
                 text("subscriber", "Name under which the node keeps the cursor"),
                 new Query(
                     "shared", Schemas.schema("type", "boolean"), "Share them with other streams"),
@@ -136,7 +141,7 @@ final class Operations {
     Query through = number("through", 0, Long.MAX_VALUE, "Last sequence in the file");
     return List.of(
         read("export", "GET /api/v1/transactions/export", "Write transactions to a file")
-            .with(after, through)
+            .with(after, AFTER_HASH, through)
             .answers(BYTES),
         read("sketch", "GET /api/v1/transactions/sketch", "Write what the node has to a file")
             .with(number("symbols", 1, SketchFile.MOST, "Number of coded symbols"))

@@ -1,10 +1,14 @@
 package dev.sorcha.peer.node.api;
 
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.Subscriber;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -18,8 +22,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * </pre>
  *
  * <p>Rows without an acknowledgement are in memory. The cursor is the sequence before the oldest of
- * them, so no set of acknowledged rows is needed. After a restart of the node, rows after the
- * cursor come again, {@value #MOST_AHEAD} sequences at most.
+ * them. The store also keeps the newest acknowledged sequence and the open rows before it, so that
+ * only those come again after a restart.
  */
 final class SharedSubscription {
 
@@ -27,8 +31,8 @@ final class SharedSubscription {
   static final int MOST = 4_096;
 
   /**
-   * Most sequences between the cursor and the newest row. At the limit, workers wait for the oldest
-   * row: a worker that is silent for 30 s delays others above 3,000 transactions a second.
+   * Most rows between the cursor and the newest row. At the limit, workers wait for the oldest row:
+   * a worker that is silent for 30 s delays others above 3,000 transactions a second.
    */
   static final int MOST_AHEAD = 100_000;
 
@@ -54,6 +58,21 @@ final class SharedSubscription {
   /** Those of them that no worker has. */
   private final TreeMap<Long, Row> ready = new TreeMap<>();
 
+  /** The acknowledgements of earlier streams. */
+  private final Subscriber.Handled earlier;
+
+  /** Held while acknowledgements are saved. Those that arrive meanwhile share the next fsync. */
+  private final ReentrantLock saving = new ReentrantLock();
+
+  /**
+   * The number of acknowledged rows, and how many of them are on disk; the latter under {@link
+   * #saving}.
+   */
+  private long acknowledgements;
+
+  private long savedAcknowledgements;
+  private long newestAcknowledged;
+  private long rowsRead;
   private long readThrough;
   private int workers;
 
@@ -72,19 +91,25 @@ final class SharedSubscription {
     private long expiry;
     private int deliveries;
 
-    Row(Delivered delivered) {
+    /** The number of rows that were read before it. */
+    private final long position;
+
+    Row(Delivered delivered, long position) {
       this.delivered = delivered;
+      this.position = position;
     }
   }
 
   /**
-   * @param cursor sequence after which the rows begin
+   * @param rows begin after the subscriber's cursor
    */
-  SharedSubscription(LocalNode node, String name, long cursor, DeliveryFeed rows) {
+  SharedSubscription(LocalNode node, Subscriber subscriber, DeliveryFeed rows) {
     this.node = node;
-    this.name = name;
+    this.name = subscriber.name();
     this.rows = rows;
-    this.readThrough = cursor;
+    this.readThrough = subscriber.acknowledged();
+    this.earlier = subscriber.handled();
+    this.newestAcknowledged = earlier.through();
   }
 
   /**
@@ -137,9 +162,10 @@ final class SharedSubscription {
   /**
    * Removes rows that workers have handled. Others are ignored: they are gone, or come again.
    *
-   * @return the cursor
+   * @return the cursor after the fsync; empty if this call had nothing to save
    */
-  long acknowledge(List<Long> sequences) {
+  OptionalLong acknowledge(List<Long> sequences) {
+    long awaited;
     lock.lock();
     try {
       for (Long sequence : sequences) {
@@ -147,17 +173,48 @@ final class SharedSubscription {
         if (row != null) {
           ready.remove(sequence);
           row.worker.ifPresent(worker -> worker.lent--);
+          acknowledgements++;
+          newestAcknowledged = Math.max(newestAcknowledged, sequence);
         }
       }
       changed.signalAll();
-      return cursor();
+      awaited = acknowledgements;
     } finally {
       lock.unlock();
     }
+    saving.lock();
+    try {
+      return savedAcknowledgements < awaited ? save() : OptionalLong.empty();
+    } finally {
+      saving.unlock();
+    }
+  }
+
+  private OptionalLong save() {
+    long covered;
+    CompletableFuture<OptionalLong> written;
+    lock.lock();
+    try {
+      covered = acknowledgements;
+      List<Long> except = new ArrayList<>(open.headMap(newestAcknowledged).keySet());
+      earlier.except().stream().filter(unread -> unread > readThrough).forEach(except::add);
+      written =
+          node.acknowledge(name, cursor(), new Subscriber.Handled(newestAcknowledged, except));
+    } finally {
+      lock.unlock();
+    }
+    OptionalLong cursor = Answers.await(written);
+    savedAcknowledgements = covered;
+    return cursor;
   }
 
   private long cursor() {
-    return open.isEmpty() ? readThrough : open.firstKey() - 1;
+    if (open.isEmpty()) {
+      return readThrough;
+    }
+    // The cursor stays before a gap until the row that reports it is acknowledged.
+    Delivered oldest = open.firstEntry().getValue().delivered;
+    return Math.min(oldest.sequence() - 1, oldest.gap().map(Gap::after).orElse(Long.MAX_VALUE));
   }
 
   /** Ends all workers with this reason. */
@@ -227,7 +284,9 @@ final class SharedSubscription {
   }
 
   private boolean mayRead() {
-    return !reading && open.size() < MOST && readThrough - cursor() < MOST_AHEAD;
+    return !reading
+        && open.size() < MOST
+        && (open.isEmpty() || rowsRead - open.firstEntry().getValue().position < MOST_AHEAD);
   }
 
   /** Reads new rows without the lock, which the caller holds before and after. */
@@ -244,9 +303,12 @@ final class SharedSubscription {
       lock.lock();
       reading = false;
       for (Delivered delivered : read) {
-        Row row = new Row(delivered);
-        open.put(delivered.sequence(), row);
-        ready.put(delivered.sequence(), row);
+        Row row = new Row(delivered, rowsRead++);
+        // A gap may be news even if the row after it is not.
+        if (!earlier.contains(delivered.sequence()) || delivered.gap().isPresent()) {
+          open.put(delivered.sequence(), row);
+          ready.put(delivered.sequence(), row);
+        }
         readThrough = delivered.sequence();
       }
       changed.signalAll();

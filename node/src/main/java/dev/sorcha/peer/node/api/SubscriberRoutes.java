@@ -38,6 +38,7 @@ final class SubscriberRoutes {
    * @param gap range of missed sequences, or null
    * @param workers number of streams that share the rows
    * @param unacknowledged number of unacknowledged rows on its streams
+   * @param behind number of transactions that it has not acknowledged, sent or not
    */
   record Row(
       String name,
@@ -48,7 +49,8 @@ final class SubscriberRoutes {
       Subscriber.@Nullable Gap gap,
       int workers,
       boolean streaming,
-      int unacknowledged) {
+      int unacknowledged,
+      long behind) {
 
     static Row of(Subscriptions.View view) {
       Subscriber subscriber = view.subscriber();
@@ -61,7 +63,8 @@ final class SubscriberRoutes {
           subscriber.gap().orElse(null),
           view.workers(),
           view.streaming(),
-          view.unacknowledged());
+          view.unacknowledged(),
+          view.behind());
     }
   }
 

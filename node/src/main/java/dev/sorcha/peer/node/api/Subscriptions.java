@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api;
 
+import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.Subscriber;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * Named subscribers of both APIs: their open streams, sent rows and acknowledgements. Only the
- * cursors survive a restart of the node.
+ * acknowledgements survive a restart of the node.
  *
  * <p>A name has one live stream, the newest, unless its streams share the rows. Rationale: a second
  * stream usually comes from the same application after a crash, and the node may need seconds to
@@ -54,8 +55,10 @@ public final class Subscriptions {
    *
    * @param unacknowledged number of unacknowledged rows on its streams; 0 without a stream
    * @param workers number of streams that share the rows; 0 if they are not shared
+   * @param behind number of transactions that it has not acknowledged
    */
-  record View(Subscriber subscriber, boolean streaming, int unacknowledged, int workers) {}
+  record View(
+      Subscriber subscriber, boolean streaming, int unacknowledged, int workers, long behind) {}
 
   /**
    * Opens a stream after the subscriber's cursor and ends its previous one.
@@ -101,7 +104,7 @@ public final class Subscriptions {
       SharedSubscription shared =
           of.shared
               .filter(SharedSubscription::isLive)
-              .orElseGet(() -> new SharedSubscription(node, name, kept.acknowledged(), rows));
+              .orElseGet(() -> new SharedSubscription(node, kept, rows));
       of.shared = Optional.of(shared);
       return shared.join(terms);
     } finally {
@@ -136,19 +139,29 @@ public final class Subscriptions {
                     new ApiException(
                         ErrorCode.TOO_MANY_SUBSCRIBERS,
                         "the limit of subscribers is reached; remove one"));
-    requireNotSuspended(kept);
+    Optional<ApiException> suspension = suspension(kept);
+    if (suspension.isPresent()) {
+      throw suspension.get();
+    }
     return kept;
   }
 
   private DeliveryFeed rowsOf(Subscriber kept) {
     long knownGap = kept.gap().map(Subscriber.Gap::through).orElse(0L);
     String remedy = "remove the subscriber '" + kept.name() + "' and create it again with ";
-    return new DeliveryFeed(node, kept.acknowledged(), knownGap, remedy);
+    return new DeliveryFeed(
+        node, kept.acknowledged(), knownGap, remedy, refusal -> suspend(kept.name(), refusal));
+  }
+
+  /** Suspends a subscriber at the gap of a refusal, and returns why its stream ends. */
+  private ApiException suspend(String name, ApiException refusal) {
+    Answers.await(node.suspendSubscriber(name, refusal.gap().orElseThrow()));
+    return find(name).flatMap(this::suspension).orElse(refusal);
   }
 
   /**
    * Acknowledges single rows of a shared subscriber. Rows that were not sent since the node's start
-   * are ignored: they come again. Returns after the fsync if the cursor moves.
+   * are ignored: they come again. Returns after the fsync.
    *
    * @return the cursor
    * @throws ApiException with BAD_PARAMETER if the open stream is not shared, BAD_SUBSCRIBER or
@@ -162,7 +175,6 @@ public final class Subscriptions {
           "sequences: " + sequences.size() + " (expected: <= " + SharedSubscription.MOST + ")");
     }
     Optional<SharedSubscription> shared;
-    long kept;
     lock.lock();
     try {
       Optional<Live> of = Optional.ofNullable(live.get(name));
@@ -172,13 +184,13 @@ public final class Subscriptions {
             "sequences: '" + name + "' is not shared; acknowledge with 'sequence'");
       }
       shared = of.flatMap(open -> open.shared);
-      kept = of.map(open -> open.acknowledged).orElse(0L);
     } finally {
       lock.unlock();
     }
-    long cursor = shared.map(rows -> rows.acknowledge(sequences)).orElse(0L);
-    if (cursor > kept) {
-      return moved(name, Answers.await(node.acknowledge(name, cursor)));
+    OptionalLong saved =
+        shared.map(rows -> rows.acknowledge(sequences)).orElse(OptionalLong.empty());
+    if (saved.isPresent()) {
+      return moved(name, saved);
     }
     return find(name).orElseThrow(() -> noSuch(name)).acknowledged();
   }
@@ -260,19 +272,26 @@ public final class Subscriptions {
     }
   }
 
-  private static void requireNotSuspended(Subscriber kept) {
-    if (kept.suspended() && kept.gap().isPresent()) {
-      Subscriber.Gap gap = kept.gap().get();
-      throw new ApiException(
-          ErrorCode.SUBSCRIBER_SUSPENDED,
-          "'"
-              + kept.name()
-              + "' stopped reading, and the node had to prune transactions. Of the sequences "
-              + (gap.after() + 1)
-              + " to "
-              + gap.through()
-              + " some are missing; resume the subscriber to get the others");
+  /** Returns the refusal for a subscriber that is suspended. */
+  private Optional<ApiException> suspension(Subscriber kept) {
+    if (!kept.suspended() || kept.gap().isEmpty()) {
+      return Optional.empty();
     }
+    Subscriber.Gap missed = kept.gap().get();
+    Gap.Cause cause =
+        node.gaps()
+            .blocking(missed.through() - 1, missed.through() + 1)
+            .map(Gap::cause)
+            .orElse(Gap.Cause.PRUNED);
+    String reason =
+        cause == Gap.Cause.PRUNED
+            ? "stopped reading, and the node had to prune transactions"
+            : "has reached a " + cause.word() + " part of the log";
+    String detail =
+        "'%s' %s. Of the sequences %d to %d some are missing; resume the subscriber to get the others"
+            .formatted(kept.name(), reason, missed.after() + 1, missed.through());
+    Gap gap = new Gap(missed.after(), missed.through(), cause);
+    return Optional.of(new ApiException(ErrorCode.SUBSCRIBER_SUSPENDED, detail, gap));
   }
 
   /**
@@ -288,6 +307,8 @@ public final class Subscriptions {
   /** Returns all subscribers by name. */
   List<View> list() {
     List<Subscriber> kept = node.subscribers();
+    Map<String, Long> behind = new TreeMap<>();
+    kept.forEach(row -> behind.put(row.name(), node.backlog(row)));
     lock.lock();
     try {
       return kept.stream()
@@ -303,7 +324,8 @@ public final class Subscriptions {
                     row,
                     stream.isPresent() || load.workers() > 0,
                     stream.map(SubscriberFeed::unacknowledged).orElse(load.lent()),
-                    load.workers());
+                    load.workers(),
+                    behind.getOrDefault(row.name(), 0L));
               })
           .toList();
     } finally {

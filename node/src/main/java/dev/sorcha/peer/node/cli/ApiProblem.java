@@ -78,6 +78,7 @@ final class ApiProblem extends Exception {
       case "CURSOR_TOO_OLD" ->
           "leave out --after to start with new transactions, or begin at the sequence that the node"
               + " names";
+      case "CURSOR_AHEAD" -> "begin at the sequence that the node names, or export to a new file";
       case "READ_ONLY" ->
           "submit to another node, or remove ReadOnly from this node's Roles and restart it";
       case "BAD_HASH" -> "a hash has 64 hex digits; 'sorcha-peer hash FILE' prints it";

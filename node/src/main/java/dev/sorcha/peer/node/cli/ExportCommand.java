@@ -56,16 +56,18 @@ final class ExportCommand implements Callable<Integer> {
           ExitCode.USAGE, "--after, --through: a sequence from 0, and --through not below --after");
     }
     try (NodeClient client = node.connect()) {
-      ExportFile.open(console, file)
-          .write(
-              from ->
-                  client.stream(
-                      "/api/v1/transactions/export?after="
-                          + from
-                          + (through == null ? "" : "&through=" + through)),
-              after,
-              "exported",
-              output);
+      ExportFile target = ExportFile.open(console, file);
+      String history = target.lastTransaction().map(id -> "&afterHash=" + id.hex()).orElse("");
+      target.write(
+          from ->
+              client.stream(
+                  "/api/v1/transactions/export?after="
+                      + from
+                      + history
+                      + (through == null ? "" : "&through=" + through)),
+          after,
+          "exported",
+          output);
       return ExitCode.OK;
     }
   }

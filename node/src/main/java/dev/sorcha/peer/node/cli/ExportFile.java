@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli;
 
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.exchange.FileHead;
 import dev.sorcha.peer.node.exchange.TransactionReader;
 import dev.sorcha.peer.node.exchange.TransactionReader.Part;
@@ -44,8 +45,9 @@ final class ExportFile {
    * @param count transactions in it
    * @param through last sequence that it covers
    * @param end position behind its last complete transaction
+   * @param last its last transaction, if that has the sequence {@code through}
    */
-  private record Begun(FileHead head, long count, long through, long end) {}
+  private record Begun(FileHead head, long count, long through, long end, Optional<TxId> last) {}
 
   /** Answer of a node with transactions after a sequence. */
   @FunctionalInterface
@@ -93,13 +95,22 @@ final class ExportFile {
       if (file.isPacked()) {
         throw new WrongFileException("is compressed");
       }
-      Begun begun = new Begun(file.head(), 0, file.head().start(), file.position());
+      Begun begun =
+          new Begun(file.head(), 0, file.head().start(), file.position(), Optional.empty());
       for (Optional<Part> part = file.next(); part.isPresent(); part = file.next()) {
         switch (part.get()) {
           case Part.Entry entry ->
-              begun = new Begun(begun.head(), begun.count() + 1, entry.sequence(), file.position());
+              begun =
+                  new Begun(
+                      begun.head(),
+                      begun.count() + 1,
+                      entry.sequence(),
+                      file.position(),
+                      Optional.of(entry.transaction().id()));
           case Part.End end -> {
-            return new Begun(begun.head(), begun.count(), end.through(), begun.end());
+            Optional<TxId> last =
+                end.through() == begun.through() ? begun.last() : Optional.empty();
+            return new Begun(begun.head(), begun.count(), end.through(), begun.end(), last);
           }
           case Part.Damage _, Part.Cut _ -> {
             // The node has what follows: it is written again.
@@ -111,6 +122,11 @@ final class ExportFile {
       }
       return begun;
     }
+  }
+
+  /** Returns the transaction at the file's last sequence, which the node must have there, too. */
+  Optional<TxId> lastTransaction() {
+    return begun.flatMap(Begun::last);
   }
 
   /**
@@ -224,7 +240,8 @@ final class ExportFile {
       console.print(text);
     }
     if (end.gone() > 0) {
-      console.say(end.gone() + " transactions are left out: this node has pruned their bytes");
+      console.say(
+          end.gone() + " transactions are left out: this node has pruned or lost their bytes");
     }
   }
 

@@ -108,7 +108,8 @@ final class SubscribersCommand implements Callable<Integer> {
     return List.of(
         JsonText.text(row, "name"),
         Long.toString(acknowledged),
-        Long.toString(Math.max(0, last - acknowledged)),
+        // Older nodes do not count.
+        Long.toString(row.path("behind").asLong(Math.max(0, last - acknowledged))),
         row.path("suspended").asBoolean(false)
             ? "suspended"
             : row.path("streaming").asBoolean(false) ? "open" : "-",
@@ -118,7 +119,7 @@ final class SubscribersCommand implements Callable<Integer> {
         gap(row.path("gap")));
   }
 
-  /** Formats the range of sequences in which transactions were pruned. */
+  /** Formats the range of sequences in which transactions are missing. */
   static String gap(JsonNode gap) {
     return gap.isObject()
         ? (gap.path("after").asLong(0) + 1) + " to " + gap.path("through").asLong(0)

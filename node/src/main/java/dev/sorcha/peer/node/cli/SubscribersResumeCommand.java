@@ -14,7 +14,8 @@ import tools.jackson.databind.JsonNode;
     footerHeading = "%n",
     footer =
         "A node suspends a subscriber when it must prune transactions that the subscriber has not"
-            + " acknowledged. Resume soon: the node fetches missing transactions from peers, which"
+            + " acknowledged, or when the subscriber reaches a damaged or lost part of the log."
+            + " Resume soon: the node fetches missing transactions from peers, which"
             + " keep them for an hour by default (TransactionCacheTTL).")
 final class SubscribersResumeCommand implements Callable<Integer> {
 

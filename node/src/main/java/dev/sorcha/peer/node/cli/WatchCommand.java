@@ -314,6 +314,12 @@ final class WatchCommand implements Callable<Integer> {
     if (subscriber != null && sequence <= cursor) {
       return false;
     }
+    JsonNode gap = data.path("gap");
+    if (gap.isObject()) {
+      console.say(
+          "transactions after sequence %d may be missing (cause: %s)"
+              .formatted(gap.path("after").asLong(0), JsonText.text(gap, "cause")));
+    }
     if (raw || save != null) {
       byte[] body = client.transaction(id);
       if (save != null) {

@@ -63,11 +63,23 @@ public abstract sealed class NodeException extends RuntimeException {
     }
   }
 
-  /** Transactions after the cursor were deleted. The message has the oldest cursor. */
+  /** Transactions after the cursor were deleted or are lost. */
   public static final class CursorTooOld extends NodeException {
 
-    CursorTooOld(String message) {
+    private final long after;
+    private final long through;
+    private final String cause;
+
+    CursorTooOld(String message, Gap gap) {
       super(message);
+      this.after = gap.after();
+      this.through = gap.through();
+      this.cause = gap.cause();
+    }
+
+    /** Returns what is missing. An application that accepts it continues at {@link Gap#through}. */
+    public Gap gap() {
+      return new Gap(after, through, cause);
     }
   }
 

@@ -71,7 +71,10 @@ final class Reading implements Flow.Subscription, Runnable {
       }
       end(Optional.empty());
     } catch (CursorTooOldException deleted) {
-      end(Optional.of(new NodeException.CursorTooOld(String.valueOf(deleted.getMessage()))));
+      end(
+          Optional.of(
+              new NodeException.CursorTooOld(
+                  String.valueOf(deleted.getMessage()), Gap.of(deleted.gap()))));
     } catch (StoreException unreadable) {
       end(Optional.of(new UncheckedIOException(new IOException(unreadable))));
     } catch (InterruptedException | RuntimeException failure) {
@@ -98,14 +101,18 @@ final class Reading implements Flow.Subscription, Runnable {
       }
       Optional<Transaction> found = node.find(row.id());
       if (found.isEmpty()) {
+        // Throws if the bytes were pruned since the row was read.
+        node.deliveriesAfter(cursor, 1, Duration.ZERO);
         throw new NodeException.CursorTooOld(
-            "the transaction with sequence " + row.sequence() + " was deleted");
+            "the transaction with sequence " + row.sequence() + " is damaged",
+            new Gap(cursor, row.sequence(), "damaged"));
       }
+      Optional<Gap> gap = node.gapBetween(cursor, row.sequence()).map(Gap::of);
       synchronized (this) {
         demand -= demand == Long.MAX_VALUE ? 0 : 1;
       }
       cursor = row.sequence();
-      subscriber.onNext(new Delivery(cursor, row.id().hex(), found.get().bytes()));
+      subscriber.onNext(new Delivery(cursor, row.id().hex(), found.get().bytes(), gap));
     }
   }
 

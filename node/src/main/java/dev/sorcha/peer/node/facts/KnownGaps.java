@@ -1,7 +1,9 @@
 package dev.sorcha.peer.node.facts;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * The gaps that a store has recorded, at one moment. Pruning is not among them, because one mark
@@ -19,6 +21,9 @@ public record KnownGaps(List<Entry> all, long repairs) {
   /** No gaps. */
   public static final KnownGaps NONE = new KnownGaps(List.of(), 0);
 
+  /** How often a reader that waits for a repair reads again. */
+  public static final Duration REPAIR_POLL = Duration.ofMillis(100);
+
   /**
    * A recorded gap.
    *
@@ -30,6 +35,47 @@ public record KnownGaps(List<Entry> all, long repairs) {
   /** Copies the list. */
   public KnownGaps {
     all = List.copyOf(all);
+  }
+
+  /**
+   * What a reader does with the rows that it has read. At most one component is set.
+   *
+   * @param readable how many of the first rows to deliver
+   * @param gap the gap to report instead
+   * @param mustWait whether to read again later, because a repair may close the gap
+   */
+  public record Step(int readable, Optional<Gap> gap, boolean mustWait) {}
+
+  /**
+   * Judges a read of the log by these gaps, which were taken after it.
+   *
+   * @param before the gaps before the read
+   * @param accepted the reader's cursor, or the end of a later gap that it has accepted
+   * @param last the newest sequence before the read
+   */
+  public <T> Step step(
+      KnownGaps before, long accepted, List<T> rows, ToLongFunction<T> sequence, long last) {
+    boolean isStale = before.repairs != repairs;
+    long cursor = accepted;
+    // Without rows, the step leads to the end of the log.
+    for (int i = 0; i < Math.max(1, rows.size()); i++) {
+      long next = rows.isEmpty() ? last + 1 : sequence.applyAsLong(rows.get(i));
+      Optional<Gap> gap = blocking(cursor, next);
+      if (gap.isPresent() || (isStale && next > cursor + 1)) {
+        boolean mustWait = i == 0 && (isStale || isAwaitingRepair(gap.orElseThrow()));
+        return new Step(i, i > 0 || mustWait ? Optional.empty() : gap, mustWait);
+      }
+      cursor = Math.max(cursor, next);
+    }
+    return new Step(rows.size(), Optional.empty(), false);
+  }
+
+  /** Returns the gap between a cursor and the first sequence from which on nothing was pruned. */
+  public Gap before(long cursor, long firstSequence) {
+    Gap pruned = new Gap(cursor, firstSequence - 1, Gap.Cause.PRUNED);
+    return blocking(cursor, firstSequence)
+        .filter(lost -> lost.after() == cursor && lost.through() == pruned.through())
+        .orElse(pruned);
   }
 
   /** Returns the sequences between a cursor and the next row that are known to be missing. */

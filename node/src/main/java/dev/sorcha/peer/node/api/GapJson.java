@@ -1,0 +1,19 @@
+package dev.sorcha.peer.node.api;
+
+import dev.sorcha.peer.node.facts.Gap;
+import java.nio.charset.StandardCharsets;
+
+/** A gap as the APIs show it: in a delivery, in a refusal, or as the value of a header. */
+record GapJson(long after, long through, String cause) {
+
+  /** The HTTP header and gRPC trailer whose value is this document. */
+  static final String HEADER = "Sorcha-Gap";
+
+  static GapJson of(Gap gap) {
+    return new GapJson(gap.after(), gap.through(), gap.cause().word());
+  }
+
+  String text() {
+    return new String(Json.bytes(this), StandardCharsets.US_ASCII);
+  }
+}

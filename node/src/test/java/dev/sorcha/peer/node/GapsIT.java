@@ -1,0 +1,234 @@
+package dev.sorcha.peer.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
+import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
+import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Whatever a reader of a real node misses reaches it as a gap or a refusal. */
+@Timeout(120)
+@Tag("promise")
+final class GapsIT {
+
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final String LOST = "{\"after\":2,\"through\":5000,\"cause\":\"lost\"}";
+
+  @TempDir Path root;
+  private Nodes nodes;
+  private PeerNode node;
+  private Path folder;
+
+  /** A node with the sequences 1 and 2. */
+  @BeforeEach
+  void open() throws Exception {
+    nodes = new Nodes(root);
+    start("alder");
+    submit("one");
+    submit("two");
+  }
+
+  @AfterEach
+  void close() {
+    nodes.close();
+  }
+
+  private void start(String name) throws Exception {
+    folder = root.resolve(name);
+    node = nodes.start(nodes.settings(name).with(changes -> changes.localListeners = true));
+  }
+
+  private static Transaction transaction(String text) {
+    return Transaction.of(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private long submit(String text) {
+    return ((Report.Accepted) Nodes.submit(node, transaction(text))).sequence();
+  }
+
+  /** Restarts with a mark that says that the log once went up to 5000, and adds 5001. */
+  private void loseSequences() throws Exception {
+    node.close();
+    Files.writeString(folder.resolve("sequence.mark"), String.format(Locale.ROOT, "%019d\n", 5000));
+    start("alder");
+    assertThat(submit("after the loss")).isEqualTo(5001);
+  }
+
+  private String authorization() throws IOException {
+    return "Bearer " + Files.readString(folder.resolve("api.token")).strip();
+  }
+
+  private HttpRequest.Builder request(String path) throws IOException {
+    return HttpRequest.newBuilder(URI.create(node.api().orElseThrow() + "/api/v1" + path))
+        .header("Authorization", authorization());
+  }
+
+  private HttpResponse<String> get(String path) throws Exception {
+    return HTTP.send(request(path).build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private void post(String path, String json) throws Exception {
+    HttpRequest post = request(path).POST(HttpRequest.BodyPublishers.ofString(json)).build();
+    assertThat(HTTP.send(post, HttpResponse.BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+  }
+
+  private Stream<String> lines(String query) throws Exception {
+    HttpRequest stream = request("/transactions/stream?" + query).build();
+    return HTTP.send(stream, HttpResponse.BodyHandlers.ofLines()).body();
+  }
+
+  /** Returns the data of the first events of a stream. */
+  private List<JsonNode> events(String query, int count) throws Exception {
+    try (Stream<String> lines = lines(query)) {
+      return lines
+          .filter(line -> line.startsWith("data: "))
+          .limit(count)
+          .map(line -> JsonMapper.shared().readTree(line.substring("data: ".length())))
+          .toList();
+    }
+  }
+
+  private static List<Long> sequences(List<JsonNode> events) {
+    return events.stream().map(event -> event.path("sequence").asLong(0)).toList();
+  }
+
+  @Test
+  void readerWithItsOwnCursorGetsWhatIsIntactAndLearnsWhereToContinue() throws Exception {
+    loseSequences();
+
+    List<JsonNode> events = events("after=0", 3);
+    assertThat(sequences(events)).containsExactly(1L, 2L, 0L);
+    assertThat(events.getLast().toString())
+        .contains("\"code\":\"CURSOR_TOO_OLD\"", "\"gap\":" + LOST, "\"resumeAfter\":5000");
+    assertThat(sequences(events("after=5000", 1))).containsExactly(5001L);
+
+    assertThat(get("/transactions/batch?after=0").body()).contains("two").doesNotContain("loss");
+    assertThat(get("/transactions/batch?after=2").statusCode()).isEqualTo(410);
+    assertThat(get("/transactions/batch?after=2").body()).contains(LOST);
+
+    assertThat(node.deliveriesAfter(0, 10, Duration.ZERO))
+        .extracting(Delivery::sequence)
+        .containsExactly(1L, 2L);
+    assertThatExceptionOfType(CursorTooOldException.class)
+        .isThrownBy(() -> node.deliveriesAfter(2, 10, Duration.ZERO))
+        .satisfies(e -> assertThat(e.gap()).isEqualTo(new Gap(2, 5000, Gap.Cause.LOST)));
+  }
+
+  @Test
+  void subscribersAreSuspendedAtTheGapAndGetItAgainWithTheNextDelivery() throws Exception {
+    loseSequences();
+
+    for (String query : List.of("billing&after=0", "audit&after=0&shared=true")) {
+      String name = query.substring(0, query.indexOf('&'));
+      assertThat(events("subscriber=" + query, 3).getLast().toString())
+          .contains("SUBSCRIBER_SUSPENDED", LOST);
+      assertThat(get("/transactions/stream?subscriber=" + query).statusCode()).isEqualTo(409);
+
+      post("/subscribers/" + name + "/resume", "");
+
+      List<JsonNode> events = events("subscriber=" + query, 3);
+      assertThat(sequences(events)).containsExactly(1L, 2L, 5001L);
+      assertThat(events).extracting(it -> it.path("gap").toString()).containsExactly("", "", LOST);
+    }
+    assertThat(get("/subscribers").body()).contains("\"behind\":3");
+  }
+
+  @Test
+  void grpcStreamEndsWithTheGapInATrailer() throws Exception {
+    loseSequences();
+    Metadata token = new Metadata();
+    token.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization());
+    ManagedChannel channel =
+        Grpc.newChannelBuilderForAddress(
+                "127.0.0.1", node.apiGrpcPort().orElseThrow(), InsecureChannelCredentials.create())
+            .build();
+    try {
+      var client =
+          NodeServiceGrpc.newBlockingStub(channel)
+              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token));
+      SubscribeRequest request =
+          SubscribeRequest.newBuilder().setSubscriber("billing").setAfter(2).build();
+      Iterator<SubscribeResponse> stopped = client.subscribe(request);
+      assertThatExceptionOfType(StatusRuntimeException.class)
+          .isThrownBy(stopped::next)
+          .satisfies(e -> assertThat(String.valueOf(e.getTrailers())).contains(LOST));
+
+      post("/subscribers/billing/resume", "");
+
+      assertThat(client.subscribe(request).next().getGap().getCause()).isEqualTo("lost");
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void cursorWithTheHashOfAnotherHistoryIsRefused() throws Exception {
+    for (String route : List.of("batch", "stream", "export")) {
+      String path = "/transactions/" + route + "?after=1&afterHash=";
+
+      assertThat(get(path + transaction("other").id().hex()).body()).contains("CURSOR_AHEAD");
+    }
+    assertThat(get("/transactions/batch?after=1&afterHash=" + transaction("one").id().hex()).body())
+        .endsWith("two");
+  }
+
+  @Test
+  void streamWithoutACursorBeginsWithAnId() throws Exception {
+    try (Stream<String> lines = lines("")) {
+      assertThat(lines.limit(2)).containsExactly("id: 2", "");
+    }
+  }
+
+  @Test
+  void onlyOpenTransactionsOfASharedSubscriberComeAgainAfterRestarts() throws Exception {
+    submit("three");
+    submit("four");
+    String workers = "subscriber=billing&shared=true&after=0";
+    events(workers, 4);
+    post("/subscribers/billing/ack", "{\"sequences\":[2,4]}");
+
+    node.close();
+    start("alder");
+    submit("five");
+    assertThat(get("/subscribers").body()).contains("\"behind\":3");
+    assertThat(sequences(events(workers, 3))).containsExactly(1L, 3L, 5L);
+    post("/subscribers/billing/ack", "{\"sequences\":[1,5]}");
+
+    node.close();
+    start("alder");
+    submit("six");
+    assertThat(sequences(events(workers, 2))).containsExactly(3L, 6L);
+  }
+}
