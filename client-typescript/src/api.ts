@@ -3,6 +3,7 @@ import { request as httpsRequest } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Access, Finder } from "./access.js";
 import { PeerError } from "./errors.js";
+import { type Gap, gapOf } from "./gap.js";
 
 /** The node answers within 30 seconds. */
 const ANSWER_MILLIS = 60_000;
@@ -31,6 +32,13 @@ export class Api {
 
   async get(path: string, signal?: AbortSignal): Promise<Buffer> {
     return body(await this.open("GET", path, { signal }));
+  }
+
+  /** Returns a page of deliveries, and the gap before its first one. */
+  async page(path: string, signal?: AbortSignal): Promise<{ bytes: Buffer; gap: Gap | undefined }> {
+    const answer = await this.open("GET", path, { signal });
+    const header = answer.headers["sorcha-gap"];
+    return { bytes: await body(answer), gap: typeof header === "string" ? gapOf(JSON.parse(header)) : undefined };
   }
 
   /** Sends a document or transactions, and returns the document of the answer. */

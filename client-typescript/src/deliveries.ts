@@ -1,14 +1,17 @@
 import type { IncomingMessage } from "node:http";
 import { PeerError } from "./errors.js";
+import type { Gap } from "./gap.js";
 
 /** A transaction in the node's order. */
 export interface Delivery {
-  /** Cursor of the next deliveries. It rises, may have gaps, and belongs to one data folder. */
+  /** Cursor of the next deliveries. It rises, may skip numbers, and belongs to one data folder. */
   readonly sequence: number;
   /** SHA-256 of the bytes, in hex. */
   readonly hash: string;
   /** Null if the node had to delete them while the subscriber was suspended, and no linked peer has them. */
   readonly bytes: Uint8Array | null;
+  /** Only on the first delivery after a gap. */
+  readonly gap?: Gap;
 }
 
 const HASH_AT = 8;
@@ -35,6 +38,12 @@ export function parsePage(page: Buffer): Delivery[] {
 export interface Row {
   readonly sequence: number;
   readonly hash: string;
+  readonly gap?: Gap;
+}
+
+/** Returns a delivery as the first one after a gap, if there is one. */
+export function afterGap(delivery: Delivery, gap: Gap | undefined): Delivery {
+  return gap ? { ...delivery, gap } : delivery;
 }
 
 /** Deliveries of an event stream that wait for the application. The node sends 256 at most. */

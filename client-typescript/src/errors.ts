@@ -1,13 +1,19 @@
+import { type Gap, gapOf } from "./gap.js";
+
 /** A refusal, as problem JSON. */
 interface Problem {
   code?: unknown;
   detail?: unknown;
   status?: unknown;
+  gap?: unknown;
 }
 
 /** A refusal of the node, or its silence. */
 export class PeerError extends Error {
   override readonly name = "PeerError";
+
+  /** The missing transactions behind `CURSOR_TOO_OLD` or `SUBSCRIBER_SUSPENDED`. */
+  gap?: Gap;
 
   /**
    * @param code error code of the API, `HTTP_502` and the like for the answer of a proxy, or `UNREACHABLE`
@@ -46,7 +52,12 @@ export class PeerError extends Error {
     const known = typeof said.status === "number" ? said.status : status;
     const code = typeof said.code === "string" ? said.code : `HTTP_${known}`;
     const detail = typeof said.detail === "string" ? said.detail : `the answer has status ${known}`;
-    return new PeerError(code, known, `${code}: ${detail}`, retryAfterMillis);
+    const refusal = new PeerError(code, known, `${code}: ${detail}`, retryAfterMillis);
+    const gap = gapOf(said.gap);
+    if (gap) {
+      refusal.gap = gap;
+    }
+    return refusal;
   }
 
   static silence(what: string, cause: unknown): PeerError {

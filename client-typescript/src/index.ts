@@ -1,6 +1,6 @@
 import { Finder, type NodeOptions } from "./access.js";
 import { Api } from "./api.js";
-import { parsePage, type Delivery } from "./deliveries.js";
+import { afterGap, parsePage, type Delivery } from "./deliveries.js";
 import type { PeerError } from "./errors.js";
 import { Submissions, type Receipt } from "./submissions.js";
 import { Subscriber } from "./subscriber.js";
@@ -8,6 +8,7 @@ import { Subscriber } from "./subscriber.js";
 export type { NodeOptions } from "./access.js";
 export type { Delivery } from "./deliveries.js";
 export { PeerError } from "./errors.js";
+export type { Gap } from "./gap.js";
 export type { Receipt } from "./submissions.js";
 export type { Subscriber } from "./subscriber.js";
 
@@ -51,20 +52,28 @@ export class PeerClient {
 
   /**
    * Returns the deliveries after a cursor, which the application keeps. They have no end, and continue after lost
-   * connections and restarts of the node. Fails with `CURSOR_TOO_OLD` if later transactions were deleted.
+   * connections and restarts of the node. Fails with `CURSOR_TOO_OLD` if later transactions were deleted or are lost;
+   * an application that accepts this continues after the error's `gap.through`.
    *
    * @param cursor sequence of the last delivery that the application has handled; 0 for the oldest
+   * @param options.hash hash of that delivery. The node refuses the cursor with `CURSOR_AHEAD` if it has another
+   *   transaction there, as it may after its disk was set back
    */
-  async *deliveriesAfter(cursor: number, { signal }: { signal?: AbortSignal } = {}): AsyncGenerator<Delivery, never> {
-    for (let last = cursor; ; ) {
-      const path = `/transactions/batch?after=${last}&wait=${WAIT_SECONDS}`;
-      const page = await this.#api.retried(async () => parsePage(await this.#api.get(path, signal)), {
+  async *deliveriesAfter(
+    cursor: number,
+    { signal, hash }: { signal?: AbortSignal; hash?: string } = {},
+  ): AsyncGenerator<Delivery, never> {
+    for (let last = cursor, lastHash = hash; ; ) {
+      const history = lastHash === undefined ? "" : `&afterHash=${encodeURIComponent(lastHash)}`;
+      const path = `/transactions/batch?after=${last}&wait=${WAIT_SECONDS}${history}`;
+      const { bytes, gap } = await this.#api.retried(() => this.#api.page(path, signal), {
         signal,
         patienceMillis: Infinity,
       });
-      for (const delivery of page) {
-        yield delivery;
+      for (const [place, delivery] of parsePage(bytes).entries()) {
+        yield afterGap(delivery, place === 0 ? gap : undefined);
         last = delivery.sequence;
+        lastHash = delivery.hash;
       }
     }
   }

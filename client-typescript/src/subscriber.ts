@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { pauseMillis, type Api } from "./api.js";
-import { EventRows, parsePage, type Delivery, type Row } from "./deliveries.js";
+import { afterGap, EventRows, parsePage, type Delivery, type Row } from "./deliveries.js";
 import { PeerError } from "./errors.js";
 
 /** The node sends a line every ten seconds. */
@@ -28,7 +28,8 @@ export class Subscriber {
   /**
    * Returns the deliveries after the last acknowledged one, without an end. They continue after lost connections and
    * restarts of the node. A suspended subscriber is resumed if the token has the right `operate`; some deliveries may
-   * have no bytes then. A second reader of the same name ends the first one with `SUBSCRIBER_TAKEN`.
+   * have no bytes then, and the next one has the `gap`. A second reader of the same name ends the first one with
+   * `SUBSCRIBER_TAKEN`.
    *
    * @param options.after cursor with which a new name begins, 0 for the oldest transaction; by default the newest one
    */
@@ -47,7 +48,7 @@ export class Subscriber {
             failures = 0;
             while (rows.length > 0) {
               const found = await this.#fetch(rows, signal);
-              yield* found;
+              yield* found.map((delivery, place) => afterGap(delivery, rows[place]?.gap));
               rows = rows.slice(found.length);
             }
           }

@@ -202,3 +202,35 @@ test("node in a data folder must present the certificate from there", async (t) 
   assert.equal((await peer.submit("order 1")).sequence, 7);
   assert.deepEqual(tokens, ["Bearer token"]);
 });
+
+test("a reader with its own cursor gets the gaps of pages and refusals", async (t) => {
+  const gap = { after: 1, through: 4, cause: "damaged" };
+  const node = await fakeNode(t, (request, response) => {
+    if (request.includes("after=1&")) {
+      response.writeHead(200, { "Sorcha-Gap": JSON.stringify(gap) }).end(Buffer.concat([row(5, "a"), row(6, "b")]));
+    } else {
+      say(response, 410, { status: 410, code: "CURSOR_TOO_OLD", gap });
+    }
+  });
+  const deliveries = new PeerClient(node).deliveriesAfter(1);
+
+  assert.deepEqual((await deliveries.next()).value.gap, gap);
+  assert.equal((await deliveries.next()).value.gap, undefined);
+  await assert.rejects(deliveries.next(), { code: "CURSOR_TOO_OLD", gap });
+  assert.ok(node.requests[1].endsWith(`&afterHash=${"06".repeat(32)}`));
+});
+
+test("a subscriber gets the gap of an event", async (t) => {
+  const gap = { after: 1, through: 4, cause: "restored" };
+  const node = await fakeNode(t, (request, response) => {
+    if (request.includes("/stream")) {
+      response.writeHead(200).write(`event: transaction\ndata: ${JSON.stringify({ sequence: 5, gap })}\n\n`);
+    } else {
+      say(response, 200, row(5, "a"));
+    }
+  });
+  const deliveries = new PeerClient(node).subscriber("orders").deliveries();
+
+  assert.deepEqual((await deliveries.next()).value.gap, gap);
+  await deliveries.return();
+});

@@ -91,7 +91,7 @@ final class Api {
   }
 
   CompletableFuture<byte[]> get(String path) {
-    return send("GET", path, BodyPublishers.noBody(), this::wholeBody, body -> body);
+    return send("GET", path, BodyPublishers.noBody(), this::wholeBody, HttpResponse::body);
   }
 
   /** Returns deliveries in the node's binary form. */
@@ -106,7 +106,7 @@ final class Api {
         path,
         BodyPublishers.ofByteArray(body),
         this::wholeBody,
-        answer -> Json.parse(text(answer)));
+        answer -> Json.parse(text(answer.body())));
   }
 
   /** Opens an answer without an end. */
@@ -116,7 +116,7 @@ final class Api {
             response.statusCode() / 100 == 2
                 ? BodySubscribers.ofInputStream()
                 : BodySubscribers.mapping(wholeBody(response), ByteArrayInputStream::new);
-    return send("GET", path, BodyPublishers.noBody(), handler, body -> body);
+    return send("GET", path, BodyPublishers.noBody(), handler, HttpResponse::body);
   }
 
   private BodySubscriber<byte[]> wholeBody(HttpResponse.ResponseInfo response) {
@@ -163,7 +163,7 @@ final class Api {
       String path,
       BodyPublisher body,
       BodyHandler<B> handler,
-      Function<B, T> reader) {
+      Function<HttpResponse<B>, T> reader) {
     HttpClient client;
     HttpRequest request;
     String node;
@@ -192,7 +192,7 @@ final class Api {
                 throw unreachable(node, failure);
               }
               if (answer.statusCode() / 100 == 2) {
-                return reader.apply(answer.body());
+                return reader.apply(answer);
               }
               throw refusal(answer).exception();
             },

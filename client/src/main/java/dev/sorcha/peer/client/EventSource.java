@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -48,7 +49,10 @@ final class EventSource implements Source {
 
   private volatile boolean closed;
 
-  private record Row(long sequence, String hash, long sizeBytes) {}
+  /** The refusal for a gap, which follows the rows before it. */
+  private Optional<Refusal> stop = Optional.empty();
+
+  private record Row(long sequence, String hash, long sizeBytes, Optional<Gap> gap) {}
 
   private EventSource(Api api, InputStream stream) {
     this.api = api;
@@ -80,7 +84,7 @@ final class EventSource implements Source {
   @Override
   public List<Delivery> next(long most) {
     try {
-      if (rows.isEmpty()) {
+      if (rows.isEmpty() && stop.isEmpty()) {
         heardNanos = System.nanoTime();
         reading = true;
         read();
@@ -91,6 +95,9 @@ final class EventSource implements Source {
       reading = false;
     }
     if (rows.isEmpty()) {
+      if (stop.isPresent()) {
+        throw stop.get().exception();
+      }
       return List.of();
     }
     List<Delivery> found = page(Math.min(most, rows.size()));
@@ -113,8 +120,7 @@ final class EventSource implements Source {
       if (rows.isEmpty() || rows.getFirst().sequence() != each.sequence()) {
         break;
       }
-      rows.removeFirst();
-      next.add(each);
+      next.add(each.after(rows.removeFirst().gap()));
     }
     return next;
   }
@@ -145,7 +151,7 @@ final class EventSource implements Source {
               }
               throw refusal;
             })
-        .thenApply(bytes -> new Delivery(row.sequence(), row.hash(), bytes));
+        .thenApply(bytes -> new Delivery(row.sequence(), row.hash(), bytes, row.gap()));
   }
 
   /** Reads one event or sign of life, and what else has arrived. */
@@ -164,9 +170,15 @@ final class EventSource implements Source {
             new Row(
                 Json.number(row, "sequence", 0),
                 Json.text(row, "hash", ""),
-                Json.number(row, "size", 0)));
+                Json.number(row, "size", 0),
+                Gap.of(row.get("gap"))));
       } else if (line.startsWith("data: ")) {
-        throw Refusal.parse(500, line.substring(6), -1).exception();
+        Refusal refusal = Refusal.parse(500, line.substring(6), -1);
+        if (refusal.gap().isEmpty()) {
+          throw refusal.exception();
+        }
+        stop = Optional.of(refusal);
+        return;
       }
     } while (rows.size() < MOST_ROWS && lines.ready());
   }

@@ -58,10 +58,11 @@ public final class NamedSubscriber {
    * Returns the deliveries after the last acknowledged one; for a new name, those after the node's
    * newest. A second reader of the same name ends the first one with {@link
    * PeerException.SubscriberTaken}. A suspended subscriber is resumed, if the token has the right
-   * {@code operate}; the bytes of some deliveries may be missing then.
+   * {@code operate}; the bytes of some deliveries may be missing then, and the next delivery has
+   * the {@linkplain Delivery#gap gap}.
    */
   public Flow.Publisher<Delivery> deliveries() {
-    return client.publisher(Optional.of(name), -1);
+    return client.publisher(Optional.of(name), -1, "");
   }
 
   /**
@@ -70,7 +71,7 @@ public final class NamedSubscriber {
    * @param cursor beginning for a new name; 0 for the first transaction that the node has
    */
   public Flow.Publisher<Delivery> deliveriesAfter(long cursor) {
-    return client.publisher(Optional.of(name), PeerClient.requireCursor(cursor));
+    return client.publisher(Optional.of(name), PeerClient.requireCursor(cursor), "");
   }
 
   /**

@@ -1,8 +1,10 @@
 package dev.sorcha.peer.client;
 
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -20,10 +22,15 @@ final class PageSource implements Source {
 
   private final Api api;
   private long cursor;
+  private String cursorHash;
   private CompletableFuture<List<Delivery>> page = new CompletableFuture<>();
   private boolean closed;
 
-  PageSource(Api api, long cursor) {
+  /**
+   * @param cursorHash hash of the transaction at the cursor, which the node compares; may be empty
+   */
+  PageSource(Api api, long cursor, String cursorHash) {
+    this.cursorHash = cursorHash;
     this.api = api;
     this.cursor = cursor;
   }
@@ -35,13 +42,15 @@ final class PageSource implements Source {
       if (closed) {
         return List.of();
       }
-      asked = api.page(path(cursor, Math.min(most, MOST), WAIT_SECONDS));
+      String history = cursorHash.isEmpty() ? "" : "&afterHash=" + cursorHash;
+      asked = api.page(path(cursor, Math.min(most, MOST), WAIT_SECONDS) + history);
       page = asked;
     }
     try {
       List<Delivery> found = asked.join();
       if (!found.isEmpty()) {
         cursor = found.get(found.size() - 1).sequence();
+        cursorHash = found.get(found.size() - 1).hash();
       }
       return found;
     } catch (CancellationException | CompletionException failure) {
@@ -58,9 +67,9 @@ final class PageSource implements Source {
   }
 
   /** Reads the node's binary form. A length of -1 says that the bytes were deleted. */
-  static List<Delivery> parse(byte[] page) {
+  static List<Delivery> parse(HttpResponse<byte[]> page) {
     List<Delivery> found = new ArrayList<>();
-    ByteBuffer rest = ByteBuffer.wrap(page);
+    ByteBuffer rest = ByteBuffer.wrap(page.body());
     byte[] hash = new byte[HASH_BYTES];
     while (rest.hasRemaining()) {
       long sequence = rest.getLong();
@@ -68,6 +77,10 @@ final class PageSource implements Source {
       byte[] bytes = new byte[Math.max(0, rest.getInt())];
       rest.get(bytes);
       found.add(new Delivery(sequence, hex(hash), bytes));
+    }
+    Optional<Gap> gap = page.headers().firstValue("Sorcha-Gap").map(Json::object).flatMap(Gap::of);
+    if (gap.isPresent() && !found.isEmpty()) {
+      found.set(0, found.get(0).after(gap));
     }
     return found;
   }

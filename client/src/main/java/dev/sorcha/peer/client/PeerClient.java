@@ -95,14 +95,28 @@ public final class PeerClient implements AutoCloseable {
    * Returns all transactions after a cursor, in the node's order, and then each further one as it
    * comes. An application that saves the {@link Delivery#sequence} of the last handled delivery
    * misses nothing across restarts. The publisher has no end. It fails with {@link
-   * PeerException.CursorTooOld} if the node has deleted later transactions; a {@linkplain
-   * #subscriber named subscriber} prevents that. If {@code onNext} throws, the subscription ends
-   * with {@code onError}.
+   * PeerException.CursorTooOld} if the node has deleted or lost later transactions; a {@linkplain
+   * #subscriber named subscriber} keeps them from expiring. If {@code onNext} throws, the
+   * subscription ends with {@code onError}.
    *
    * @param cursor last sequence that the application has handled; 0 for the beginning
    */
   public Flow.Publisher<Delivery> deliveriesAfter(long cursor) {
-    return publisher(Optional.empty(), requireCursor(cursor));
+    return publisher(Optional.empty(), requireCursor(cursor), "");
+  }
+
+  /**
+   * Returns all transactions after a cursor, like {@link #deliveriesAfter(long)}. It also fails
+   * with {@link PeerException.CursorAhead} if the node has another transaction at the cursor, as it
+   * may after its disk was set back.
+   *
+   * @param hash the {@link Delivery#hash} of the delivery at the cursor
+   */
+  public Flow.Publisher<Delivery> deliveriesAfter(long cursor, String hash) {
+    if (!hash.matches("[0-9a-fA-F]{64}")) {
+      throw new IllegalArgumentException("hash: '" + hash + "' (expected: 64 hex digits)");
+    }
+    return publisher(Optional.empty(), requireCursor(cursor), hash);
   }
 
   /**
@@ -126,9 +140,9 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /** Each subscription reads for itself. */
-  Flow.Publisher<Delivery> publisher(Optional<String> name, long cursor) {
+  Flow.Publisher<Delivery> publisher(Optional<String> name, long cursor, String hash) {
     return subscriber -> {
-      Reading reading = new Reading(api, subscriber, name, cursor);
+      Reading reading = new Reading(api, subscriber, name, cursor, hash);
       readings.add(reading);
       if (closed.get()) {
         throw new IllegalStateException("the client is closed");

@@ -1,5 +1,8 @@
 package dev.sorcha.peer.client;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A refusal by the node, or its silence. Each refusal of an application's request has a class;
  * {@link #code} tells the others apart.
@@ -9,12 +12,14 @@ public class PeerException extends RuntimeException {
   private final String code;
   private final int status;
   private final long retryAfterMillis;
+  private final @Nullable Gap gap;
 
   PeerException(Refusal refusal) {
     super(refusal.code() + ": " + refusal.detail());
     this.code = refusal.code();
     this.status = refusal.status();
     this.retryAfterMillis = refusal.retryAfterMillis();
+    this.gap = refusal.gap().orElse(null);
   }
 
   /** Returns the stable code, such as {@code QUEUE_FULL}; {@code docs/api.md} lists all. */
@@ -33,6 +38,15 @@ public class PeerException extends RuntimeException {
    */
   public final boolean isTemporary() {
     return status == 0 || status == 408 || status == 429 || status >= 500;
+  }
+
+  /**
+   * Returns the missing transactions behind {@link CursorTooOld} or {@link SubscriberSuspended}. A
+   * reader with its own cursor that accepts the loss continues after {@link Gap#through}. Empty for
+   * other refusals, and with an older node.
+   */
+  public final Optional<Gap> gap() {
+    return Optional.ofNullable(gap);
   }
 
   final long retryAfterMillis() {
@@ -150,7 +164,7 @@ public class PeerException extends RuntimeException {
     }
   }
 
-  /** Transactions after the cursor were deleted. The message has the oldest cursor. */
+  /** Transactions after the cursor were deleted or are lost; see {@link #gap}. */
   public static final class CursorTooOld extends PeerException {
     CursorTooOld(Refusal refusal) {
       super(refusal);

@@ -27,6 +27,9 @@ final class Reading implements Flow.Subscription, Runnable {
    */
   private long cursor;
 
+  /** Hash of the transaction at the cursor; empty if it is unknown. */
+  private String cursorHash;
+
   /** Whether the node is older than pages of deliveries. */
   private boolean eventsOnly;
 
@@ -41,7 +44,12 @@ final class Reading implements Flow.Subscription, Runnable {
   private @Nullable Thread handler;
 
   Reading(
-      Api api, Flow.Subscriber<? super Delivery> subscriber, Optional<String> name, long cursor) {
+      Api api,
+      Flow.Subscriber<? super Delivery> subscriber,
+      Optional<String> name,
+      long cursor,
+      String cursorHash) {
+    this.cursorHash = cursorHash;
     this.api = api;
     this.subscriber = subscriber;
     this.name = name;
@@ -146,6 +154,7 @@ final class Reading implements Flow.Subscription, Runnable {
     try {
       subscriber.onNext(delivery);
       cursor = delivery.sequence();
+      cursorHash = delivery.hash();
     } finally {
       synchronized (this) {
         handler = null;
@@ -164,7 +173,8 @@ final class Reading implements Flow.Subscription, Runnable {
   }
 
   private Source open() {
-    Source opened = name.isEmpty() && !eventsOnly ? new PageSource(api, cursor) : events();
+    Source opened =
+        name.isEmpty() && !eventsOnly ? new PageSource(api, cursor, cursorHash) : events();
     synchronized (this) {
       source = opened;
       if (closed) {
@@ -206,7 +216,7 @@ final class Reading implements Flow.Subscription, Runnable {
     await(Api.pauseMillis(refusal, failures++));
   }
 
-  /** Accepts that the node may have lost the bytes of some transactions. */
+  /** Accepts the gap, which the next delivery reports. */
   private void resume(String subscriberName, PeerException suspended) {
     LOG.log(Level.WARNING, "resuming subscriber {0}: {1}", subscriberName, suspended.getMessage());
     try {

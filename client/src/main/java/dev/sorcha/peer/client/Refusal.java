@@ -1,6 +1,7 @@
 package dev.sorcha.peer.client;
 
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reason why a request did not succeed.
@@ -9,8 +10,13 @@ import java.util.Map;
  * @param status of the HTTP answer; 0 without one
  * @param detail one line for people
  * @param retryAfterMillis wish of the node; -1 if it has none
+ * @param gap the missing transactions at which a reader is stopped
  */
-record Refusal(String code, int status, String detail, long retryAfterMillis) {
+record Refusal(String code, int status, String detail, long retryAfterMillis, Optional<Gap> gap) {
+
+  Refusal(String code, int status, String detail, long retryAfterMillis) {
+    this(code, status, detail, retryAfterMillis, Optional.empty());
+  }
 
   /** Reads problem JSON (RFC 9457). Something between client and node may answer otherwise. */
   static Refusal parse(int status, String text, long retryAfterMillis) {
@@ -31,7 +37,8 @@ record Refusal(String code, int status, String detail, long retryAfterMillis) {
         Json.text(problem, "code", "HTTP_" + status),
         (int) Json.number(problem, "status", status),
         Json.text(problem, "detail", "the answer has status " + status),
-        retryAfterMillis);
+        retryAfterMillis,
+        Gap.of(problem.get("gap")));
   }
 
   /** The node did not answer. */

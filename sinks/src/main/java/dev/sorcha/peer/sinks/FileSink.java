@@ -33,7 +33,7 @@ final class FileSink implements Sink {
   private static final Pattern HEAD =
       Pattern.compile("\\{\"sequence\":(\\d{1,18}),\"hash\":\"([0-9a-f]{64})\",.*");
 
-  /** Longer than the members before the data. */
+  /** Longer than the members with sequence and hash. */
   private static final int HEAD_BYTES = 128;
 
   private final Path folder;
@@ -139,8 +139,15 @@ final class FileSink implements Sink {
     }
     List<ByteBuffer> lines = new ArrayList<>();
     for (Delivery each : transactions) {
+      String gap = Sink.gapBefore(each).map(json -> "\"gap\":" + json + ",").orElse("");
       String head =
-          "{\"sequence\":" + each.sequence() + ",\"hash\":\"" + each.hash() + "\",\"data\":\"";
+          "{\"sequence\":"
+              + each.sequence()
+              + ",\"hash\":\""
+              + each.hash()
+              + "\","
+              + gap
+              + "\"data\":\"";
       lines.add(ByteBuffer.wrap(head.getBytes(US_ASCII)));
       lines.add(ByteBuffer.wrap(Base64.getEncoder().encode(each.bytes())));
       lines.add(ByteBuffer.wrap("\"}\n".getBytes(US_ASCII)));

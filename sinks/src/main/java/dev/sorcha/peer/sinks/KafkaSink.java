@@ -93,6 +93,7 @@ final class KafkaSink implements Sink {
       entry
           .headers()
           .add(new RecordHeader(SEQUENCE, Long.toString(each.sequence()).getBytes(US_ASCII)));
+      Sink.gapBefore(each).ifPresent(gap -> entry.headers().add(GAP, gap.getBytes(US_ASCII)));
       var _ = producer.send(entry);
     }
     OffsetAndMetadata cursor =

@@ -221,7 +221,9 @@ final class NatsSink implements Sink {
   }
 
   private static Headers headers(Delivery transaction) {
-    return new Headers()
+    Headers headers = new Headers();
+    Sink.gapBefore(transaction).ifPresent(gap -> headers.add(GAP, gap));
+    return headers
         .add(NatsJetStreamConstants.MSG_ID_HDR, transaction.hash())
         .add(SEQUENCE, Long.toString(transaction.sequence()));
   }

@@ -13,6 +13,24 @@ interface Sink extends AutoCloseable {
   /** Header with a transaction's place in the node's order. */
   String SEQUENCE = "sorcha-sequence";
 
+  /** Header of the first transaction after a gap; its value is {@link #gapBefore}. */
+  String GAP = "sorcha-gap";
+
+  /** Returns the gap before a transaction as JSON; empty if there is none. */
+  static Optional<String> gapBefore(Delivery transaction) {
+    return transaction
+        .gap()
+        .map(
+            gap ->
+                "{\"after\":"
+                    + gap.after()
+                    + ",\"through\":"
+                    + gap.through()
+                    + ",\"cause\":\""
+                    + gap.cause()
+                    + "\"}");
+  }
+
   /** Opens a sink. Any exception is a failure of the destination. */
   @FunctionalInterface
   interface Opener {

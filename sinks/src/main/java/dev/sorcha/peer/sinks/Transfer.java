@@ -94,6 +94,13 @@ final class Transfer {
   }
 
   private void writeNew(Sink sink, List<Delivery> next) throws Exception {
+    for (Delivery each : next) {
+      Sink.gapBefore(each)
+          .ifPresent(
+              gap ->
+                  LOG.warn(
+                      "transactions may be missing before sequence {}: {}", each.sequence(), gap));
+    }
     List<Delivery> unknown = next.stream().filter(each -> !written.has(each)).toList();
     if (unknown.isEmpty()) {
       return;

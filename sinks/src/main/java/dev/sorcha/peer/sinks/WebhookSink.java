@@ -115,6 +115,7 @@ final class WebhookSink implements Sink {
             .header("webhook-timestamp", time)
             .header(SEQUENCE, Long.toString(transaction.sequence()))
             .POST(BodyPublishers.ofByteArray(transaction.bytes()));
+    Sink.gapBefore(transaction).ifPresent(gap -> request.header(GAP, gap));
     headers.forEach(request::setHeader);
     signer.ifPresent(
         mac -> {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import dev.sorcha.peer.client.Delivery;
+import dev.sorcha.peer.client.Gap;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -22,16 +24,37 @@ import org.junit.jupiter.api.Timeout;
 final class WebhookSinkTest {
 
   private static void post(Duration timeout, HttpHandler receiver) throws Exception {
+    post(Deliveries.orders(2), timeout, receiver);
+  }
+
+  private static void post(List<Delivery> orders, Duration timeout, HttpHandler receiver)
+      throws Exception {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", receiver);
     server.start();
     URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/?key=secret");
     try (Sink sink = new WebhookSink(url, Map.of(), Optional.empty(), timeout)) {
-      sink.write(Deliveries.orders(2), Written.NONE);
+      sink.write(orders, Written.NONE);
     } finally {
       server.stop(0);
     }
+  }
+
+  @Test
+  void gapIsAHeaderOfTheNextTransactionOnly() throws Exception {
+    List<String> gaps = new CopyOnWriteArrayList<>();
+
+    post(
+        List.of(Deliveries.after(new Gap(0, 0, "absent")), Deliveries.orders(2).getLast()),
+        WebhookSink.TIMEOUT,
+        exchange -> {
+          gaps.add(String.valueOf(exchange.getRequestHeaders().getFirst(Sink.GAP)));
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+
+    assertThat(gaps).containsExactly("{\"after\":0,\"through\":0,\"cause\":\"absent\"}", "null");
   }
 
   @Test
