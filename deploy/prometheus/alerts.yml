@@ -78,7 +78,8 @@ groups:
           runbook: docs/runbook.md, row PeerQueueStuck; or 'sorcha-peer explain queue.stuck'
       - alert: PeerQueueNearlyFull
         expr: >-
-          transaction_queue_size / transaction_queue_capacity > 0.8
+          ((transaction_queue_size - transaction_queue_copied) or transaction_queue_size)
+          / transaction_queue_capacity > 0.8
         for: 5m
         labels:
           severity: critical

@@ -139,7 +139,8 @@ public final class PeerCore {
     this.near = new NearLinks(config.link(), links, membership, dialling, presence);
     this.archives = new ArchiveLinks(config.link(), links, dialling, presence, backfill);
     this.visits = new Visits(config, links, dialling, presence, random);
-    this.submissions = new Submissions(config, links, gossip, large, outbox, reconcile, around);
+    this.submissions =
+        new Submissions(config, links, gossip, large, outbox, reconcile, around, exclusions);
     this.imports = new Imports(gossip, large);
     this.transactions =
         new Transactions(
@@ -169,9 +170,7 @@ public final class PeerCore {
       case Input.SubmittedStaged staged -> submissions.onSubmitted(staged, now, out);
       case Input.CopiesAsked asked -> outbox.onCopiesAsked(asked, now, out);
       case Input.StatusAsked(var id, var replyTo) ->
-          out.tell(
-              replyTo,
-              outbox.statusOf(id, gossip.holds(id)).with(large.arriving(id), large.sentOf(id)));
+          submissions.onStatusAsked(id, replyTo, now, out);
       case Input.NodeAsked(var replyTo) -> out.tell(replyTo, new Report.Status(status(now)));
       case Input.RefreshAsked(var only, var replyTo) ->
           operator.onRefreshAsked(only, replyTo, now, out);
@@ -253,6 +252,7 @@ public final class PeerCore {
           transactions.onLoaded(id, body, reader, now, out);
       case Input.LoadFailed(var id, var reader) -> gossip.onLoadFailed(id, reader, out);
 
+      case Input.StoredChecked(var stored) -> gossip.onStoredChecked(stored, now, out);
       case Input.BodiesLoaded(var ids, var bodies) ->
           submissions.onBodiesLoaded(ids, bodies, now, out);
       case Input.Staged(var id, var place) -> {
@@ -417,7 +417,9 @@ public final class PeerCore {
       case Frame.Goodbye(var reason) -> contacts.onGoodbye(link, from, reason, now, out);
       case Frame.Members members -> exclusions.onFrame(from, members, now, out);
       case Frame.Recon recon -> transactions.onRecon(from, recon, now, out);
-      case Frame.Trace.Ask(var id) -> traces.onAsk(from, id, gossip.holds(id), now, out);
+      case Frame.Trace.Ask(var id) ->
+          gossip.checkStored(
+              from, id, now, out, (held, at, next) -> traces.onAsk(from, id, held, at, next));
       case Frame.Trace.Told told -> traces.onTold(from, told, now, out);
       case Frame.Large chunked -> transactions.onLarge(from, chunked, now, out);
       case Frame.History history -> transactions.onHistory(from, history, now, out);
@@ -448,8 +450,12 @@ public final class PeerCore {
     switch (request) {
       case Request.Notify notify -> {
         if (banned || exclusions.isReadOnly(from.id()) || !calls.canReach(from.id(), now, out)) {
-          out.respond(
-              replyTo, new Response.Ack(notify, gossip.holds(notify.announcement().id()), false));
+          gossip.checkStored(
+              from.id(),
+              notify.announcement().id(),
+              now,
+              out,
+              (held, _, next) -> next.respond(replyTo, new Response.Ack(notify, held, false)));
         } else {
           gossip.onNotify(from.id(), notify, replyTo, now, out);
           outbox.onAnnounced(from.id(), notify.announcement().id(), now, out);

@@ -36,6 +36,7 @@ final class Submissions {
   private final Outbox outbox;
   private final Reconcile reconcile;
   private final KnownPeers around;
+  private final Exclusions exclusions;
 
   Submissions(
       NodeConfig config,
@@ -44,7 +45,8 @@ final class Submissions {
       LargeBodies large,
       Outbox outbox,
       Reconcile reconcile,
-      KnownPeers around) {
+      KnownPeers around,
+      Exclusions exclusions) {
     this.config = config;
     this.links = links;
     this.gossip = gossip;
@@ -52,6 +54,7 @@ final class Submissions {
     this.outbox = outbox;
     this.reconcile = reconcile;
     this.around = around;
+    this.exclusions = exclusions;
   }
 
   void onStarted(StoredState stored, Instant now, Effects out) {
@@ -78,7 +81,10 @@ final class Submissions {
   private boolean acceptsOrRefuses(
       TxId id, int sizeBytes, ReplyTo<Report.OfSubmission> replyTo, Effects out) {
     int most = config.gossip().maxTransactionBytes();
-    if (!config.roles().distributes()) {
+    if (exclusions.isRemoved(config.self().id())) {
+      String detail = "this node was removed from its network: submit to a member";
+      out.tell(replyTo, new Report.Refused(id, Report.Refusal.READ_ONLY, detail));
+    } else if (!config.roles().distributes()) {
       String detail = "this node is read-only: submit at a node with the role Full";
       out.tell(replyTo, new Report.Refused(id, Report.Refusal.READ_ONLY, detail));
     } else if (sizeBytes == 0) {
@@ -110,6 +116,16 @@ final class Submissions {
         .forEach(peer -> outbox.onAnnounced(peer, id, now, out));
   }
 
+  void onStatusAsked(TxId id, ReplyTo<Report.TransactionStatus> replyTo, Instant now, Effects out) {
+    gossip.checkStored(
+        id,
+        now,
+        out,
+        (held, _, next) ->
+            next.tell(
+                replyTo, outbox.statusOf(id, held).with(large.arriving(id), large.sentOf(id))));
+  }
+
   void onBodiesLoaded(List<TxId> ids, List<Transaction> bodies, Instant now, Effects out) {
     Map<TxId, Transaction> read = new LinkedHashMap<>();
     bodies.forEach(body -> read.put(body.id(), body));
@@ -132,6 +148,7 @@ final class Submissions {
 
   private void offer(Instant now, Effects out) {
     for (Outbox.Offer offer : outbox.offers(now, what -> gossip.takesOffer(what, now))) {
+      gossip.onPending(offer.what());
       if (offer.first()) {
         List<PeerId> holders = outbox.holders(offer.what().id());
         gossip.onAwaited(offer.what().id(), offer.urged());

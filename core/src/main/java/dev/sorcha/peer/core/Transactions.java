@@ -162,6 +162,7 @@ final class Transactions {
 
   void onChunkLoaded(Input.ChunkLoaded loaded, Instant now, Effects out) {
     boolean last = large.onChunkLoaded(loaded, out);
+    loaded.chunk().ifPresent(_ -> outbox.onChunkFetched(loaded.id(), loaded.place()));
     if (last && loaded.reader() instanceof PieceFor.Call(var from, var replyTo, var request)) {
       submissions.onFetchedByCall(from, loaded.id(), now, out);
     }

@@ -278,6 +278,12 @@ final class LostLinksTest {
         case Effect.Load(var id, var reader) ->
             after(
                 1, () -> happens(new Input.Loaded(id, Optional.ofNullable(disk.get(id)), reader)));
+        case Effect.CheckStored(var ids) ->
+            after(
+                1,
+                () ->
+                    happens(
+                        new Input.StoredChecked(ids.stream().filter(disk::containsKey).toList())));
         case Effect.LoadBodies(var ids) ->
             after(
                 1,

@@ -14,6 +14,9 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Pushed;
+import dev.sorcha.peer.core.boundary.Removal;
+import dev.sorcha.peer.core.boundary.ReplyTo;
+import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.StoredState;
@@ -154,5 +157,25 @@ final class RolesTest {
     node.fired(new Timer.ReannounceDue());
     assertThat(node.framesTo(a, node.written())).noneMatch(Frame.Announce.class::isInstance);
     assertThat(node.status().queue().waiting()).isEqualTo(1);
+  }
+
+  @Test
+  void removedMemberRefusesSubmissions() {
+    TestNode removed = TestNode.alone();
+    removed.happens(
+        new Input.RemovalsKnown(
+            List.of(new Removal(TestNode.SELF, "lab", "left", Samples.START, "signed"))));
+    removed.written();
+
+    removed.happens(new Input.Submitted(Samples.tx("late"), new ReplyTo<>(1)));
+
+    assertThat(removed.written())
+        .containsExactly(
+            new Effect.Tell(
+                new ReplyTo<>(1),
+                new Report.Refused(
+                    Samples.tx("late").id(),
+                    Report.Refusal.READ_ONLY,
+                    "this node was removed from its network: submit to a member")));
   }
 }

@@ -303,6 +303,8 @@ final class ScenarioTest {
             case Effect.Save(var change) -> save(change);
             case Effect.Load(var tx, var reader) ->
                 step(new Input.Loaded(tx, Optional.ofNullable(bodies.get(tx)), reader));
+            case Effect.CheckStored(var ids) ->
+                step(new Input.StoredChecked(ids.stream().filter(bodies::containsKey).toList()));
             case Effect.LoadBodies(var ids) ->
                 step(
                     new Input.BodiesLoaded(

@@ -27,13 +27,16 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 
@@ -49,6 +52,9 @@ final class TestNode {
   private List<Effect> written = new ArrayList<>();
   private Instant now = START;
   private long numbers;
+
+  /** Transactions whose bytes the store does not have. It finds all others intact. */
+  final Set<TxId> pruned = new LinkedHashSet<>();
 
   TestNode(NodeConfig config) {
     this.core = new PeerCore(config, new SplittableRandom(1));
@@ -73,7 +79,14 @@ final class TestNode {
 
   /** Gives the core an input. */
   void happens(Input input) {
-    written.addAll(core.step(input, now));
+    List<Effect> effects = core.step(input, now);
+    written.addAll(effects);
+    for (Effect.CheckStored check : only(Effect.CheckStored.class, effects)) {
+      happens(
+          new Input.StoredChecked(
+              check.ids().stream().filter(id -> !pruned.contains(id)).toList()));
+      happens(new Input.BatchEnded());
+    }
   }
 
   void passes(Duration time) {

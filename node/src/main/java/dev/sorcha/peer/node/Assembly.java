@@ -7,8 +7,11 @@ import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.health.Finding;
+import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.health.MachineRules;
 import dev.sorcha.peer.core.health.Severity;
+import dev.sorcha.peer.core.health.Shown;
+import dev.sorcha.peer.core.health.TransactionRules;
 import dev.sorcha.peer.core.health.Verdict;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
@@ -694,7 +697,16 @@ final class Assembly {
     public Optional<Finding> refusing() {
       StoreStatus stored = store.status();
       return MachineRules.refusing(
-          loop.isRunning(), stop.isDraining(), stored.diskLow(), stored.failed());
+              loop.isRunning(), stop.isDraining(), stored.diskLow(), stored.failed())
+          .or(this::removed)
+          .or(() -> TransactionRules.refusing(status.lastKnown().queue()));
+    }
+
+    private Optional<Finding> removed() {
+      return watch.latest().findings().stream()
+          .map(Shown::finding)
+          .filter(finding -> finding.code() == FindingCode.NETWORK_REMOVED)
+          .findFirst();
     }
 
     @Override

@@ -316,6 +316,11 @@ final class LocalView implements LocalNode {
   }
 
   @Override
+  public boolean isKnown(TxId id) {
+    return read(() -> store.isKnown(id));
+  }
+
+  @Override
   public Optional<Transaction> find(TxId id) {
     return read(() -> store.find(id));
   }

@@ -62,6 +62,7 @@ final class Sightings {
   private final MembershipTroubles membership = new MembershipTroubles();
   private final int[] passedOver = new int[SECONDS];
   private long passedOverSecond;
+  private Optional<Facts.Oversized> oversized = Optional.empty();
   private String address = "";
   private Optional<Facts.AddressChange> addressChange = Optional.empty();
 
@@ -141,6 +142,7 @@ final class Sightings {
         }
       }
       case NodeEvent.AnnouncementIgnored ignored -> passOver();
+      case NodeEvent.TransactionTooLarge tooLarge -> missed(tooLarge);
       case NodeEvent.Offended offended -> passOver();
       default -> {}
     }
@@ -148,6 +150,10 @@ final class Sightings {
 
   private synchronized void excluded(NodeEvent.Excluded event) {
     membership.onExcluded(event, clock.instant());
+  }
+
+  private synchronized void missed(NodeEvent.TransactionTooLarge event) {
+    oversized = Optional.of(new Facts.Oversized(clock.instant(), event));
   }
 
   private synchronized void removed(Removal removal) {
@@ -250,6 +256,7 @@ final class Sightings {
         members.otherNetwork(),
         members.refusedBy(),
         members.refusedBecause(),
-        recent);
+        recent,
+        oversized);
   }
 }

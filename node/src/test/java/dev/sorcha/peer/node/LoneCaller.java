@@ -107,7 +107,7 @@ final class LoneCaller implements AutoCloseable {
       case Effect.LookUp lookUp -> {}
       case Effect.OfHistory ofHistory -> {}
       case Effect.Load load -> {}
-      case Effect.LoadBodies load -> {}
+      case Effect.LoadBodies _, Effect.CheckStored _ -> {}
       case Effect.LoadChunk load -> {}
       case Effect.LoadContents load -> {}
       case Effect.Schedule other -> throw new IllegalStateException("of the loop: " + other);

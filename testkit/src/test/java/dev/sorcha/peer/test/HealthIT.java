@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +60,53 @@ final class HealthIT {
       CommandRun.of(birch, "peers", "refresh");
       awaitHealth(birch, said -> said.doesNotContain("bootstrap.failing", "net.offline"));
       assertThat(CommandRun.of(birch, "health", "--wait", "30").exitCode()).isZero();
+    }
+  }
+
+  private static String readiness(TestNode node) throws IOException {
+    URL ready = node.peer().telemetry().orElseThrow().resolve("/readyz").toURL();
+    HttpURLConnection probe = (HttpURLConnection) ready.openConnection();
+    int status = probe.getResponseCode();
+    try (InputStream body = status == 200 ? probe.getInputStream() : probe.getErrorStream()) {
+      return status + " " + new String(body.readAllBytes(), UTF_8);
+    }
+  }
+
+  @Test
+  void nodeWithAFullOutboxIsNotReady() throws Exception {
+    try (TestNetwork network =
+        TestNetwork.of(1)
+            .withApi()
+            .with((_, changes) -> changes.outbox = OutboxConfig.DEFAULT.withMaxEntries(1))
+            .start()) {
+      TestNode alone = network.node(0);
+      assertThat(readiness(alone)).startsWith("200");
+      alone.submit(new byte[1]);
+      await()
+          .atMost(TestNode.PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(readiness(alone))
+                      .startsWith("503")
+                      .contains("1 of 1 submissions wait"));
+
+      network.join();
+      await().atMost(TestNode.PATIENCE).until(() -> readiness(alone).startsWith("200"));
+    }
+  }
+
+  @Test
+  void transactionAboveTheSizeLimitOfOneNodeIsReportedThere() {
+    try (TestNetwork network =
+        TestNetwork.of(2)
+            .withApi()
+            .with(
+                (number, changes) ->
+                    changes.gossip =
+                        changes.gossip.withMaxTransactionBytes(number == 0 ? 4_096 : 1_024))
+            .start()) {
+      String hash = network.node(0).submit(new byte[2_000]);
+      awaitHealth(network.node(1), said -> said.contains("[transactions.too-large]", hash));
     }
   }
 

@@ -80,6 +80,13 @@ public sealed interface Effect {
     }
   }
 
+  /** Verifies the stored bytes of transactions. Ends in {@link Input.StoredChecked}. */
+  record CheckStored(List<TxId> ids) implements ForAdapter {
+    public CheckStored {
+      ids = List.copyOf(ids);
+    }
+  }
+
   /** Reads a chunk from disk. Ends in {@link Input.ChunkLoaded}. */
   record LoadChunk(TxId id, int place, PieceFor reader) implements ForAdapter {}
 

@@ -138,6 +138,11 @@ public final class Effects {
     written.add(new Effect.LoadBodies(ids));
   }
 
+  /** Verifies the stored bytes of transactions. */
+  public void checkStored(List<TxId> ids) {
+    written.add(new Effect.CheckStored(ids));
+  }
+
   /** Reads a chunk from disk. */
   public void loadChunk(TxId id, int place, PieceFor reader) {
     written.add(new Effect.LoadChunk(id, place, reader));

@@ -371,6 +371,17 @@ public sealed interface Input {
     }
   }
 
+  /**
+   * The store has answered an {@link Effect.CheckStored}.
+   *
+   * @param stored those of its IDs whose bytes were read and are intact
+   */
+  record StoredChecked(List<TxId> stored) implements OfStore {
+    public StoredChecked {
+      stored = List.copyOf(stored);
+    }
+  }
+
   /** A chunk of an incomplete transaction is on disk. */
   record Staged(TxId id, int place) implements OfStore {}
 

@@ -193,6 +193,10 @@ public sealed interface NodeEvent {
   /** An announcement was dropped, because of a bound or the size limit. */
   record AnnouncementIgnored(TxId id, PeerId from, String reason) implements NodeEvent {}
 
+  /** A peer announced a transaction above this node's size limit, which the node will lack. */
+  record TransactionTooLarge(TxId id, PeerId from, long sizeBytes, int limitBytes)
+      implements NodeEvent {}
+
   /**
    * A peer violated the protocol.
    *

@@ -129,6 +129,9 @@ public record NodeStatus(
    * @param oldest when the oldest entry was accepted
    * @param dead number of dead letters
    * @param draining whether submissions are refused until the outbox is empty and the node ends
+   * @param copied entries that a peer has stored and that do not count against the capacity
+   * @param peerMissing whether the oldest entry waits for a peer that is not reachable
+   * @param full whether submissions are refused for lack of room
    */
   public record Queue(
       int waiting,
@@ -137,10 +140,40 @@ public record NodeStatus(
       int inFlight,
       Optional<Instant> oldest,
       int dead,
-      boolean draining) {
+      boolean draining,
+      int copied,
+      boolean peerMissing,
+      boolean full) {
 
     /** The queue of a node that has accepted nothing. */
     public static final Queue EMPTY = new Queue(0, 0, 10_000, 0, Optional.empty(), 0, false);
+
+    /** A queue none of whose entries has a copy on a peer. */
+    public Queue(
+        int waiting,
+        long waitingBytes,
+        int capacity,
+        int inFlight,
+        Optional<Instant> oldest,
+        int dead,
+        boolean draining) {
+      this(
+          waiting,
+          waitingBytes,
+          capacity,
+          inFlight,
+          oldest,
+          dead,
+          draining,
+          0,
+          false,
+          waiting >= capacity);
+    }
+
+    /** The entries that count against the capacity. */
+    public int counted() {
+      return waiting - copied;
+    }
   }
 
   /**

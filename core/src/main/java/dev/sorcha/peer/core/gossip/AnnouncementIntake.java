@@ -4,9 +4,14 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.ReplyTo;
+import dev.sorcha.peer.core.boundary.Request;
+import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,17 +19,23 @@ import java.util.Optional;
 
 /**
  * Handles announcements from peers. A wanted transaction goes to {@link Pulls}, or to the machine
- * that fetches large ones; for one that is here, the peer may want custody.
+ * that fetches large ones.
+ *
+ * <p>A peer may want custody of a transaction that is already seen. It gets its acknowledgement
+ * only if the store still has the bytes. Otherwise they are fetched again, but not delivered again.
  *
  * <p>An announcement refused at a bound is not lost: both sides reconcile later ({@link
  * Neighbours#takeOverflowed}).
  */
 final class AnnouncementIntake {
 
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
   private final GossipConfig config;
   private final Neighbours neighbours;
   private final Holdings holdings;
   private final StoredAcks acks;
+  private final StoreChecks checks;
   private final Credits credits;
   private final Pulls pulls;
   private final Announcer announcer;
@@ -33,11 +44,17 @@ final class AnnouncementIntake {
   /** Announced large transactions that {@link #takeLarge} has not taken. */
   private final List<LargeAnnouncement> large = new ArrayList<>();
 
+  /** The same for seen ones whose bytes are gone. */
+  private final List<LargeAnnouncement> largeAgain = new ArrayList<>();
+
+  private final OversizedAnnouncements oversized = new OversizedAnnouncements();
+
   AnnouncementIntake(
       GossipConfig config,
       Neighbours neighbours,
       Holdings holdings,
       StoredAcks acks,
+      StoreChecks checks,
       Credits credits,
       Pulls pulls,
       Announcer announcer) {
@@ -45,6 +62,7 @@ final class AnnouncementIntake {
     this.neighbours = neighbours;
     this.holdings = holdings;
     this.acks = acks;
+    this.checks = checks;
     this.credits = credits;
     this.pulls = pulls;
     this.announcer = announcer;
@@ -61,7 +79,7 @@ final class AnnouncementIntake {
     boolean mayBePushed = hears(from, what, now);
     if (holdings.isSeen(what.id())) {
       if (wantsCustody) {
-        acks.onWanted(from, what.id());
+        onCustodyWanted(from, what);
       }
       return false;
     }
@@ -73,7 +91,21 @@ final class AnnouncementIntake {
       onSaving(from, what, wantsCustody, now);
       return unsaved.isEmpty();
     }
+    // A peer that asks for custody would have pushed the body if it could.
+    Instant askFrom = mayBePushed && !wantsCustody ? now.plus(credits.patience()) : now;
+    return fetch(from, what, wantsCustody, askFrom, now, out);
+  }
+
+  /** Returns whether the body will be fetched. */
+  private boolean fetch(
+      PeerId from,
+      Announcement what,
+      boolean wantsCustody,
+      Instant askFrom,
+      Instant now,
+      Effects out) {
     if (what.sizeBytes() > config.maxTransactionBytes()) {
+      oversized.onAnnounced(from, what, config.maxTransactionBytes(), now, out);
       ignored(what, from, "larger than " + config.maxTransactionBytes() + " bytes", out);
       if (wantsCustody) {
         neighbours.find(from).ifPresent(neighbour -> neighbour.tooLarge(what.id()));
@@ -81,11 +113,10 @@ final class AnnouncementIntake {
       return false;
     }
     if (what.sizeBytes() > Frame.MAX_WHOLE) {
-      large.add(new LargeAnnouncement(from, what, wantsCustody));
+      (holdings.isSeen(what.id()) ? largeAgain : large)
+          .add(new LargeAnnouncement(from, what, wantsCustody));
       return true;
     }
-    // A peer that asks for custody would have pushed the body if it could.
-    Instant askFrom = mayBePushed && !wantsCustody ? now.plus(credits.patience()) : now;
     if (pulls.onAnnounced(from, what, wantsCustody, askFrom, now) == Pulls.Taken.IGNORED) {
       onLeftOut(from, what, "too many announcements are outstanding", out);
       return false;
@@ -94,6 +125,76 @@ final class AnnouncementIntake {
       sweepArmed = true;
       out.schedule(config.announcedTtl(), new Timer.PullsSwept());
     }
+    return true;
+  }
+
+  /** If too many checks wait, the request is dropped: the peer repeats it until it has custody. */
+  private void onCustodyWanted(PeerId from, Announcement what) {
+    TxId id = what.id();
+    if (holdings.isRejected(id) || acks.onWanted(from, id)) {
+      return;
+    }
+    checks.add(
+        Optional.of(from),
+        id,
+        (stored, now, out) -> {
+          if (!neighbours.contains(from) || acks.onWanted(from, id)) {
+            return;
+          }
+          if (stored) {
+            acks.onVerified(from, id);
+          } else {
+            fetch(from, what, true, now, now, out);
+          }
+        });
+  }
+
+  /** A peer announces by a unary call. It may count "already known" as an acknowledgement. */
+  void onNotify(
+      PeerId from, Request.Notify notify, ReplyTo<Response> replyTo, Instant now, Effects out) {
+    Announcement what = notify.announcement();
+    boolean wanted = onAnnounced(from, what, false, now, out);
+    if (!holdings.isSeen(what.id())) {
+      out.respond(replyTo, new Response.Ack(notify, false, wanted));
+      return;
+    }
+    StoreChecks.Result answer =
+        (stored, at, next) -> {
+          boolean fetches =
+              !stored
+                  && !holdings.isRejected(what.id())
+                  && fetch(from, sized(what), false, at, at, next);
+          next.respond(replyTo, new Response.Ack(notify, stored, fetches));
+        };
+    if (!checks.add(Optional.of(from), what.id(), answer)) {
+      out.respond(replyTo, new Response.Later(notify, RETRY_AFTER));
+    }
+  }
+
+  /** A notification may omit the size. */
+  private Announcement sized(Announcement what) {
+    return what.sizeBytes() > 0
+        ? what
+        : new Announcement(what.id(), holdings.seen().sizeOf(what.id()));
+  }
+
+  /**
+   * Saves a body that was requested although it is seen. It is neither new nor announced further.
+   *
+   * @return false for any other body
+   */
+  boolean takesBack(PeerId from, TxId claimed, Transaction body, Effects out) {
+    TxId id = body.id();
+    if (!id.equals(claimed)
+        || !holdings.isSeen(id)
+        || holdings.isSaving(id)
+        || !pulls.wasAsked(from, id)
+        || body.size() > Frame.MAX_WHOLE) {
+      return false;
+    }
+    pulls.onServed(from, id);
+    pulls.onArrived(id);
+    holdings.save(body, from, Optional.empty(), acks.onSaving(id), out);
     return true;
   }
 
@@ -141,7 +242,8 @@ final class AnnouncementIntake {
 
   /** Takes the large transactions announced since the last call and missing here. */
   List<LargeAnnouncement> takeLarge() {
-    List<LargeAnnouncement> taken = new ArrayList<>();
+    List<LargeAnnouncement> taken = new ArrayList<>(largeAgain);
+    largeAgain.clear();
     for (LargeAnnouncement one : large) {
       // It may have been saved in the same batch, after its announcement.
       if (!holdings.isSeen(one.what().id())) {

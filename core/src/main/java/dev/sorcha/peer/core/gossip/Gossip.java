@@ -39,6 +39,7 @@ public final class Gossip {
   private final Neighbours neighbours;
   private final Holdings holdings;
   private final StoredAcks acks;
+  private final StoreChecks checks;
   private final Credits credits;
   private final Pulls pulls;
   private final Announcer announcer;
@@ -60,11 +61,13 @@ public final class Gossip {
     this.neighbours.push(config.fanout() == 0);
     this.holdings = new Holdings(config);
     this.acks = new StoredAcks(neighbours, holdings);
+    this.checks = new StoreChecks(holdings.seen());
     this.credits = new Credits(config, neighbours);
     this.pulls = new Pulls(config, random.nextLong());
     this.announcer = new Announcer(config, neighbours, random);
     this.announcementIntake =
-        new AnnouncementIntake(config, neighbours, holdings, acks, credits, pulls, announcer);
+        new AnnouncementIntake(
+            config, neighbours, holdings, acks, checks, credits, pulls, announcer);
     this.broadcast = new Broadcast(config, neighbours, holdings, announcer, random);
     this.bodyIntake =
         new BodyIntake(
@@ -209,6 +212,13 @@ public final class Gossip {
     broadcast.onOfferRead(id, body, informed, now, out);
   }
 
+  /** An outbox entry is about to be announced. It is served even if its ID has become too old. */
+  public void onPending(Announcement what) {
+    if (!holdings.isSeen(what.id())) {
+      holdings.onHeld(what);
+    }
+  }
+
   /** Announces an own submission without custody to one peer again. */
   public void onReannounced(Announcement what, PeerId peer) {
     neighbours.find(peer).ifPresent(neighbour -> neighbour.announce(what, true));
@@ -247,9 +257,7 @@ public final class Gossip {
   /** A peer announces a transaction by a unary call, which gets an answer. */
   public void onNotify(
       PeerId from, Request.Notify notify, ReplyTo<Response> replyTo, Instant now, Effects out) {
-    boolean known = holds(notify.announcement().id());
-    boolean wanted = announcementIntake.onAnnounced(from, notify.announcement(), false, now, out);
-    out.respond(replyTo, new Response.Ack(notify, known, wanted));
+    announcementIntake.onNotify(from, notify, replyTo, now, out);
   }
 
   /**
@@ -258,7 +266,9 @@ public final class Gossip {
    */
   public BodyVerdict onBody(
       PeerId from, TxId claimed, Transaction transaction, Instant now, Effects out) {
-    return bodyIntake.onBody(from, claimed, transaction, now, out);
+    return announcementIntake.takesBack(from, claimed, transaction, out)
+        ? BodyVerdict.DUPLICATE
+        : bodyIntake.onBody(from, claimed, transaction, now, out);
   }
 
   /**
@@ -462,6 +472,7 @@ public final class Gossip {
    * @return the transactions announced by that, per peer
    */
   public List<Told> onBatchEnded(Instant now, Effects out) {
+    checks.onBatchEnded(out);
     credits.onBatchEnded();
     broadcast.onBatchEnded(now, out);
     bodyIntake.onBatchEnded(now, out);
@@ -497,7 +508,27 @@ public final class Gossip {
     return pulls.isFullOf(peer);
   }
 
-  /** Whether a verified copy is on this node's disk, as far back as the seen set reaches. */
+  /** Checks for a peer whether intact bytes are on disk; false if too many checks wait. */
+  public void checkStored(
+      PeerId asker, TxId id, Instant now, Effects out, StoreChecks.Result result) {
+    if (!holdings.isSeen(id) || !checks.add(Optional.of(asker), id, result)) {
+      result.accept(false, now, out);
+    }
+  }
+
+  /** The same for a local caller, which may also ask about IDs older than the seen set. */
+  public void checkStored(TxId id, Instant now, Effects out, StoreChecks.Result result) {
+    if (!checks.add(Optional.empty(), id, result)) {
+      result.accept(false, now, out);
+    }
+  }
+
+  /** The store has verified the bytes of these transactions, and of no others in the batch. */
+  public void onStoredChecked(List<TxId> stored, Instant now, Effects out) {
+    checks.onChecked(stored, now, out);
+  }
+
+  /** Whether the ID is in the seen set. Its bytes may be gone: see {@link #checkStored}. */
   public boolean holds(TxId id) {
     return holdings.isSeen(id);
   }

@@ -53,7 +53,7 @@ final class Holdings {
     this.pool = new TransactionPool(config.poolBytes());
   }
 
-  /** The IDs on the disk, in order of arrival. */
+  /** The IDs that were saved, in order of arrival. */
   SeenSet seen() {
     return seen;
   }
@@ -129,7 +129,7 @@ final class Holdings {
 
   // Questions about what is here.
 
-  /** Whether the verified bytes are here, on disk or in memory. */
+  /** Whether the transaction is seen, or its verified bytes are in memory. */
   boolean has(TxId id) {
     return seen.contains(id) || saving.containsKey(id) || pool.contains(id);
   }
@@ -144,7 +144,7 @@ final class Holdings {
     return pool.bytes();
   }
 
-  /** Whether the transaction is on the disk. */
+  /** Whether the transaction was saved. Its bytes may have been pruned since. */
   boolean isSeen(TxId id) {
     return seen.contains(id);
   }

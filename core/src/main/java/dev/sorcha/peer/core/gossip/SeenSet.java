@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The IDs of transactions whose verified bytes are on this node's disk. The set is exact, so that
- * the node may answer "already known". It holds the newest {@code capacity} IDs; beyond it the
- * oldest is dropped.
+ * The IDs of transactions that this node has verified and saved; their bytes may be gone since. The
+ * set is exact, so that no new transaction is mistaken for a duplicate. It holds the newest {@code
+ * capacity} IDs; beyond it the oldest is dropped.
  *
  * <p>A ring holds the IDs in order of arrival. An open-addressing table of ring positions has
  * linear probing and backward-shift deletion. IDs are hashes, so one of their words serves as the

@@ -68,7 +68,10 @@ final class StoredAcks {
     Few<PeerId> meanwhile = uncommitted.remove(id);
     Few<PeerId> waiting = meanwhile == null ? new Few<>() : meanwhile;
     wantCustody.forEach(waiting::add);
-    unflushed.put(id, waiting);
+    Few<PeerId> earlier = unflushed.put(id, waiting);
+    if (earlier != null) {
+      earlier.forEach(waiting::add);
+    }
   }
 
   /** Notes a failed save. Peers must ask for the acknowledgement again. */
@@ -87,17 +90,26 @@ final class StoredAcks {
     }
   }
 
-  /** A peer wants an acknowledgement for a transaction that is seen here or being saved. */
-  void onWanted(PeerId peer, TxId id) {
+  /**
+   * A peer wants an acknowledgement.
+   *
+   * @return whether the bytes are being written, so that it follows their fsync
+   */
+  boolean onWanted(PeerId peer, TxId id) {
     Few<PeerId> waiting = unflushed.get(id);
+    if (waiting == null && holdings.isSaving(id)) {
+      waiting = uncommitted.computeIfAbsent(id, _ -> new Few<>());
+    }
     if (waiting != null) {
       waiting.add(peer);
-    } else if (holdings.isSeen(id)) {
-      confirm(peer, id);
-      urgent.remove(id);
-    } else {
-      uncommitted.computeIfAbsent(id, unseen -> new Few<>()).add(peer);
     }
+    return waiting != null;
+  }
+
+  /** The store has verified bytes that were flushed earlier. */
+  void onVerified(PeerId peer, TxId id) {
+    confirm(peer, id);
+    urgent.remove(id);
   }
 
   /**

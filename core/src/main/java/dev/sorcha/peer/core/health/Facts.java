@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.health;
 
 import dev.sorcha.peer.core.boundary.AddressView;
+import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -139,6 +140,7 @@ public record Facts(
    * @param refusedBy peers that refused this node's certificate or key in that time
    * @param refusedBecause the reason of the newest of them
    * @param passedOver ignored announcements and protocol violations in the last minute
+   * @param oversized the newest announcement above this node's size limit
    */
   public record Sightings(
       String ownAgent,
@@ -154,7 +156,8 @@ public record Facts(
       String otherNetwork,
       int refusedBy,
       String refusedBecause,
-      int passedOver) {
+      int passedOver,
+      Optional<Oversized> oversized) {
 
     /** The observations of a node that has just started. */
     public static final Sightings NONE =
@@ -172,12 +175,16 @@ public record Facts(
             "",
             0,
             "",
-            0);
+            0,
+            Optional.empty());
 
     public Sightings {
       agents = new TreeMap<>(agents);
     }
   }
+
+  /** An announcement above the size limit, and when it arrived. */
+  public record Oversized(Instant at, NodeEvent.TransactionTooLarge event) {}
 
   /** A change of the node's own address. */
   public record AddressChange(Instant at, String address) {}

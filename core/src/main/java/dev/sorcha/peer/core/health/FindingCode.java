@@ -324,6 +324,16 @@ public enum FindingCode {
           + " accepted.",
       "restore the connection to peers, submit less, or raise OfflineMode.MaxQueueSize",
       List.of()),
+  TRANSACTION_TOO_LARGE(
+      "transactions.too-large",
+      Severity.WARNING,
+      Duration.ZERO,
+      "Peers carry larger transactions",
+      "A peer announced a transaction above this node's size limit. The node does not fetch it, so"
+          + " its applications do not receive it.",
+      "set TransactionDistribution.MaxTransactionSize to the value of the other nodes, and restart"
+          + " this one",
+      List.of()),
   DEAD_LETTERS(
       "dead-letters.present",
       Severity.WARNING,

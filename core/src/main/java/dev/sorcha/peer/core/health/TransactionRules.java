@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.health;
 
+import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,9 @@ public final class TransactionRules {
   /** Three times the rate of a full index (0.003, measured). */
   private static final double FILTER_SATURATED = 0.01;
 
+  /** Time for which a transaction that was missed for its size is reported. */
+  private static final Duration OVERSIZED_REPORTED = Duration.ofDays(1);
+
   /** Ten a second. */
   private static final int FLOOD_PER_MINUTE = 600;
 
@@ -48,12 +52,14 @@ public final class TransactionRules {
     }
     NodeStatus.Queue queue = facts.status().queue();
     stuck(facts, queue).ifPresent(found::add);
-    if (queue.waiting() > NEARLY_FULL * queue.capacity()) {
-      found.add(
-          new Finding(
-              FindingCode.QUEUE_NEARLY_FULL,
-              queue.waiting() + " of " + queue.capacity() + " submissions wait in the outbox"));
+    if (queue.full() || queue.counted() > NEARLY_FULL * queue.capacity()) {
+      found.add(filling(queue));
     }
+    facts
+        .sightings()
+        .oversized()
+        .filter(last -> last.at().plus(OVERSIZED_REPORTED).isAfter(facts.now()))
+        .ifPresent(last -> found.add(tooLarge(last.event())));
     if (queue.dead() > 0) {
       found.add(
           new Finding(
@@ -76,6 +82,33 @@ public final class TransactionRules {
               passedOver + " ignored announcements and protocol violations in the last minute"));
     }
     return found;
+  }
+
+  /** The finding for an outbox that refuses submissions; for probes. */
+  public static Optional<Finding> refusing(NodeStatus.Queue queue) {
+    return queue.full() ? Optional.of(filling(queue)) : Optional.empty();
+  }
+
+  private static Finding filling(NodeStatus.Queue queue) {
+    boolean byBytes = queue.full() && queue.counted() < queue.capacity();
+    return new Finding(
+        FindingCode.QUEUE_NEARLY_FULL,
+        byBytes
+            ? "the outbox and the dead letters are at their limit with "
+                + queue.waitingBytes()
+                + " bytes"
+            : queue.counted() + " of " + queue.capacity() + " submissions wait in the outbox");
+  }
+
+  private static Finding tooLarge(NodeEvent.TransactionTooLarge event) {
+    return new Finding(
+        FindingCode.TRANSACTION_TOO_LARGE,
+        "this node lacks "
+            + event.id().hex()
+            + ": it has "
+            + event.sizeBytes()
+            + " bytes, and MaxTransactionSize is "
+            + event.limitBytes());
   }
 
   private static Optional<Finding> stuck(Facts facts, NodeStatus.Queue queue) {

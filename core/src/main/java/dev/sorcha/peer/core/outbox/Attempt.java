@@ -9,12 +9,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * One attempt to have peers take custody of a transaction: the peers notified, and their answers.
  *
  * <p>It counts as failed only if a notified peer refused, or stayed connected and did not fetch the
- * transaction. Otherwise the node or its peers were offline, and the attempt does not count.
+ * transaction. Otherwise its peers were offline or busy, and the attempt does not count.
  */
 final class Attempt {
 
@@ -24,7 +25,7 @@ final class Attempt {
   /** How often peers were notified again. */
   int nudged;
 
-  /** Whether a peer took custody: then the attempt has not failed. */
+  /** Whether a peer took custody or fetched further chunks: then the attempt has not failed. */
   boolean taken;
 
   /** Notified peers that have stayed connected since. */
@@ -64,11 +65,11 @@ final class Attempt {
   }
 
   /** Peers that stayed connected, and neither took nor refused the transaction. */
-  List<PeerId> idle(Surroundings around) {
+  List<PeerId> idle(BiPredicate<PeerId, Instant> attentive) {
     List<PeerId> idle = new ArrayList<>();
     told.forEach(
         (peer, when) -> {
-          if (!declined.containsKey(peer) && around.heardSince(peer, when)) {
+          if (!declined.containsKey(peer) && attentive.test(peer, when)) {
             idle.add(peer);
           }
         });
@@ -76,12 +77,12 @@ final class Attempt {
   }
 
   /** Whether the attempt counts as failed. */
-  boolean isFailure(Surroundings around) {
-    return !taken && (!declined.isEmpty() || !idle(around).isEmpty());
+  boolean isFailure(BiPredicate<PeerId, Instant> attentive) {
+    return !taken && (!declined.isEmpty() || !idle(attentive).isEmpty());
   }
 
   /** The result as text. Equal results have equal text, so that they can be grouped. */
-  String inWords(Surroundings around) {
+  String inWords(BiPredicate<PeerId, Instant> attentive) {
     Map<String, LinkedHashSet<PeerId>> said = new TreeMap<>();
     declined.forEach(
         (peer, reason) ->
@@ -89,7 +90,7 @@ final class Attempt {
                 .add(peer));
     List<String> parts = new ArrayList<>();
     said.forEach((words, peers) -> parts.add(count(peers.size()) + " " + words));
-    int idle = idle(around).size();
+    int idle = idle(attentive).size();
     if (idle > 0) {
       parts.add(count(idle) + " did not fetch it");
     }

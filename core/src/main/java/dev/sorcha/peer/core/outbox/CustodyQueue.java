@@ -9,8 +9,6 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
-import dev.sorcha.peer.core.boundary.NodeStatus;
-import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.NetGroup;
@@ -20,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,6 +40,9 @@ import java.util.random.RandomGenerator;
  *
  * <p>WAITING, omitted above, is READY with every reachable peer holding the transaction already.
  *
+ * <p>Spreading and custody have separate lanes. An entry leaves the window of new entries with its
+ * first acknowledgement, so a slow or missing peer delays custody, but no delivery to other peers.
+ *
  * <p>A stuck transaction does not block the ones behind it: it occupies the window only during an
  * attempt, and pauses outside of it.
  */
@@ -60,6 +60,18 @@ final class CustodyQueue {
   /** If a check is this late, the node was suspended, and its peers were not idle. */
   private static final Duration LATE = Duration.ofSeconds(3);
 
+  /**
+   * A peer that acknowledges this long after the announcement is working through a backlog, for
+   * example at its byte limit. A prompt acknowledgement takes about a second.
+   */
+  private static final Duration BEHIND = Duration.ofSeconds(5);
+
+  /**
+   * Entries outside an attempt that one tick checks, oldest first. When a missing peer is evicted,
+   * all of them reach custody at once; this limits the pause of the core and the store's queue.
+   */
+  private static final int MAX_IDLE_CHECKS = 10_000;
+
   private OutboxConfig config;
   private final Surroundings around;
   private final RandomGenerator random;
@@ -67,17 +79,23 @@ final class CustodyQueue {
   private final Applications applications;
   private final CustodyRule rule;
   private final CopyCallers callers;
-  private final LinkedHashMap<TxId, Entry> entries = new LinkedHashMap<>();
+  private final Entries entries;
   private final Lane small;
   private final Lane large;
+
+  /** For entries that a peer has stored, and that need further copies. */
+  private final Lane smallCopies;
+
+  private final Lane largeCopies;
+  private final List<Lane> lanes;
+
+  /** When each reachable peer last showed that it is {@link #BEHIND}. */
+  private final LinkedHashMap<PeerId, Instant> lastBehind = new LinkedHashMap<>();
 
   /** Entries with acknowledgements that are not on disk. */
   private final LinkedHashSet<TxId> unsavedCustody = new LinkedHashSet<>();
 
-  /** Receipts of the newest entries that left the outbox. */
-  private final LinkedHashMap<TxId, Receipt> receipts = new LinkedHashMap<>();
-
-  private long bytes;
+  private int copied;
   private boolean timerArmed;
   private Instant dueAt = Instant.MAX;
   private boolean fullOfDead;
@@ -86,6 +104,7 @@ final class CustodyQueue {
       OutboxConfig config,
       Surroundings around,
       RandomGenerator random,
+      Entries entries,
       DeadLetters dead,
       Applications applications,
       CopyCallers callers) {
@@ -98,6 +117,10 @@ final class CustodyQueue {
     this.rule = new CustodyRule(config.custodyPeers(), around);
     this.small = new Lane(config);
     this.large = new Lane(config);
+    this.smallCopies = new Lane(config);
+    this.largeCopies = new Lane(config);
+    this.lanes = List.of(small, large, smallCopies, largeCopies);
+    this.entries = entries;
   }
 
   void onReconfigured(OutboxConfig changed) {
@@ -107,8 +130,8 @@ final class CustodyQueue {
   void onStarted(List<StoredState.OutboxRow> rows, Instant now, Effects out) {
     for (StoredState.OutboxRow row : rows) {
       Entry entry = Entry.of(row);
-      entries.put(entry.id, entry);
-      bytes += entry.sizeBytes;
+      entries.add(entry);
+      copied += entry.receipt.custody() > 0 ? 1 : 0;
       if (isHeldByEnough(entry)) {
         confirm(entry, now);
       } else if (entry.attempts == 0) {
@@ -124,10 +147,8 @@ final class CustodyQueue {
   }
 
   void add(Entry entry, Instant now, Effects out) {
-    entries.putLast(entry.id, entry);
-    bytes += entry.sizeBytes;
+    entries.add(entry);
     applications.add(entry.application, entry.sizeBytes);
-    receipts.remove(entry.id);
     ready(entry);
     arm(now, out);
   }
@@ -139,7 +160,10 @@ final class CustodyQueue {
   }
 
   private Lane lane(Entry entry) {
-    return entry.sizeBytes > Frame.MAX_WHOLE ? large : small;
+    if (entry.sizeBytes > Frame.MAX_WHOLE) {
+      return entry.hasSpread ? largeCopies : large;
+    }
+    return entry.hasSpread ? smallCopies : small;
   }
 
   /** Ends all pauses: before a shutdown there may be no later attempt. */
@@ -153,11 +177,23 @@ final class CustodyQueue {
 
   List<Outbox.Offer> offers(Instant now, Predicate<Announcement> turn) {
     List<Outbox.Offer> offers = new ArrayList<>();
-    if (!(small.ready.isEmpty() && large.ready.isEmpty()) && !around.reachable().isEmpty()) {
+    if (isAnyReady() && !around.reachable().isEmpty()) {
       offer(small, Duration.ZERO, turn, now, offers);
       offer(large, small.window.time(), chunked -> true, now, offers);
+      Duration ahead = small.window.time().plus(large.window.time());
+      offer(smallCopies, ahead, any -> true, now, offers);
+      offer(largeCopies, ahead.plus(smallCopies.window.time()), any -> true, now, offers);
     }
     return offers;
+  }
+
+  private boolean isAnyReady() {
+    for (Lane lane : lanes) {
+      if (!lane.ready.isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -175,6 +211,11 @@ final class CustodyQueue {
       List<Outbox.Offer> offers) {
     while (!lane.ready.isEmpty()) {
       Entry entry = entry(lane.ready.getFirst());
+      if (isWantedFromNobody(entry)) {
+        lane.ready.removeFirst();
+        entry.phase = Entry.Phase.WAITING;
+        continue;
+      }
       if (!lane.window.hasRoomFor(entry, now)) {
         break;
       }
@@ -184,10 +225,6 @@ final class CustodyQueue {
         break;
       }
       lane.ready.removeFirst();
-      if (isWantedFromNobody(entry)) {
-        entry.phase = Entry.Phase.WAITING;
-        continue;
-      }
       entry.phase = Entry.Phase.OFFERED;
       lane.window.add(entry, now);
       Duration time = config.attemptTime().plus(others).plus(lane.window.time());
@@ -246,11 +283,13 @@ final class CustodyQueue {
   }
 
   void onPeerDown(PeerId peer) {
-    for (Lane lane : List.of(small, large)) {
+    lastBehind.remove(peer);
+    for (Lane lane : lanes) {
       for (Entry entry : lane.window.all()) {
         Attempt attempt = entry.attempt.orElseThrow();
         attempt.gone(peer);
-        if (attempt.isUntold() && around.reachable().isEmpty()) {
+        boolean isAlone = attempt.isUntold() && around.reachable().isEmpty();
+        if (isAlone || (entry.hasSpread && isWantedFromNobody(entry))) {
           lane.window.remove(entry);
           ready(entry);
         }
@@ -263,6 +302,7 @@ final class CustodyQueue {
     for (Entry entry : entries.values()) {
       entry.notRefusedBy(peer);
       entry.unsaved.removeIf(holder -> holder.peer().equals(peer));
+      copied -= entry.receipt.custody() == 1 && entry.receipt.hasCustody(peer) ? 1 : 0;
       entry.receipt.withdraw(peer, around::groupOf);
     }
   }
@@ -291,26 +331,75 @@ final class CustodyQueue {
   }
 
   void onStored(PeerId peer, TxId id, Instant now, Effects out) {
-    if (!around.carries(peer)) {
-      onFetched(peer, id, now);
-      Optional.ofNullable(entries.get(id))
-          .flatMap(entry -> entry.attempt)
-          .ifPresent(attempt -> attempt.taken = true);
+    Receipt receipt = receipt(id).orElse(null);
+    if (receipt == null) {
       return;
     }
+    if (receipt.wasToldBefore(peer, now.minus(BEHIND))
+        && !receipt.hasCustody(peer)
+        && around.reachable().contains(peer)) {
+      lastBehind.put(peer, now);
+    }
+    boolean counts = around.carries(peer);
     NetGroup group = around.groupOf(peer);
+    if (!counts) {
+      receipt.fetched(peer, now);
+    } else if (!receipt.custody(peer, group, now)) {
+      return;
+    }
     Entry entry = entries.get(id);
     if (entry == null) {
-      receipt(id).ifPresent(receipt -> receipt.custody(peer, group, now));
       return;
     }
-    if (entry.receipt.custody(peer, group, now)) {
+    entry.attempt.ifPresent(attempt -> attempt.taken = true);
+    onSpread(entry, now);
+    if (counts) {
+      copied += receipt.custody() == 1 ? 1 : 0;
       entry.notRefusedBy(peer);
       entry.unsaved.add(new Holder(peer, group, now));
       unsavedCustody.add(id);
-      entry.attempt.ifPresent(attempt -> attempt.taken = true);
       checkCustody(entry, now, out);
       callers.onCopied(id, out);
+    }
+    waitIfAllHaveIt(entry, now);
+  }
+
+  /** The first peer has stored an entry, which therefore makes room for the next new one. */
+  private void onSpread(Entry entry, Instant now) {
+    if (entry.hasSpread) {
+      return;
+    }
+    leaveLane(entry, now);
+    entry.hasSpread = true;
+    if (entry.phase == Entry.Phase.OFFERED) {
+      lane(entry).window.add(entry, now);
+    } else if (entry.phase == Entry.Phase.READY) {
+      lane(entry).ready.add(entry.id);
+    }
+  }
+
+  private void waitIfAllHaveIt(Entry entry, Instant now) {
+    if (entry.phase == Entry.Phase.OFFERED && isWantedFromNobody(entry)) {
+      leaveLane(entry, now);
+      entry.attempt = Optional.empty();
+      entry.phase = Entry.Phase.WAITING;
+    }
+  }
+
+  /** Takes an entry out of its lane after an acknowledgement, whose delay paces the window. */
+  private void leaveLane(Entry entry, Instant now) {
+    Lane lane = lane(entry);
+    entry.attempt.ifPresent(
+        attempt -> lane.window.onTaken(Duration.between(attempt.since, now), now));
+    lane.remove(entry);
+  }
+
+  /** A peer has fetched a chunk. An attempt in which a transfer gets further has not failed. */
+  void onChunkFetched(TxId id, int place) {
+    Entry entry = entries.get(id);
+    if (entry != null && place > entry.furthestChunk) {
+      entry.furthestChunk = place;
+      entry.attempt.ifPresent(attempt -> attempt.taken = true);
     }
   }
 
@@ -358,7 +447,7 @@ final class CustodyQueue {
    */
   boolean isCopied(TxId id, int copies) {
     Entry entry = entries.get(id);
-    Receipt receipt = entry == null ? receipts.get(id) : entry.receipt;
+    Receipt receipt = receipt(id).orElse(null);
     if (receipt == null || receipt.custody() == 0) {
       return false;
     }
@@ -366,8 +455,7 @@ final class CustodyQueue {
   }
 
   private Optional<Receipt> receipt(TxId id) {
-    Entry entry = entries.get(id);
-    return Optional.ofNullable(entry == null ? receipts.get(id) : entry.receipt);
+    return entries.receipt(id);
   }
 
   // Custody.
@@ -378,9 +466,7 @@ final class CustodyQueue {
       return;
     }
     if (entry.phase != Entry.Phase.CONFIRMING) {
-      entry.attempt.ifPresent(
-          attempt -> lane(entry).window.onTaken(Duration.between(attempt.since, now), now));
-      lane(entry).remove(entry);
+      leaveLane(entry, now);
       confirm(entry, now);
       callers.onCopied(entry.id, out);
     }
@@ -402,24 +488,16 @@ final class CustodyQueue {
   private void release(Entry entry, Instant now, Effects out) {
     remove(entry);
     entry.receipt.releasedAt = Optional.of(now);
-    keep(entry);
     out.save(new Change.Release(entry.id));
     out.publish(new NodeEvent.InCustody(entry.id, entry.receipt.custody()));
   }
 
   private void remove(Entry entry) {
-    entries.remove(entry.id);
+    entries.remove(entry);
     lane(entry).remove(entry);
     unsavedCustody.remove(entry.id);
-    bytes -= entry.sizeBytes;
+    copied -= entry.receipt.custody() > 0 ? 1 : 0;
     applications.remove(entry.application, entry.sizeBytes);
-  }
-
-  private void keep(Entry entry) {
-    receipts.putLast(entry.id, entry.receipt);
-    if (receipts.size() > config.receipts()) {
-      receipts.pollFirstEntry();
-    }
   }
 
   /**
@@ -442,8 +520,7 @@ final class CustodyQueue {
     Duration late = Duration.between(dueAt, now);
     boolean stopped = late.compareTo(LATE) > 0;
     List<Outbox.Nudge> nudges = new ArrayList<>();
-    // A copy, because some of them leave the outbox.
-    for (Entry entry : entries.values().stream().filter(Entry::isUnderWay).toList()) {
+    for (Entry entry : toCheck()) {
       // The set of reachable peers, and with it the number needed, may have changed.
       checkCustody(entry, now, out);
       switch (entry.phase) {
@@ -478,6 +555,18 @@ final class CustodyQueue {
     return nudges;
   }
 
+  /** The entries that time or a change of peers may affect; a copy, because some of them leave. */
+  private List<Entry> toCheck() {
+    List<Entry> due = new ArrayList<>();
+    int idle = 0;
+    for (Entry entry : entries.values()) {
+      if (!entry.isIdle() || (entry.receipt.custody() > 0 && idle++ < MAX_IDLE_CHECKS)) {
+        due.add(entry);
+      }
+    }
+    return due;
+  }
+
   /** Draws the peers to notify again, at random each time. */
   private List<PeerId> nudged(Entry entry, List<PeerId> streams) {
     List<PeerId> wanted = new ArrayList<>(streams);
@@ -495,7 +584,7 @@ final class CustodyQueue {
   private void end(Entry entry, Instant now, Effects out) {
     Attempt attempt = entry.attempt.orElseThrow();
     lane(entry).window.remove(entry);
-    if (!attempt.isFailure(around)) {
+    if (!attempt.isFailure(this::isAttentive)) {
       ready(entry);
       return;
     }
@@ -508,10 +597,16 @@ final class CustodyQueue {
     rest(entry, now, out);
   }
 
+  /** Whether a peer could have taken a transaction since then: it was neither silent nor behind. */
+  private boolean isAttentive(PeerId peer, Instant since) {
+    return around.heardSince(peer, since)
+        && !lastBehind.getOrDefault(peer, Instant.MIN).isAfter(since);
+  }
+
   private String reason(Entry entry, Attempt attempt) {
     int custody = entry.receipt.custody();
     String held = custody == 0 ? "" : custody + " hold it, more are needed; ";
-    return held + attempt.inWords(around);
+    return held + attempt.inWords(this::isAttentive);
   }
 
   private void rest(Entry entry, Instant now, Effects out) {
@@ -536,7 +631,6 @@ final class CustodyQueue {
     }
     fullOfDead = false;
     remove(entry);
-    keep(entry);
     DeadLetter letter = entry.dead(now);
     dead.add(letter);
     out.save(new Change.Bury(letter));
@@ -560,7 +654,7 @@ final class CustodyQueue {
   }
 
   private void arm(Instant now, Effects out) {
-    if (!timerArmed && !entries.isEmpty()) {
+    if (!timerArmed && entries.size() > 0) {
       timerArmed = true;
       dueAt = now.plus(TICK);
       out.schedule(TICK, new Timer.ReannounceDue());
@@ -573,69 +667,12 @@ final class CustodyQueue {
     return Objects.requireNonNull(entries.get(id));
   }
 
-  boolean contains(TxId id) {
-    return entries.containsKey(id);
-  }
-
-  int size() {
-    return entries.size();
-  }
-
-  long bytes() {
-    return bytes;
+  /** Entries of which some peer has acknowledged a copy. */
+  int copied() {
+    return copied;
   }
 
   int inFlight() {
-    return small.window.size() + large.window.size();
-  }
-
-  Optional<Instant> oldest() {
-    return entries.isEmpty()
-        ? Optional.empty()
-        : Optional.of(entries.firstEntry().getValue().receipt.acceptedAt);
-  }
-
-  Report.Waiting page(NodeStatus.Queue queue, long after, int most) {
-    List<Entry> following =
-        entries.values().stream()
-            .filter(entry -> entry.sequence > after)
-            .sorted(Comparator.comparingLong(entry -> entry.sequence))
-            .limit(most + 1L)
-            .toList();
-    return new Report.Waiting(
-        queue,
-        following.stream().limit(most).map(CustodyQueue::row).toList(),
-        following.size() > most);
-  }
-
-  private static Report.WaitingRow row(Entry entry) {
-    return new Report.WaitingRow(
-        entry.id,
-        entry.sizeBytes,
-        entry.sequence,
-        entry.receipt.acceptedAt,
-        entry.stage(),
-        entry.attempts,
-        entry.receipt.custody(),
-        entry.nextAttempt(),
-        entry.lastReason);
-  }
-
-  Report.TransactionStatus statusOf(TxId id, boolean held) {
-    Optional<Entry> entry = Optional.ofNullable(entries.get(id));
-    Optional<Receipt> receipt = receipt(id);
-    return new Report.TransactionStatus(
-        id,
-        held,
-        entry
-            .map(Entry::stage)
-            .orElse(receipt.isPresent() ? Report.Stage.IN_CUSTODY : Report.Stage.NOT_OURS),
-        entry.map(it -> it.attempts).orElse(0),
-        receipt.map(it -> it.acceptedAt),
-        receipt.flatMap(it -> it.releasedAt),
-        entry.flatMap(Entry::nextAttempt),
-        entry.map(it -> it.lastReason).orElse(""),
-        around.reachable(),
-        receipt.map(Receipt::traces).orElse(List.of()));
+    return lanes.stream().mapToInt(lane -> lane.window.size()).sum();
   }
 }

@@ -50,6 +50,12 @@ final class Entry {
   /** Whether it was accepted before the last start, and so may have been announced to any peer. */
   boolean restored;
 
+  /** Whether some peer has stored it, which decides its lane. */
+  boolean hasSpread;
+
+  /** The highest chunk that a peer has fetched. */
+  int furthestChunk = -1;
+
   Phase phase = Phase.READY;
 
   /** Failed attempts. */
@@ -89,6 +95,7 @@ final class Entry {
     Entry entry =
         new Entry(row.id(), row.sizeBytes(), row.sequence(), row.retried(), row.acceptedAt());
     entry.restored = true;
+    entry.hasSpread = !row.holders().isEmpty();
     entry.attempts = row.attempts();
     entry.firstAttempt = row.firstAttempt();
     entry.lastReason = row.lastReason();
@@ -131,9 +138,18 @@ final class Entry {
     return refusers;
   }
 
-  /** Whether time alone may change it: an entry without custody that was not offered only waits. */
-  boolean isUnderWay() {
-    return receipt.custody() > 0 || !(phase == Phase.READY || phase == Phase.WAITING);
+  /** Whether it only waits for a peer or for room, without a deadline. */
+  boolean isIdle() {
+    return phase == Phase.READY || phase == Phase.WAITING;
+  }
+
+  /** Why it is still in the outbox, as text; empty during a first attempt. */
+  String reason() {
+    if (phase != Phase.WAITING || receipt.custody() == 0) {
+      return lastReason;
+    }
+    String peers = receipt.custody() == 1 ? "1 peer" : receipt.custody() + " peers";
+    return "stored by " + peers + "; waiting for a missing peer";
   }
 
   Report.Stage stage() {

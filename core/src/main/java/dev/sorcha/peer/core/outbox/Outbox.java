@@ -40,7 +40,20 @@ import java.util.random.RandomGenerator;
  */
 public final class Outbox {
 
+  /**
+   * Entries with a copy on a peer do not count against the limit, up to this multiple of it and up
+   * to {@link #MAX_COPIED}. That covers 1,000 submissions a second until a dead peer is evicted.
+   */
+  private static final int COPIED_FACTOR = 10;
+
+  private static final int MAX_COPIED = 100_000;
+
+  /** The outbox reports that it is full once less than this fraction of its bytes is free. */
+  private static final int FULL_FRACTION = 256;
+
   private OutboxConfig config;
+  private final Surroundings around;
+  private final Entries entries;
   private final LinkedHashMap<TxId, Saving> saving = new LinkedHashMap<>();
   private final CustodyQueue queue;
   private final DeadLetters dead;
@@ -75,7 +88,9 @@ public final class Outbox {
     this.config = config;
     this.dead = new DeadLetters(config.maxDead(), config.maxDeadBytes());
     this.applications = new Applications();
-    this.queue = new CustodyQueue(config, around, random, dead, applications, callers);
+    this.around = around;
+    this.entries = new Entries(config.receipts());
+    this.queue = new CustodyQueue(config, around, random, entries, dead, applications, callers);
   }
 
   /** Restores the entries and dead letters from before the last start. */
@@ -170,17 +185,17 @@ public final class Outbox {
 
   /** The bound that has no room for the submission, as text; empty if it fits. */
   private Optional<String> fullFor(TxId id, int sizeBytes, String application, Instant now) {
-    if (queue.contains(id)) {
+    if (contains(id)) {
       return Optional.empty();
     }
-    if (queue.size() + saving.size() >= config.maxEntries()) {
+    if (counted() >= config.maxEntries()) {
       return Optional.of(
           config.maxEntries() + " transactions wait for peers; try again when some have left");
     }
     boolean isDead = dead.find(id).isPresent();
     if (!isDead && bytes() + savingBytes + sizeBytes > config.maxBytes()) {
       return Optional.of(
-          queue.bytes()
+          entries.bytes()
               + " bytes wait for peers and "
               + dead.bytes()
               + " are dead letters (together at most "
@@ -193,16 +208,21 @@ public final class Outbox {
     return isDead
         ? Optional.empty()
         : applications.crowded(
-            application,
-            sizeBytes,
-            queue.size() + saving.size(),
-            bytes() + savingBytes + sizeBytes,
-            config,
-            now);
+            application, sizeBytes, counted(), bytes() + savingBytes + sizeBytes, config, now);
+  }
+
+  /** Entries and submissions that count against the limit. */
+  private int counted() {
+    return entries.size() - copied() + saving.size();
+  }
+
+  private int copied() {
+    return (int)
+        Math.min(queue.copied(), Math.min((long) COPIED_FACTOR * config.maxEntries(), MAX_COPIED));
   }
 
   private long bytes() {
-    return queue.bytes() + dead.bytes();
+    return entries.bytes() + dead.bytes();
   }
 
   /**
@@ -222,7 +242,7 @@ public final class Outbox {
       out.tell(saved.waiting().get(i), new Report.Accepted(id, accepted.sequence(), already));
     }
     dead.find(id).ifPresent(letter -> revive(List.of(letter), now, out));
-    if (accepted.queued() && !queue.contains(id)) {
+    if (accepted.queued() && !contains(id)) {
       Entry entry =
           new Entry(id, saved.sizeBytes(), accepted.sequence(), 0, now, saved.application());
       entry.urgent = saved.urgent();
@@ -230,7 +250,7 @@ public final class Outbox {
       if (accepted.fresh()) {
         out.publish(new NodeEvent.Accepted(id, saved.sizeBytes()));
       }
-    } else if (queue.contains(id)) {
+    } else if (contains(id)) {
       callers.onCopied(id, out);
     } else {
       // It reached custody, or was discarded, while this submission was being saved.
@@ -275,7 +295,7 @@ public final class Outbox {
 
   /** An application waits for the copies of a submission. */
   public void onCopiesAsked(Input.CopiesAsked asked, Instant now, Effects out) {
-    if (queue.contains(asked.id()) || saving.containsKey(asked.id())) {
+    if (contains(asked.id()) || saving.containsKey(asked.id())) {
       callers.add(asked, now, out);
     } else {
       out.tell(asked.replyTo(), copies(asked));
@@ -290,7 +310,7 @@ public final class Outbox {
   /** Acknowledgements of an earlier submission do not count for one that is being saved. */
   private Report.Copies copies(Input.CopiesAsked asked) {
     TxId id = asked.id();
-    return saving.containsKey(id) && !queue.contains(id)
+    return saving.containsKey(id) && !contains(id)
         ? new Report.Copies(id, false, List.of())
         : new Report.Copies(id, queue.isCopied(id, asked.copies()), queue.keepers(id));
   }
@@ -305,7 +325,7 @@ public final class Outbox {
   public void onDrainAsked(
       Duration atMost, ReplyTo<Report.Waiting> replyTo, Instant now, Effects out) {
     if (!drain.isBegun()) {
-      out.publish(new NodeEvent.Draining(queue.size(), atMost));
+      out.publish(new NodeEvent.Draining(entries.size(), atMost));
       queue.hurry();
     }
     drain.ask(replyTo, atMost, now, out);
@@ -314,13 +334,13 @@ public final class Outbox {
   /** The time of a caller that waits for an empty outbox is over. */
   public void onDrainExpired(Instant now, Effects out) {
     if (drain.expire(() -> waiting(0, Drain.ROWS), now, out)) {
-      out.publish(new NodeEvent.Drained(queue.size()));
+      out.publish(new NodeEvent.Drained(entries.size()));
     }
   }
 
   /** Ends a batch: if the outbox is empty, callers that wait for that are answered. */
   public void onBatchEnded(Effects out) {
-    if (drain.isAwaited() && queue.size() == 0 && saving.isEmpty()) {
+    if (drain.isAwaited() && entries.size() == 0 && saving.isEmpty()) {
       drain.end(waiting(0, Drain.ROWS), out);
       out.publish(new NodeEvent.Drained(0));
     }
@@ -351,6 +371,11 @@ public final class Outbox {
   /** A peer fetched the body from this node. */
   public void onFetched(PeerId peer, TxId id, Instant now) {
     queue.onFetched(peer, id, now);
+  }
+
+  /** A peer fetched a chunk of a large body. */
+  public void onChunkFetched(TxId id, int place) {
+    queue.onChunkFetched(id, place);
   }
 
   /** A peer acknowledged that its copy is on disk. */
@@ -427,8 +452,7 @@ public final class Outbox {
   /** An operator returns dead letters to the outbox, as far as it has room. */
   public void onRetryAsked(
       DeadLetterMatch match, ReplyTo<Report.Changed> replyTo, Instant now, Effects out) {
-    int room =
-        drain.isBegun() ? 0 : Math.max(0, config.maxEntries() - queue.size() - saving.size());
+    int room = drain.isBegun() ? 0 : Math.max(0, config.maxEntries() - counted());
     List<DeadLetter> letters = dead.matching(match).stream().limit(room).toList();
     revive(letters, now, out);
     out.tell(replyTo, new Report.Changed(letters.size()));
@@ -478,43 +502,49 @@ public final class Outbox {
 
   /** A page of the waiting entries. */
   public Report.Waiting waiting(long after, int most) {
-    return queue.page(queue(), after, most);
+    return entries.page(queue(), after, most);
   }
 
   /** The figures of the outbox. */
   public NodeStatus.Queue queue() {
     return new NodeStatus.Queue(
-        queue.size(),
+        entries.size(),
         bytes(),
         config.maxEntries(),
         queue.inFlight(),
-        queue.oldest(),
+        entries.oldest().map(entry -> entry.receipt.acceptedAt),
         dead.size(),
-        drain.isBegun());
+        drain.isBegun(),
+        copied(),
+        entries.oldest().filter(entry -> entry.phase == Entry.Phase.WAITING).isPresent(),
+        entries.size() - copied() >= config.maxEntries()
+            || config.maxBytes() - bytes() < config.maxBytes() / FULL_FRACTION);
   }
 
   /** Whether the transaction is accepted and not in custody. */
   public boolean contains(TxId id) {
-    return queue.contains(id);
+    return entries.get(id) != null;
   }
 
   /** Whether the transaction waits for peers or is a dead letter, which an operator may retry. */
   public boolean isPromised(TxId id) {
-    return queue.contains(id) || dead.find(id).isPresent();
+    return contains(id) || dead.find(id).isPresent();
   }
 
   /** Accepted transactions that are not in custody. */
   public int size() {
-    return queue.size();
+    return entries.size();
   }
 
   /** The status of a transaction. */
   public Report.TransactionStatus statusOf(TxId id, boolean held) {
-    return dead.find(id).map(letter -> status(letter, held)).orElse(queue.statusOf(id, held));
+    return dead.find(id)
+        .map(letter -> status(letter, held))
+        .orElse(entries.statusOf(id, held, around.reachable()));
   }
 
   private Report.TransactionStatus status(DeadLetter letter, boolean held) {
-    Report.TransactionStatus seen = queue.statusOf(letter.id(), held);
+    Report.TransactionStatus seen = entries.statusOf(letter.id(), held, around.reachable());
     return new Report.TransactionStatus(
         letter.id(),
         held,

@@ -93,6 +93,13 @@ final class Receipt {
     return contacts.is(peer, Fact.TOLD);
   }
 
+  /** Whether the peer was first notified before this time. */
+  boolean wasToldBefore(PeerId peer, Instant time) {
+    int row = contacts.find(peer);
+    Instant told = row == ContactTimes.NONE ? null : contacts.since(row, Fact.TOLD);
+    return told != null && told.isBefore(time);
+  }
+
   /** Whether the peer was notified more than once. */
   boolean isToldAgain(PeerId peer) {
     return contacts.is(peer, Fact.TOLD_AGAIN);

@@ -86,6 +86,13 @@ final class GossipTest {
     gossip.onOffered(has(transaction), List.of(), now, out);
   }
 
+  /** The store verifies the bytes that the node asks about. */
+  private void verified(TxId id) {
+    gossip.onBatchEnded(now, out);
+    assertThat(out.written()).contains(new Effect.CheckStored(List.of(id)));
+    gossip.onStoredChecked(List.of(id), now, out);
+  }
+
   /** Ends the batch, and returns the effects since the last call. */
   private List<Effect> written() {
     gossip.onBatchEnded(now, out);
@@ -251,6 +258,7 @@ final class GossipTest {
         .containsExactly(new Effect.Respond(CALLER, new Response.Ack(notify, false, true)));
     kept(t.id());
     gossip.onNotify(B, notify, CALLER, now, out);
+    verified(t.id());
     assertThat(only(Effect.Respond.class, written()))
         .containsExactly(new Effect.Respond(CALLER, new Response.Ack(notify, true, false)));
   }
@@ -331,6 +339,7 @@ final class GossipTest {
     assertThat(framesTo(A, written)).containsExactly(new Frame.Stored(List.of(t.id())));
     assertThat(framesTo(B, written)).isEmpty();
     announcesAsItsOwn(B, t);
+    verified(t.id());
     assertThat(framesTo(B)).containsExactly(new Frame.Stored(List.of(t.id())));
   }
 

@@ -271,7 +271,9 @@ final class PushTest {
     written();
     Pushed again = new Pushed(tx("t").id(), tx("t"), 1);
     assertThat(gossip.onPushed(B, again, true, now, out)).isEqualTo(BodyVerdict.DUPLICATE);
+    gossip.onBatchEnded(now, out);
     now = now.plus(config.gap());
+    gossip.onStoredChecked(List.of(tx("t").id()), now, out);
     List<Effect> written = written();
     assertThat(events(NodeEvent.DuplicateBody.class, written)).hasSize(1);
     assertThat(framesTo(B, written))

@@ -2,7 +2,9 @@ package dev.sorcha.peer.core.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.Samples;
 import dev.sorcha.peer.core.boundary.AddressView;
+import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.Presence;
 import dev.sorcha.peer.core.model.NetworkState;
@@ -190,6 +192,16 @@ final class FindingsTest {
               FindingCode.QUEUE_NEARLY_FULL,
               "8001 of 10000 submissions",
               world -> world.waiting = 8_001),
+          on(
+              FindingCode.TRANSACTION_TOO_LARGE,
+              "it has 2000 bytes, and MaxTransactionSize is 1024",
+              world ->
+                  world.oversized =
+                      Optional.of(
+                          new Facts.Oversized(
+                              world.now,
+                              new NodeEvent.TransactionTooLarge(
+                                  Samples.id(1), Samples.peer(1), 2_000, 1_024)))),
           on(FindingCode.DEAD_LETTERS, "1 submission did not", world -> world.dead = 1),
           on(
               FindingCode.SUBSCRIBER_SUSPENDED,

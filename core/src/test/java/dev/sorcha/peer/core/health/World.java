@@ -71,6 +71,7 @@ final class World {
   String refusedBecause = "";
   String lastRefusal = "";
   int passedOver;
+  Optional<Facts.Oversized> oversized = Optional.empty();
 
   World() {
     agents.put("sorcha-peer/1.0.0", 6);
@@ -234,6 +235,7 @@ final class World {
             otherNetwork,
             refusedBy,
             refusedBecause,
-            passedOver));
+            passedOver,
+            oversized));
   }
 }

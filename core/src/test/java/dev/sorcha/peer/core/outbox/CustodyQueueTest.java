@@ -362,4 +362,137 @@ final class CustodyQueueTest {
     bench.stored(A, film);
     assertThat(bench.told).containsExactly(film.id(), t.id(), longer.id());
   }
+
+  // Slow and missing peers.
+
+  @Test
+  void peerThatNeverAnswersHoldsNoSubmissionBack() {
+    bench = new OutboxBench(config.withMaxInFlight(10));
+    bench.up(A);
+    bench.up(B);
+    bench.silent(B);
+    for (int i = 0; i < 100; i++) {
+      bench.accepts(numbered(i));
+      assertThat(bench.told).last().isEqualTo(numbered(i).id());
+      bench.stored(A, numbered(i));
+      bench.passes(Duration.ofSeconds(1));
+    }
+    assertThat(bench.outbox.size()).isEqualTo(100);
+  }
+
+  @Test
+  void queueSaysThatAPeerIsMissing() {
+    bench.known = 2;
+    bench.up(A);
+    bench.up(B);
+    bench.accepts(t);
+    bench.stored(A, t);
+    assertThat(bench.outbox.queue().peerMissing()).isFalse();
+
+    bench.down(B);
+
+    assertThat(bench.outbox.queue().peerMissing()).isTrue();
+    assertThat(bench.outbox.queue().inFlight()).isZero();
+    assertThat(bench.outbox.waiting(0, 1).rows().getFirst().lastReason())
+        .isEqualTo("stored by 1 peer; waiting for a missing peer");
+  }
+
+  @Test
+  void entriesWithACopyHaveTenTimesTheRoom() {
+    bench = new OutboxBench(config.withMaxEntries(3));
+    bench.known = 2;
+    bench.up(A);
+    for (int i = 0; i < 33; i++) {
+      assertThat(bench.outbox.queue().full()).isFalse();
+      bench.accepts(numbered(i));
+      bench.stored(A, numbered(i));
+    }
+    assertThat(bench.outbox.size()).isEqualTo(33);
+    assertThat(bench.outbox.queue().full()).isTrue();
+    assertThat(bench.submits(t)).isInstanceOf(Report.Refused.class);
+
+    bench.known = 1;
+    bench.passes(Duration.ofSeconds(1));
+    assertThat(bench.outbox.size()).isZero();
+    assertThat(bench.outbox.queue().copied()).isZero();
+  }
+
+  @Test
+  void returningPeerGetsTheBacklogWithinAWindow() {
+    bench = new OutboxBench(config.withMaxInFlight(10));
+    bench.known = 2;
+    bench.up(A);
+    for (int i = 0; i < 50; i++) {
+      bench.accepts(numbered(i));
+      bench.stored(A, numbered(i));
+    }
+    bench.told.clear();
+    bench.up(B);
+    assertThat(bench.told).hasSize(10);
+
+    bench.accepts(t);
+    assertThat(bench.told).last().isEqualTo(t.id());
+    for (int i = 0; i < 50; i++) {
+      bench.stored(B, numbered(i));
+    }
+    bench.assertInOutbox(t);
+  }
+
+  @Test
+  void peerThatWorksThroughABacklogCostsNoAttempt() {
+    bench.up(A);
+    for (int i = 0; i < 30; i++) {
+      bench.accepts(numbered(i));
+    }
+    for (int i = 0; i < 30; i++) {
+      bench.passes(Duration.ofSeconds(10));
+      bench.stored(A, numbered(i));
+    }
+    assertThat(bench.events(NodeEvent.AttemptFailed.class)).isEmpty();
+    bench.assertInOutbox();
+  }
+
+  @Test
+  void promptPeerThatSkipsOneTransactionCostsItsAttempts() {
+    bench.up(A);
+    bench.accepts(t);
+    for (int i = 0; i < 200; i++) {
+      bench.accepts(numbered(i));
+      bench.stored(A, numbered(i));
+      bench.passes(Duration.ofSeconds(10));
+    }
+    assertThat(bench.status(t).stage()).isEqualTo(Report.Stage.DEAD);
+  }
+
+  @Test
+  void slowTransferCostsAttemptsOnlyOnceItStalls() {
+    Transaction film = Pieces.body(20, 1);
+    bench.up(A);
+    bench.accepts(film);
+    for (int place = 0; place < 20; place++) {
+      bench.outbox.onChunkFetched(film.id(), place);
+      bench.passes(Duration.ofSeconds(30));
+    }
+    assertThat(bench.status(film).attempts()).isZero();
+    bench.passes(HOUR);
+    assertThat(bench.status(film).stage()).isEqualTo(Report.Stage.DEAD);
+  }
+
+  @Test
+  void pagesFollowTheSequenceOfEntriesThatReturned() {
+    bench.starts(
+        with(
+            new StoredState.OutboxRow(id(3), 10, 3, START),
+            new StoredState.OutboxRow(id(1), 10, 1, START),
+            new StoredState.OutboxRow(id(2), 10, 2, START)));
+
+    assertThat(bench.outbox.waiting(0, 2).rows())
+        .extracting(Report.WaitingRow::id)
+        .containsExactly(id(1), id(2));
+    assertThat(bench.outbox.waiting(0, 2).more()).isTrue();
+    assertThat(bench.outbox.waiting(1, 2).rows())
+        .extracting(Report.WaitingRow::id)
+        .containsExactly(id(2), id(3));
+    assertThat(bench.outbox.waiting(1, 2).more()).isFalse();
+  }
 }

@@ -222,11 +222,14 @@ final class Answers {
     };
   }
 
-  /** Returns the status of a transaction that the node holds or has in its outbox. */
+  /** Returns the status of a transaction that the node knows, even if its bytes were pruned. */
   Report.TransactionStatus statusOf(String hash) {
     TxId id = parse(hash);
     Report.TransactionStatus status = await(node.statusOf(id));
-    if (!status.held() && status.stage() == Report.Stage.NOT_OURS && status.transfer().isEmpty()) {
+    if (!status.held()
+        && status.stage() == Report.Stage.NOT_OURS
+        && status.transfer().isEmpty()
+        && !node.isKnown(id)) {
       throw notFound(id);
     }
     return status;

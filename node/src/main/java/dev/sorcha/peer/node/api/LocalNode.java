@@ -191,6 +191,9 @@ public interface LocalNode {
   /** Returns facts that do not change while the node runs. */
   NodeFacts facts();
 
+  /** Returns whether the store has the ID of a transaction, even without its bytes. */
+  boolean isKnown(TxId id);
+
   /** Returns the bytes of a stored transaction. */
   Optional<Transaction> find(TxId id);
 

@@ -54,6 +54,9 @@ record SubmissionsJson(
     if (now.reachable() == 0) {
       return "no peer is connected";
     }
+    if (now.queue().peerMissing()) {
+      return "every connected peer has it; waiting for a missing peer";
+    }
     return now.queue().inFlight() > 0
         ? "announced to peers; waiting for acknowledgements"
         : "no peer has taken it; the node will retry";

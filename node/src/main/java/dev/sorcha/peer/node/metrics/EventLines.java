@@ -156,6 +156,12 @@ public final class EventLines {
           debug(TRANSACTION, "pull-exhausted").tx(id).with("asked", asked);
       case NodeEvent.AnnouncementIgnored(var id, var from, var reason) ->
           debug(TRANSACTION, "announcement-ignored").tx(id).peer(from).reason(reason);
+      case NodeEvent.TransactionTooLarge(var id, var from, var sizeBytes, var limitBytes) ->
+          warn(TRANSACTION, "transaction-too-large")
+              .tx(id)
+              .peer(from)
+              .with("bytes", sizeBytes)
+              .with("limit", limitBytes);
       case NodeEvent.LimitReached(var peer, var limit, var most) ->
           info(STATE, "limit-reached").peer(peer).with("limit", limit.word()).with("most", most);
       case NodeEvent.Offended(var peer, var offence, var detail, var score) ->

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The node's storage. Acknowledged data survives kill -9, and also a power cut if the disk honours
@@ -129,6 +130,20 @@ public final class SqliteStore implements AutoCloseable {
         () -> new Input.BodiesLoaded(ids, ids.stream().map(one).flatMap(List::stream).toList()),
         new Input.BodiesLoaded(ids, List.of()),
         store.sink);
+  }
+
+  /** Verifies bodies; ends in a StoredChecked with those that could be read and are intact. */
+  public void checkStored(List<TxId> ids) {
+    Predicate<TxId> intact = id -> Reader.orElse(() -> bodies.isIntact(id), false);
+    reader.later(
+        () -> new Input.StoredChecked(ids.stream().filter(intact).toList()),
+        new Input.StoredChecked(List.of()),
+        store.sink);
+  }
+
+  /** Whether the log has the ID of a transaction, with or without its bytes. */
+  public boolean isKnown(TxId id) throws StoreException {
+    return reader.ask(() -> records.known(id)).isPresent();
   }
 
   /** Reads a chunk; ends in a ChunkLoaded, which is empty if the chunk could not be read. */

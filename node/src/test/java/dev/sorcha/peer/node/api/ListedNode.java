@@ -194,6 +194,11 @@ final class ListedNode implements LocalNode {
   }
 
   @Override
+  public boolean isKnown(TxId id) {
+    return find(id).isPresent();
+  }
+
+  @Override
   public CompletableFuture<Report.TransactionStatus> statusOf(TxId id) {
     boolean held = find(id).isPresent();
     return CompletableFuture.completedFuture(held ? offered(id) : unknown(id));

@@ -15,7 +15,7 @@ final class Limits {
       return Optional.of("peers: itself (expected: others)");
     }
     return over("peers", status.peers().size(), config.membership().maxPeers())
-        .or(() -> over("outbox", status.outbox(), config.outbox().maxEntries()))
+        .or(() -> over("outbox", status.queue().counted(), config.outbox().maxEntries()))
         .or(() -> over("pulling", status.pulling(), config.gossip().announcedTotal()))
         .or(() -> over("seen", status.seen(), config.gossip().seenCapacity()));
   }

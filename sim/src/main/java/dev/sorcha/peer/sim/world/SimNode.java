@@ -235,6 +235,7 @@ public final class SimNode {
       case Effect.Schedule(var delay, var timer) -> remind(delay, new Input.TimerFired(timer));
       case Effect.Save(var change) -> store.save(change);
       case Effect.Load(var id, var reader) -> store.load(id, reader);
+      case Effect.CheckStored(var ids) -> store.checkStored(ids);
       case Effect.LoadBodies(var ids) -> store.loadBodies(ids);
       case Effect.LoadChunk(var id, var place, var reader) -> store.loadChunk(id, place, reader);
       case Effect.LoadContents(var id, var reader) -> store.loadContents(id, reader);

@@ -438,6 +438,11 @@ final class SimStore {
         });
   }
 
+  void checkStored(List<TxId> ids) {
+    later(
+        () -> node.receive(new Input.StoredChecked(ids.stream().filter(this::isStored).toList())));
+  }
+
   void loadBodies(List<TxId> ids) {
     later(
         () ->
