@@ -94,7 +94,7 @@ export function ConfigPage() {
           </Card>
         </div>
       )}
-      <Card flush title="Configuration" aside={<span class="muted">Set in the file or by options; changes need a restart.</span>}>
+      <Card flush title="Configuration" aside={<span class="muted">Set in the file or by options. Some keys can be reloaded; the others need a restart.</span>}>
         <div class="bar">
           <label class="search">
             <Icon name="search" size={16} />

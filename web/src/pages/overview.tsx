@@ -24,13 +24,13 @@ export function arrival(own: Submissions, time: number): Said {
     return { value: `${count(own.waiting)} on their way`, note: `the oldest ${span(age)}: ${own.reason || 'no acknowledgement from peers'}`, tone: 'warn', href: '/admin/queue' };
   }
   if (own.refused > 0) {
-    return { value: `${count(own.refused)} rejected`, note: 'taken by no peer; see the dead letters', tone: 'warn', href: '/admin/queue?tab=dead' };
+    return { value: plural(own.refused, 'dead letter'), note: 'not taken by any peer; see the list of dead letters', tone: 'warn', href: '/admin/queue?tab=dead' };
   }
   if (own.safe === 0) {
     return { value: own.accepted ? `${count(own.accepted)} on their way` : 'None yet', note: own.accepted ? 'submitted just now' : 'no submissions since the start', href: '/admin/propagation' };
   }
   const within = own.p95Ms === null ? '' : `95 % within ${millis(own.p95Ms)}`;
-  const last = own.lastArrived === null ? '' : `last ${ago(own.lastArrived, time)}`;
+  const last = own.lastArrived === null ? '' : `last arrived ${ago(own.lastArrived, time).replace(/^now$/, 'just now')}`;
   return { value: own.safe === 1 ? 'Arrived' : `All ${count(own.safe)} arrived`, note: [within, last].filter(Boolean).join('; '), tone: 'ok', href: '/admin/propagation' };
 }
 

@@ -44,7 +44,7 @@ final class FirstPageIT {
           0  |      0 |                      | 0 | All 353 arrived | 95 % within 24 ms
           2  |    900 |                      | 0 | All 353 arrived | 95 % within 24 ms
           12 | 125000 | no peer is connected | 0 | 12 on their way | no peer is connected
-          0  |      0 |                      | 1 | 1 rejected      | dead letters
+          0  |      0 |                      | 1 | 1 dead letter   | dead letters
           """)
   void ownTransactionsAreAnsweredForInWords(
       int waiting, long age, String reason, int refused, String value, String note) {

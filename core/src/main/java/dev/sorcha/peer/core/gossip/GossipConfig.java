@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param maxTransactionBytes the largest body carried, in bytes; default 10 MiB (the original's)
  * @param poolBytes most memory for bodies of the last seconds; older ones are read from disk;
  *     default 2 MiB: two seconds of 1,000 transactions of 1 KiB a second, and peers ask within one.
- *     The bound allows 64 MiB, but fifty nodes in one process held the same bodies fifty times
+ *     It is small because nodes that share a process each keep their own copy
  * @param seenCapacity IDs in the exact seen set; default 1,000,000, 40 bytes each
  * @param pullTimeout how long a peer may take to serve a body, plus the time its size needs at 64
  *     KiB/s; default 2 s

@@ -17,10 +17,10 @@ import java.time.Duration;
  *     window}; default 4 MiB: three peers get the outbox of a fourth as fast as eager peers. A
  *     guess
  * @param smallBytes the largest body that its origin and the first relays push to all; default 4
- *     KiB (class S). An origin linked to nearly all known peers does so up to {@code pushBytes}:
- *     each peer gets the body once either way
+ *     KiB. An origin linked to nearly all known peers does so up to {@code pushBytes}: each peer
+ *     gets the body once either way
  * @param pushBytes the largest body that is pushed to peers that want every body; larger ones are
- *     announced and requested; default 64 KiB (class M)
+ *     announced and requested; default 64 KiB
  * @param earlyMost peers to which one node pushes a new body; default 16, four times as many by its
  *     origin (docs/adr/0035)
  * @param gap between two lists of announcements to a peer that is not our eager peer: the first

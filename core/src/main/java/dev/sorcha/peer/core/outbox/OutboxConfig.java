@@ -12,8 +12,8 @@ import java.util.List;
  *     original's MaxQueueSize)
  * @param maxBytes limit for the bytes of entries and dead letters, neither of which may be pruned;
  *     default 512 MiB, half of the store
- * @param maxSavingBytes limit for submissions on their way to the disk; default 32 MiB, half of the
- *     store's queue
+ * @param maxSavingBytes limit for submissions on their way to the disk; default 32 MiB, the size of
+ *     the store's queue
  * @param custodyPeers peers that must hold a copy on disk, or all known peers if fewer; default 2
  * @param maxInFlight limit for entries announced and not acknowledged; less than one peer may
  *     announce, so that no announcement is ignored; default 4,000

@@ -25,8 +25,8 @@ import java.time.Duration;
  * @param halves limit for incomplete bodies on disk without a source; default 8, a guess: 80 MiB
  * @param lists manifests being read from disk for peers; default 32, a guess
  * @param inMemory chunks read from disk and not sent; beyond it, only a peer without one gets
- *     another; default 8, 512 KiB: with four for each of 19 peers they outlived the garbage
- *     collector's young generation (docs/performance.md)
+ *     another; default 8, 512 KiB, so that chunks are freed while they are still in the garbage
+ *     collector's young generation
  * @param waiting limit for chunks waiting to be read; default 4,096
  * @param waitingPerPeer the same per peer; default 64, the limit of one frame
  */

@@ -24,7 +24,7 @@ public interface Ways {
     /** The peer only polls: it gets requests in its answers, and posts one chunk per call. */
     record News() implements Way {}
 
-    /** None at the moment. */
+    /** Chunks cannot be fetched from this peer at present. */
     record None() implements Way {}
   }
 }

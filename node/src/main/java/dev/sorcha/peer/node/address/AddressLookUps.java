@@ -70,7 +70,9 @@ public final class AddressLookUps {
   private void answer(AddressSource source) {
     AddressFindings found =
         new AddressFindings(
-            source, List.of(), List.of("the look-up failed by a defect of the node; see its log"));
+            source,
+            List.of(),
+            List.of("the lookup failed with an internal error; see the node's log"));
     try {
       found = asked(source);
     } catch (InterruptedException stopping) {

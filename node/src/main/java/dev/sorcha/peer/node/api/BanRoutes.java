@@ -95,7 +95,7 @@ final class BanRoutes {
               + seconds
               + " (expected: 1.."
               + LONGEST.toSeconds()
-              + ", or omitted for ever)");
+              + ", or omit it for a permanent ban)");
     }
     return Duration.ofSeconds(seconds);
   }

@@ -158,7 +158,7 @@ public final class Cli {
         "  sorcha-peer submit order.json            submit a file",
         "  sorcha-peer watch --data-dir ./second    see it arrive",
         "",
-        "Run 'sorcha-peer COMMAND --help' for the options of a command. docs/configuration.md"
+        "Run 'sorcha-peer COMMAND --help' for the options of a command. 'sorcha-peer config schema'"
             + " describes every configuration key."
       })
   static final class Root implements Callable<Integer> {

@@ -13,9 +13,9 @@ import tools.jackson.databind.JsonNode;
     sortOptions = false,
     footerHeading = "%n",
     footer =
-        "The link works once, within ten minutes. The node serves the dashboard only on its own"
-            + " machine. To use it from another one, forward the port of the API (ssh -L"
-            + " 5002:127.0.0.1:5002 HOST) and open the link there.")
+        "The link works once, within ten minutes. By default the dashboard listens on loopback. To"
+            + " use it from another machine, forward the API port (ssh -L 5002:127.0.0.1:5002"
+            + " HOST), or set ApiAddress to enable remote access.")
 final class DashboardCommand implements Callable<Integer> {
 
   private final Console console;

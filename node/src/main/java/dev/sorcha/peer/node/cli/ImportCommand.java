@@ -201,8 +201,8 @@ final class ImportCommand implements Callable<Integer> {
     if (!isPruning && answer.path("first").asLong(0) > before + 1) {
       isPruning = true;
       console.say(
-          "the node prunes the first of these transactions already, because it does not keep as"
-              + " many: if it is to keep them, raise its retention and import the file again");
+          "the import exceeds the node's retention limit, so the first transactions are already"
+              + " being deleted; to keep them, raise the retention and import the file again");
     }
   }
 

@@ -51,7 +51,8 @@ final class PeersBanCommand implements Callable<Integer> {
   @Option(
       names = "--for",
       paramLabel = "TIME|good",
-      description = "Duration: 1h, 7d, a number of seconds, or good for ever (default: 24h).")
+      description =
+          "Duration: 1h, 7d, a number of seconds, or 'good' for a permanent ban (default: 24h).")
   private String time = "24h";
 
   @Option(

@@ -41,8 +41,8 @@ import picocli.CommandLine.TypeConversionException;
       "  sorcha-peer run --config peer.yaml --bootstrap peer.example.org:5001",
       "",
       "Each start-up line says ok, new, none or FAIL; a failure comes with its remedy. Options"
-          + " override the environment, which overrides the file. docs/configuration.md describes"
-          + " every key of the file.",
+          + " override the environment, which overrides the file. 'sorcha-peer config schema'"
+          + " describes every key of the file.",
       "SIGHUP reloads the configuration, or ends a node whose terminal was closed. SIGTERM stops"
           + " the node within 10 s. Exit status 0: stopped; 75: a port or the folder is in use; 78:"
           + " the configuration is wrong."
@@ -91,7 +91,7 @@ final class RunCommand implements Callable<Integer> {
       live = options.configuration(console.environment());
     } catch (ConfigException wrong) {
       wrong.problems().forEach(problem -> lines.stage("config", "FAIL", problem));
-      lines.remedy("correct these values; docs/configuration.md describes every key");
+      lines.remedy("correct these values; 'sorcha-peer config schema' describes every key");
       return ExitCode.CONFIG;
     }
     Configuration configuration = live.current();

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** Writes what a node has as coded symbols. */
 @Command(
     name = "sketch",
-    description = "Write what a node has to a small file, for 'bundle' on another node.",
+    description = "Write a compact summary of a node's transactions, for 'bundle' on another node.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     footerHeading = "%nExamples%n",

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
       "  sorcha-peer token list",
       "  sorcha-peer token rm billing",
       "",
-      "A running node follows each change within 2 s. docs/api.md has the rights of all routes."
+      "A running node applies each change within 2 s."
     })
 final class TokenCommand implements Callable<Integer> {
 

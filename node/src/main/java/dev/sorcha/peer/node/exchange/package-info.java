@@ -1,5 +1,5 @@
 /**
- * Files that carry transactions between nodes without a connection (docs/operate.md).
+ * Files that carry transactions between nodes without a connection (docs/protocol.md).
  *
  * <pre>
  *   FileHead ─► records: RecordHead, bytes ... ─► end      an export or a bundle

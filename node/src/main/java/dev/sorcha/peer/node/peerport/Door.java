@@ -7,7 +7,7 @@ import dev.sorcha.peer.core.boundary.Response;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The way from this adapter to the core. */
+/** Passes inputs from the peer port to the core's mailbox. */
 public interface Door {
 
   /** Passes on the outcome of an action of this node. Never refused; returns at once. */

@@ -170,7 +170,7 @@ final class CliTest {
                     .startsWith("config     FAIL  " + file + ":1: listen-prot: unknown key")
                     .endsWith("(did you mean ListenPort?)"),
             line -> assertThat(line).startsWith("config     FAIL  " + file + ":2: ApiPort: x"),
-            line -> assertThat(line).contains("fix", "docs/configuration.md"));
+            line -> assertThat(line).contains("fix", "sorcha-peer config schema"));
   }
 
   @Test

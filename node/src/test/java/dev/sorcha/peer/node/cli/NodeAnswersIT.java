@@ -89,7 +89,7 @@ final class NodeAnswersIT {
     CommandRun run = run("import", "--offer-old", file.toString());
 
     assertThat(run.exitCode()).isZero();
-    assertThat(run.err()).contains("the node prunes the first of these transactions already");
+    assertThat(run.err()).contains("the import exceeds the node's retention limit");
   }
 
   @Test

@@ -36,7 +36,7 @@ public record SpreadScenario(
 
   /** The fault in the network. */
   public enum Kind {
-    /** Nothing. */
+    /** No fault: every node and link works. */
     SPREAD,
     /** A fifth of the nodes dies unnoticed before the first measured transaction. */
     DEAD,

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * Measures the time of a round for {@code docs/performance.md}. Run this class with {@code java -cp
+ * Measures the time of a round. Run this class with {@code java -cp
  * core/target/classes:core/target/test-classes}.
  */
 final class SketchBench {

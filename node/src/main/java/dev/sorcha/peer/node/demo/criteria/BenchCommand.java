@@ -15,10 +15,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     description = {
-      "Measure the success criteria SC-001 to SC-006 on this machine and print PASS or FAIL.",
+      "Check six targets for discovery, latency, traffic and memory on this machine.",
       "",
-      "Runs a network of real nodes in this process, on loopback, with mutual TLS and separate"
-          + " data. Takes about a minute, and removes its data at the end.",
+      "The targets are the success criteria SC-001 to SC-006 of Sorcha's first specification, and"
+          + " each is reported as PASS or FAIL. Runs a network of real nodes in this process, on"
+          + " loopback, with mutual TLS and separate data. Takes about a minute, and removes its"
+          + " data at the end.",
       ""
     },
     footer = {
