@@ -24,8 +24,12 @@ final class CustodyIT {
     return JsonMapper.shared().readTree(answer.substring("200 ".length()));
   }
 
+  private static NodeStatus status(TestNode node) {
+    return node.peer().status().orTimeout(30, TimeUnit.SECONDS).join();
+  }
+
   private static NodeStatus.Queue queue(TestNode node) {
-    return node.peer().status().orTimeout(30, TimeUnit.SECONDS).join().queue();
+    return status(node).queue();
   }
 
   private static byte[] bytes(String text) {
@@ -40,6 +44,9 @@ final class CustodyIT {
             .with((_, settings) -> settings.outbox = OutboxConfig.DEFAULT.withMaxEntries(20))
             .start()) {
       TestNode origin = network.node(0);
+      // A node waits only for missing peers that it has verified.
+      network.await(
+          () -> status(origin).peers().stream().filter(NodeStatus.PeerView::tried).count() == 2);
       network.kill(2);
 
       // Three times the limit of the outbox.
