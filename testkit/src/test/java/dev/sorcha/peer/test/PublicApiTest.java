@@ -24,6 +24,7 @@ final class PublicApiTest {
   private static final String TYPES =
       """
       client.Delivery
+      client.Gap
       client.NamedSubscriber
       client.PeerClient
       client.PeerClient$Builder
@@ -59,6 +60,7 @@ final class PublicApiTest {
       node.embed.Delivery
       node.embed.EmbeddedNode
       node.embed.EmbeddedNode$Builder
+      node.embed.Gap
       node.embed.NodeException
       node.embed.NodeException$CursorAhead
       node.embed.NodeException$CursorTooOld
