@@ -152,14 +152,30 @@ public final class NodeProcess implements AutoCloseable {
                 "-Xmx256m",
                 "--enable-native-access=ALL-UNNAMED"));
     command.addAll(program.jvmOptions());
-    command.addAll(
+    command.addAll(List.of("-cp", program.classPath(), program.mainClass()));
+    return start(last, command, environment, dataDir, options);
+  }
+
+  /**
+   * Starts {@code run} through the launcher, with the packaged jars, and waits until it is ready.
+   */
+  static NodeProcess launch(Map<String, String> environment, Path dataDir, String... options)
+      throws IOException {
+    List<String> launcher =
         List.of(
-            "-cp",
-            program.classPath(),
-            program.mainClass(),
-            "run",
-            "--data-dir",
-            dataDir.toString()));
+            "env", "SORCHA_PEER_BUILD=never", Checkout.root().resolve("sorcha-peer").toString());
+    return start(line -> line.startsWith("ready"), launcher, environment, dataDir, options);
+  }
+
+  private static NodeProcess start(
+      Predicate<String> last,
+      List<String> program,
+      Map<String, String> environment,
+      Path dataDir,
+      String... options)
+      throws IOException {
+    List<String> command = new ArrayList<>(program);
+    command.addAll(List.of("run", "--data-dir", dataDir.toString()));
     List<String> given = Arrays.asList(options);
     DEFAULTS.forEach(
         (option, value) -> {
