@@ -86,6 +86,7 @@
     <version.error-prone>2.50.0</version.error-prone>
     <version.google-java-format>1.31.0</version.google-java-format>
     <version.grpc>1.85.1</version.grpc>
+    <version.commons-compress>1.28.0</version.commons-compress>
     <version.gson>2.15.0</version.gson>
     <version.jackson>3.3.0</version.jackson>
     <version.jacoco>0.8.16</version.jacoco>
@@ -258,6 +259,19 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${version.picocli}</version>
+      </dependency>
+      <!-- Backups as tar archives. -->
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${version.commons-compress}</version>
+        <exclusions>
+          <!-- Only its other formats use the codecs. -->
+          <exclusion>
+            <groupId>commons-codec</groupId>
+            <artifactId>commons-codec</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- Single keys and the size of a terminal, on every system, without calling stty: the demo's keys. -->
       <dependency>

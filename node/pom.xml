@@ -155,6 +155,12 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <!-- Only the commands backup and restore need it, so applications that embed the node do not get it. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The demo's keys -->
     <dependency>
       <groupId>org.jline</groupId>

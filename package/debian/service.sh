@@ -2,11 +2,18 @@
 # Sourced by the launcher: finds the service's node for commands that name no other.
 
 find_service() {
-  case ${1:-} in
-    run | restore) return ;;
-  esac
+  [ "${1:-}" != run ] || return 0
+  # Tells 'restore' for which folder to recommend systemctl.
+  export SORCHA_PEER_SERVICE_DIR=/var/lib/sorcha-peer
   [ -z "${SORCHA_PEER_DATA_DIR:-}" ] && [ ! -e peer-data ] || return 0
-  for folder in /var/lib/sorcha-peer /run/sorcha-peer; do
+  if [ "${1:-}" = restore ]; then
+    # Root may have moved the folder away to make room.
+    if [ -w "$SORCHA_PEER_SERVICE_DIR" ] || [ -w "${SORCHA_PEER_SERVICE_DIR%/*}" ]; then
+      export SORCHA_PEER_DATA_DIR="$SORCHA_PEER_SERVICE_DIR"
+    fi
+    return
+  fi
+  for folder in "$SORCHA_PEER_SERVICE_DIR" /run/sorcha-peer; do
     # Root and the service's user may open the first, members of its group the second.
     if [ -r "$folder" ]; then
       export SORCHA_PEER_DATA_DIR="$folder"

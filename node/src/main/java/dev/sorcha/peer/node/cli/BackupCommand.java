@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.cli;
 import dev.sorcha.peer.node.store.Backup;
 import dev.sorcha.peer.node.store.BackupManifest;
 import dev.sorcha.peer.node.store.StoreException;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -49,7 +48,9 @@ final class BackupCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "TARGET",
-      description = "Folder to create; an existing one must be empty.")
+      description =
+          "Folder to create, which may exist if it is empty; a file that ends in .tar, .tar.gz or"
+              + " .tgz; or - for a tar archive on standard output.")
   private Path target = Path.of("");
 
   BackupCommand(Console console) {
@@ -58,45 +59,48 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed {
+    boolean isStream = target.toString().equals(StandardStreams.NAME);
+    if (isStream && StandardStreams.writesTerminal(console)) {
+      throw new CommandFailed(
+          ExitCode.USAGE,
+          "a backup contains private keys and is not written to a terminal; redirect it to a file"
+              + " or a pipe, and leave out the option -t of kubectl, podman or ssh");
+    }
+    Path queue = queueFile != null ? queueFile : QueueLocation.of(dataDir);
     try {
-      BackupManifest manifest = Backup.write(dataDir, queue(), target);
-      say(console, output, "backed up", target, manifest);
+      if (isStream) {
+        BackupManifest manifest =
+            Backup.writeArchive(dataDir, queue, StandardStreams.output(console));
+        console.err().println(summary(output, "backed up", target, manifest));
+      } else {
+        console.print(summary(output, "backed up", target, writeFiles(queue)));
+      }
       return ExitCode.OK;
     } catch (StoreException refused) {
       throw new CommandFailed(ExitCode.FAILED, String.valueOf(refused.getMessage()));
     }
   }
 
-  private Path queue() {
-    if (queueFile != null) {
-      return queueFile;
-    }
-    Path here = dataDir.resolve("tx_queue.db");
-    try {
-      String running =
-          Json.parse(Files.readAllBytes(dataDir.resolve("node.json")))
-              .path("queueFile")
-              .asString("");
-      return running.isEmpty() ? here : Path.of(running);
-    } catch (IOException | IllegalArgumentException notRunning) {
-      return here;
-    }
+  private BackupManifest writeFiles(Path queue) throws StoreException {
+    String name = target.toString();
+    boolean compressed = name.endsWith(".tar.gz") || name.endsWith(".tgz");
+    return (compressed || name.endsWith(".tar")) && !Files.isDirectory(target)
+        ? Backup.writeArchive(dataDir, queue, target, compressed)
+        : Backup.write(dataDir, queue, target);
   }
 
-  /** Prints what was copied, for backup and restore. */
-  static void say(
-      Console console, Output output, String done, Path target, BackupManifest manifest) {
-    console.print(
-        output.isJson()
-            ? Json.line(
-                Map.of(
-                    "schema", "backup-done/v1",
-                    "done", done,
-                    "target", target.toString(),
-                    "transactions", manifest.transactions(),
-                    "queued", manifest.queued(),
-                    "files", manifest.files().stream().map(BackupManifest.Entry::name).toList()))
-            : "%s  %s  %d transactions, %d of them waiting for peers"
-                .formatted(done, target, manifest.transactions(), manifest.queued()));
+  /** Describes what was copied, for backup and restore. */
+  static Object summary(Output output, String done, Path target, BackupManifest manifest) {
+    return output.isJson()
+        ? Json.line(
+            Map.of(
+                "schema", "backup-done/v1",
+                "done", done,
+                "target", target.toString(),
+                "transactions", manifest.transactions(),
+                "queued", manifest.queued(),
+                "files", manifest.files().stream().map(BackupManifest.Entry::name).toList()))
+        : "%s  %s  %d transactions, %d of them waiting for peers"
+            .formatted(done, target, manifest.transactions(), manifest.queued());
   }
 }

@@ -196,9 +196,11 @@ final class ExportFile {
                       + damage.id().map(Object::toString).orElse("?")
                       + " is left out: the node cannot read all of it");
           case Part.End end -> {
-            target.write(() -> file.end(end.through(), end.gone()));
+            // A file never covers less than before, or the next run would repeat transactions.
+            long through = Math.max(end.through(), begun.map(Begun::through).orElse(0L));
+            target.write(() -> file.end(through, end.gone()));
             target.end();
-            return new Part.End(end.through(), file.count(), end.gone());
+            return new Part.End(through, file.count(), end.gone());
           }
           case Part.Cut _ -> throw incomplete("it may have stopped");
         }

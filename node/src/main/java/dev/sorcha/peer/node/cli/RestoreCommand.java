@@ -25,6 +25,9 @@ import picocli.CommandLine.Parameters;
             + " ones, so applications keep their cursors.")
 final class RestoreCommand implements Callable<Integer> {
 
+  /** The launcher of the Debian package sets this to the data folder of the service. */
+  private static final String SERVICE_FOLDER = "SORCHA_PEER_SERVICE_DIR";
+
   private final Console console;
 
   @Option(
@@ -45,7 +48,9 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private Output output = new Output();
 
-  @Parameters(paramLabel = "BACKUP", description = "Folder written by 'sorcha-peer backup'.")
+  @Parameters(
+      paramLabel = "BACKUP",
+      description = "Folder or tar archive written by 'sorcha-peer backup'; - for standard input.")
   private Path backup = Path.of("");
 
   RestoreCommand(Console console) {
@@ -54,18 +59,33 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed {
+    boolean isStream = backup.toString().equals(StandardStreams.NAME);
+    if (isStream && StandardStreams.readsTerminal(console)) {
+      throw new CommandFailed(
+          ExitCode.USAGE, "standard input is a terminal; redirect it from the file of a backup");
+    }
     try {
       Path queue = Objects.requireNonNullElse(queueFile, dataDir.resolve("tx_queue.db"));
-      BackupManifest manifest = Restore.into(backup, dataDir, queue);
-      BackupCommand.say(console, output, "restored", dataDir, manifest);
+      BackupManifest manifest =
+          isStream
+              ? Restore.fromArchive(console.in(), "standard input", dataDir, queue)
+              : Restore.into(backup, dataDir, queue);
+      console.print(BackupCommand.summary(output, "restored", dataDir, manifest));
       console.say(
-          "start it with 'sorcha-peer run --data-dir "
-              + Advice.word(dataDir)
-              + "'. Never start the old node again: two nodes with one key lose"
+          "start it with "
+              + startCommand()
+              + ". Never start the old node again: two nodes with one key lose"
               + " transactions");
       return ExitCode.OK;
     } catch (StoreException refused) {
       throw new CommandFailed(ExitCode.FAILED, String.valueOf(refused.getMessage()));
     }
+  }
+
+  private String startCommand() {
+    String service = console.environment().getOrDefault(SERVICE_FOLDER, "");
+    return !service.isEmpty() && dataDir.toAbsolutePath().normalize().equals(Path.of(service))
+        ? "'systemctl start sorcha-peer'"
+        : "'sorcha-peer run --data-dir " + Advice.word(dataDir) + "'";
   }
 }

@@ -1,71 +1,139 @@
 package dev.sorcha.peer.node.store;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a node with its identity, running or stopped. A backup is a folder with mode 0700, of
- * files with mode 0600.
+ * Copies a node with its identity, running or stopped, into a folder or a tar archive.
  *
- * <p>Each database is copied as of one moment, in one transaction ({@code VACUUM INTO}); the node
- * continues. The files of the log and of large bodies follow: they have everything that the
- * database refers to.
+ * <p>Whatever refers to other data is copied before that data: first the small files, then the
+ * queue file, the log and the large bodies. Each database is copied as of one moment ({@code VACUUM
+ * INTO}) while the node continues.
  *
  * <p>Any user who may read the node's folder may back it up. The key never passes over the API,
  * because applications have its token.
  */
 public final class Backup {
 
-  private final Path target;
-  private final Path queue;
-  private final List<Path> written = new ArrayList<>();
+  private static final byte[] SQLITE_HEADER = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
 
-  private Backup(Path target) {
-    this.target = target;
-    this.queue = target.resolve(SqliteStore.QUEUE_FILE);
+  private final Path dataDir;
+  private final Path queueFile;
+
+  /** Writes the backup to its destination. */
+  @FunctionalInterface
+  private interface Output {
+    BackupManifest write(Backup backup, Map<String, Path> files)
+        throws IOException, SQLException, StoreException;
+  }
+
+  private Backup(Path dataDir, Path queueFile) {
+    this.dataDir = dataDir;
+    this.queueFile = queueFile;
   }
 
   /**
-   * Writes a backup.
+   * Writes a backup as a folder.
    *
    * @param queueFile the database of transactions, wherever it is
    * @param target the new folder; it must not exist, or be empty
-   * @throws StoreException if the backup fails, with the reason; an unfinished one has no manifest
+   * @throws StoreException if the backup fails, with the reason; the folder is empty again then
    */
   public static BackupManifest write(Path dataDir, Path queueFile, Path target)
       throws StoreException {
+    return run(
+        dataDir,
+        queueFile,
+        "the backup " + target,
+        (backup, files) -> {
+          requireEmpty(target);
+          DiskFiles.createFolder("folder", target);
+          try {
+            return backup.copy(files, target, new BackupWriter.Folder(target));
+          } catch (IOException | SQLException | StoreException e) {
+            for (Path written : contents(target)) {
+              BackupScratch.deleteTree(written);
+            }
+            throw e;
+          }
+        });
+  }
+
+  /**
+   * Writes a backup as a tar file with mode 0600. The file appears only when it is complete.
+   *
+   * @param target the new file; it must not exist
+   * @param compressed whether to compress the archive with gzip
+   */
+  public static BackupManifest writeArchive(
+      Path dataDir, Path queueFile, Path target, boolean compressed) throws StoreException {
+    return run(
+        dataDir,
+        queueFile,
+        "the backup " + target,
+        (backup, files) -> {
+          if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new StoreException(target + " already exists; choose another, or move it away");
+          }
+          Path folder = DiskFiles.folderOf(target);
+          DiskFiles.createFolder("folder", folder);
+          try (BackupScratch drafts = BackupScratch.in(folder)) {
+            Path draft = DiskFiles.create(drafts.empty().resolve("archive"));
+            BackupManifest manifest;
+            try (OutputStream file = Files.newOutputStream(draft, StandardOpenOption.WRITE);
+                OutputStream out = compressed ? new GZIPOutputStream(file, 1 << 16) : file) {
+              manifest = backup.copy(files, folder, TarBackup.writer(out));
+            }
+            DiskFiles.force(draft);
+            DiskFiles.rename(draft, target);
+            return manifest;
+          }
+        });
+  }
+
+  /**
+   * Writes a backup as a tar archive to a stream, which stays open. After a failure the archive has
+   * no manifest, so a restore refuses it.
+   */
+  public static BackupManifest writeArchive(Path dataDir, Path queueFile, OutputStream out)
+      throws StoreException {
+    return run(
+        dataDir,
+        queueFile,
+        "the backup",
+        (backup, files) -> backup.copy(files, dataDir, TarBackup.writer(out)));
+  }
+
+  private static BackupManifest run(Path dataDir, Path queueFile, String subject, Output output)
+      throws StoreException {
     try (LockFile _ = lockUnlessRunning(dataDir)) {
-      requireFile(queueFile);
-      // A node with a certificate of its own company has neither file.
-      if (Files.exists(dataDir.resolve("node.key")) || Files.exists(dataDir.resolve("node.crt"))) {
-        requireFile(dataDir.resolve("node.key"));
-        requireFile(dataDir.resolve("node.crt"));
-      }
+      requireNode(dataDir, queueFile);
       SqliteLibrary.load(dataDir);
-      requireEmpty(target);
-      DiskFiles.createFolder("folder", target);
-      Backup backup = new Backup(target);
-      backup.copyQueue(queueFile);
-      backup.copyRest(dataDir);
-      return backup.finish(queueFile);
+      LogBackup.requireRoom(queueFile);
+      return output.write(new Backup(dataDir, queueFile), BackupContents.list(dataDir, queueFile));
+    } catch (AccessDeniedException e) {
+      throw new StoreException(
+          subject, "cannot be written", e, "run as a user who may read the node and write there");
     } catch (IOException e) {
       throw new StoreException(
-          "the backup " + target,
-          "cannot be written",
-          e,
-          "free disk space, or choose another folder");
+          subject, "cannot be written", e, "free disk space, or choose another destination");
     } catch (SQLException e) {
-      throw StoreException.unreadable(target.resolve(SqliteStore.QUEUE_FILE), e);
+      throw StoreException.unreadable(queueFile, e);
     }
   }
 
@@ -84,6 +152,21 @@ public final class Backup {
     }
   }
 
+  private static void requireNode(Path dataDir, Path queueFile) throws StoreException {
+    DataDirectory.requireRestored(dataDir);
+    requireFile(queueFile);
+    // A node with a certificate of its own company has neither file.
+    if (Files.exists(dataDir.resolve("node.key")) || Files.exists(dataDir.resolve("node.crt"))) {
+      requireFile(dataDir.resolve("node.key"));
+      requireFile(dataDir.resolve("node.crt"));
+    }
+    if (Upgrade.isUnfinished(queueFile)) {
+      throw new StoreException(
+          "the node is taking over the transactions of an older version; its log says when that is"
+              + " done: back it up then");
+    }
+  }
+
   private static void requireFile(Path file) throws StoreException {
     if (!Files.isRegularFile(file)) {
       throw new StoreException(
@@ -98,158 +181,96 @@ public final class Backup {
     if (Files.exists(folder) && !Files.isDirectory(folder)) {
       throw new StoreException(folder + " is a file (expected: no such folder, or an empty one)");
     }
-    // The root of a file system contains the folder lost+found.
-    List<Path> inTheWay = DiskFiles.list(folder, "(?s)(?!lost\\+found$).*");
+    List<Path> inTheWay = contents(folder);
     if (!inTheWay.isEmpty()) {
       String first = inTheWay.getFirst().getFileName() + " is in it";
       throw new StoreException(folder, "is not empty", first, "choose another, or move that away");
     }
   }
 
-  private void copyQueue(Path from) throws StoreException, IOException {
-    if (Upgrade.isUnfinished(from)) {
-      throw new StoreException(
-          "the node is taking over the transactions of an older version; its log says when that is"
-              + " done: back it up then");
-    }
-    Path log = TransactionLog.folderOf(from);
-    Path large = LargeFiles.folderOf(from);
-    int files =
-        DiskFiles.list(log, Segment.NAME).size() + DiskFiles.list(large, LargeFiles.NAME).size();
-    if (files > BackupManifest.MOST_FILES) {
-      String most = "expected: at most " + BackupManifest.MOST_FILES;
-      throw new StoreException(
-          "the transactions take", files + " files", most, "stop the node and copy its folder");
-    }
-    // First, because an older node moves its contents into the database.
-    if (Files.exists(Upgrade.tailOf(from))) {
-      written.add(DiskFiles.copy(Upgrade.tailOf(from), Upgrade.tailOf(queue)));
-    }
-    copyDatabase(from, queue);
-    copyAll(DiskFiles.list(log, Segment.NAME), TransactionLog.folderOf(queue));
-    // Last, because the log refers to them.
-    copyAll(DiskFiles.list(large, LargeFiles.NAME), LargeFiles.folderOf(queue));
+  /** Lists a folder without {@code lost+found}, which the root of a file system has. */
+  static List<Path> contents(Path folder) throws IOException {
+    return DiskFiles.list(folder, "(?s)(?!lost\\+found$).*");
   }
 
-  private void copyAll(List<Path> files, Path to) throws StoreException, IOException {
-    DiskFiles.createFolder("folder", to);
-    for (Path file : files) {
-      try {
-        written.add(DiskFiles.copy(file, to.resolve(file.getFileName())));
-      } catch (NoSuchFileException pruned) {
-        // The node has pruned its transactions.
+  private BackupManifest copy(Map<String, Path> files, Path scratchIn, BackupWriter.Target target)
+      throws IOException, SQLException, StoreException {
+    BackupWriter writer = new BackupWriter(target);
+    try (BackupScratch scratch = BackupScratch.in(scratchIn)) {
+      for (Map.Entry<String, Path> file : files.entrySet()) {
+        copyFile(file.getKey(), file.getValue(), scratch, writer);
       }
+      Path queue = snapshot(queueFile, scratch);
+      writer.add(SqliteStore.QUEUE_FILE, queue);
+      long queued;
+      long transactions = 0;
+      @Nullable Horizon horizon = null;
+      try (Connection copy = Database.connect(queue, true)) {
+        Database.requireIntact(copy, queueFile, "check the disk");
+        queued = Sql.number(copy, "SELECT count(*) FROM transaction_queue");
+        if (Upgrade.isOld(copy)) {
+          transactions = Sql.number(copy, "SELECT count(*) FROM transactions");
+        } else {
+          horizon = new Horizon(LogState.read(copy).marks());
+        }
+      }
+      if (horizon == null) {
+        LogBackup.copyLargeBodies(queueFile, writer);
+      } else {
+        transactions = new LogBackup(queueFile, horizon, scratch, writer).copy();
+      }
+      return writer.finish(transactions, queued);
     }
-    DiskFiles.force(to);
   }
 
-  private void copyDatabase(Path from, Path to) throws StoreException, IOException {
-    try (Connection source = Database.connect(from, true)) {
-      Sql.update(source, "VACUUM INTO ?", DiskFiles.create(to).toAbsolutePath().toString());
+  private void copyFile(String name, Path file, BackupScratch scratch, BackupWriter writer)
+      throws IOException, StoreException {
+    try {
+      boolean isPeers = name.equals(SqliteStore.PEERS_FILE);
+      Path source = file;
+      try {
+        source = isPeers || isDatabase(file) ? snapshot(file, scratch) : file;
+      } catch (StoreException unreadable) {
+        // A restore would refuse damaged peers. The node replaces other damaged databases.
+        if (isPeers || !Database.isDamage(unreadable.getCause())) {
+          throw unreadable;
+        }
+      }
+      writer.add(name, source);
+    } catch (NoSuchFileException changed) {
+      throw new StoreException(
+          "%s in %s changed during the backup; back the node up again".formatted(name, dataDir),
+          changed);
+    }
+  }
+
+  private static boolean isDatabase(Path file) throws IOException {
+    if (!file.toString().endsWith(".db")) {
+      return false;
+    }
+    // Closing a database file would drop the locks of a node in this process, so one that is in
+    // use is recognized by its journal.
+    if (Files.exists(DiskFiles.beside(file, "-wal"))) {
+      return true;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return Arrays.equals(in.readNBytes(SQLITE_HEADER.length), SQLITE_HEADER);
+    }
+  }
+
+  /** Returns a consistent copy of a database, which lasts until the scratch folder is reused. */
+  private static Path snapshot(Path database, BackupScratch scratch)
+      throws StoreException, IOException {
+    Path copy = DiskFiles.create(scratch.empty().resolve("snapshot.db"));
+    try (Connection source = Database.connect(database, true)) {
+      Sql.update(source, "VACUUM INTO ?", copy.toAbsolutePath().toString());
     } catch (SQLException e) {
       String remedy =
           Database.isDamage(e)
               ? "start the node again: it then saves all intact transactions"
               : "check the disk, and run as the node's user";
-      throw new StoreException(from, "cannot be copied", e, remedy);
+      throw new StoreException(database, "cannot be copied", e, remedy);
     }
-    DiskFiles.force(to);
-    written.add(to);
-  }
-
-  /** Copies peers, identity, and the membership in a private network with the authority's key. */
-  private void copyRest(Path dataDir) throws StoreException, IOException {
-    if (Files.exists(dataDir.resolve(SqliteStore.PEERS_FILE))) {
-      copyDatabase(dataDir.resolve(SqliteStore.PEERS_FILE), target.resolve(SqliteStore.PEERS_FILE));
-    }
-    // The network's folder comes first: a prepared key in it also fits an older node.key.
-    List<String> names = new ArrayList<>();
-    Path network = dataDir.resolve(BackupManifest.NETWORK);
-    try (Stream<Path> files =
-        Files.isDirectory(network) ? Files.walk(network, 2) : Stream.empty()) {
-      files
-          .filter(Files::isRegularFile)
-          .map(file -> BackupManifest.name(dataDir, file))
-          .filter(BackupManifest::isOfNetwork)
-          .sorted()
-          .forEach(names::add);
-    }
-    BackupManifest.SECRETS.stream()
-        .filter(it -> Files.exists(dataDir.resolve(it)))
-        .forEach(names::add);
-    for (String name : names) {
-      Path copy = target.resolve(name);
-      DiskFiles.createFolder("folder", DiskFiles.folderOf(copy));
-      try {
-        written.add(DiskFiles.copy(dataDir.resolve(name), copy));
-      } catch (NoSuchFileException changed) {
-        throw new StoreException(
-            dataDir.resolve(name) + " changed during the backup; back the node up again", changed);
-      }
-      DiskFiles.force(DiskFiles.folderOf(copy));
-    }
-  }
-
-  /** Checks the copy, and writes its manifest. */
-  private BackupManifest finish(Path original) throws StoreException, IOException, SQLException {
-    long transactions;
-    long queued;
-    try (Connection copy = Database.connect(queue, true)) {
-      Database.requireIntact(copy, queue, "check the disk");
-      queued = Sql.number(copy, "SELECT count(*) FROM transaction_queue");
-      transactions =
-          Upgrade.isOld(copy)
-              ? Sql.number(copy, "SELECT count(*) FROM transactions")
-              : completeLog(new Horizon(LogState.read(copy).marks()), original);
-    }
-    List<BackupManifest.Entry> entries = new ArrayList<>();
-    for (Path file : written) {
-      entries.add(BackupManifest.Entry.of(BackupManifest.name(target, file), file));
-    }
-    BackupManifest manifest =
-        new BackupManifest(System.currentTimeMillis(), transactions, queued, entries);
-    Path draft = DiskFiles.create(target.resolve(BackupManifest.FILE + ".new"));
-    DiskFiles.force(Files.write(draft, manifest.toJson(), StandardOpenOption.WRITE));
-    DiskFiles.force(target);
-    DiskFiles.rename(draft, target.resolve(BackupManifest.FILE));
-    return manifest;
-  }
-
-  /**
-   * Counts the transactions of a copy, whose last segment it completes.
-   *
-   * @throws StoreException if the bytes of a large transaction are missing
-   */
-  private long completeLog(Horizon horizon, Path original)
-      throws StoreException, IOException, SQLException {
-    Set<Long> files = LargeFiles.of(queue).present();
-    long count = 0;
-    Path folder = TransactionLog.folderOf(queue);
-    try (TransactionLog log =
-        TransactionLog.open(folder, Long.MAX_VALUE, horizon, Segment.Disk.REAL)) {
-      for (LogCursor at = log.reads().after(0); at.next(); ) {
-        SegmentEntry entry = at.entry();
-        count += horizon.hasId(entry) && !entry.is(LogRecord.RETURNED) ? 1 : 0;
-        if (entry.is(LogRecord.LARGE)
-            && horizon.hasBody(entry)
-            && at.read().filter(it -> !files.contains(it.stage())).isPresent()) {
-          requirePruned(entry, original);
-        }
-      }
-      log.complete();
-    }
-    return count;
-  }
-
-  /** A running node may prune large transactions during the copy. */
-  private static void requirePruned(SegmentEntry missing, Path original)
-      throws SQLException, StoreException {
-    try (Connection source = Database.connect(original, true)) {
-      if (LogState.read(source).marks().hasBody(missing)) {
-        throw new StoreException(
-            "the bytes of transaction %s are missing in %s; check the disk"
-                .formatted(missing.id(), LargeFiles.folderOf(original)));
-      }
-    }
+    return copy;
   }
 }

@@ -1,27 +1,30 @@
 package dev.sorcha.peer.node.store;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The contents of a backup, in its file {@value #FILE}. That file is written last: a folder without
- * it is an unfinished backup.
+ * The contents of a backup, in its file {@value #FILE}. That file is written last: a backup without
+ * it is unfinished.
  *
  * @param madeAtMillis Unix milliseconds, for display
  * @param transactions number of transactions in the queue file; {@code queued} of them wait for
@@ -32,28 +35,32 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
   /** Name of the manifest in the folder of a backup. */
   public static final String FILE = "backup.json";
 
-  /** Folder with the membership in a private network. */
-  static final String NETWORK = "network";
-
-  /** The key, the certificate and the token of a node. */
-  static final List<String> SECRETS = List.of("node.crt", "node.key", "api.token");
-
-  /** Drafts end in {@code .new}. No part of a name begins with a dot, so none leaves the folder. */
-  private static final Pattern OF_NETWORK =
-      Pattern.compile(NETWORK + "(/next)?/(?!.*\\.new$)[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
-
-  /** The queue file, files of the log and of large bodies, and the append log of older versions. */
-  private static final Pattern OF_QUEUE =
-      Pattern.compile("tx_queue\\.db(|\\.log/[0-9]{19}\\.log|\\.large/[0-9]{1,18}|\\.tail)");
-
-  /** Version 1 has all transactions in the queue file. */
-  private static final List<String> SCHEMAS = List.of("backup/v1", "backup/v2");
+  /** Version 1 has all transactions in the queue file. Before version 3 the names were fixed. */
+  private static final List<String> SCHEMAS = List.of("backup/v1", "backup/v2", "backup/v3");
 
   /** Most files of the log and of large bodies. A command holds their manifest in its heap. */
   static final int MOST_FILES = 100_000;
 
-  /** An entry takes less than 160 bytes. */
-  private static final int MOST_BYTES = 200 * MOST_FILES;
+  /** The limit for all files together. */
+  static final int MAX_ENTRIES = MOST_FILES + 20_000;
+
+  /** An entry of the log or of a large body takes less than 160 bytes. */
+  private static final int MAX_BYTES = 200 * MAX_ENTRIES;
+
+  /** An entry has eight tokens. Both limits keep a hostile manifest from filling the heap. */
+  private static final JsonMapper LIMITED =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxDocumentLength(MAX_BYTES)
+                          .maxTokenCount(9L * MAX_ENTRIES)
+                          .maxStringLength(1 << 16)
+                          .build())
+                  .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+                  .build())
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
 
   /**
    * One file of the backup.
@@ -64,7 +71,32 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
   public record Entry(String name, long bytes, String sha256) {
 
     static Entry of(String name, Path file) throws IOException {
-      return new Entry(name, Files.size(file), digest(file));
+      try (InputStream in = Files.newInputStream(file)) {
+        return copy(name, in, Long.MAX_VALUE, OutputStream.nullOutputStream());
+      }
+    }
+
+    /** Copies up to {@code limit} bytes, and describes those that were there. */
+    static Entry copy(String name, InputStream in, long limit, OutputStream out)
+        throws IOException {
+      MessageDigest hash;
+      try {
+        hash = MessageDigest.getInstance("SHA-256");
+      } catch (NoSuchAlgorithmException noJdk) {
+        throw new IllegalStateException(noJdk);
+      }
+      byte[] buffer = new byte[1 << 16];
+      long copied = 0;
+      while (copied < limit) {
+        int count = in.read(buffer, 0, (int) Math.min(buffer.length, limit - copied));
+        if (count < 0) {
+          break;
+        }
+        hash.update(buffer, 0, count);
+        out.write(buffer, 0, count);
+        copied += count;
+      }
+      return new Entry(name, copied, HexFormat.of().formatHex(hash.digest()));
     }
   }
 
@@ -72,37 +104,20 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
     files = List.copyOf(files);
   }
 
-  /** The name of a file in this folder, the same on every system. */
-  static String name(Path folder, Path file) {
-    return folder.relativize(file).toString().replace(File.separatorChar, '/');
-  }
-
-  /** Whether a file with this name belongs to the membership in a private network. */
-  static boolean isOfNetwork(String name) {
-    return OF_NETWORK.matcher(name).matches();
-  }
-
-  /**
-   * The place of a file in a node. A restore writes no other files.
-   *
-   * @throws StoreException if no node has a file of this name
-   */
-  static Path placeOf(String name, Path dataDir, Path queueFile) throws StoreException {
-    if (OF_QUEUE.matcher(name).matches()) {
-      return DiskFiles.beside(queueFile, name.substring(SqliteStore.QUEUE_FILE.length()));
+  /** Refuses more files than a manifest can list. */
+  static void requireRoomFor(int files) throws StoreException {
+    if (files > MAX_ENTRIES) {
+      throw new StoreException(
+          "a backup holds at most %d files; stop the node and copy its folder instead"
+              .formatted(MAX_ENTRIES));
     }
-    if (SECRETS.contains(name) || name.equals(SqliteStore.PEERS_FILE) || isOfNetwork(name)) {
-      return dataDir.resolve(name);
-    }
-    throw new StoreException(
-        dataDir.resolve(FILE) + " names '" + name + "', which no node has; take another backup");
   }
 
   boolean has(String name) {
     return files.stream().anyMatch(entry -> entry.name().equals(name));
   }
 
-  byte[] toJson() {
+  byte[] toJson() throws StoreException {
     ObjectNode json = JsonMapper.shared().createObjectNode();
     json.put("schema", SCHEMAS.getLast());
     json.put("madeAt", madeAtMillis);
@@ -115,7 +130,12 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
           .put("bytes", entry.bytes())
           .put("sha256", entry.sha256());
     }
-    return JsonMapper.shared().writeValueAsBytes(json);
+    byte[] bytes = JsonMapper.shared().writeValueAsBytes(json);
+    if (bytes.length > MAX_BYTES) {
+      throw new StoreException(
+          "the list of files is too long for a backup; move other files out of the node's folder");
+    }
+    return bytes;
   }
 
   /**
@@ -126,56 +146,79 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
   static BackupManifest read(Path backup) throws StoreException {
     Path file = backup.resolve(FILE);
     try (InputStream in = Files.newInputStream(file)) {
-      return parse(JsonMapper.shared().readTree(in.readNBytes(MOST_BYTES)), backup, file);
+      return read(in, file.toString());
     } catch (IOException missing) {
       throw new StoreException(
           backup,
           "is no finished backup",
           FILE + " cannot be read",
-          "name the folder that 'sorcha-peer backup' wrote");
-    } catch (JacksonException damaged) {
-      throw new StoreException(file + " is damaged; take another backup", damaged);
+          "name the folder or file that 'sorcha-peer backup' wrote");
     }
   }
 
-  private static BackupManifest parse(JsonNode json, Path backup, Path file) throws StoreException {
-    String schema = json.path("schema").asString("");
-    if (!SCHEMAS.contains(schema)) {
-      String expected = "expected: " + String.join(" or ", SCHEMAS);
-      throw new StoreException(
-          file, "has schema '" + schema + "'", expected, "use the program that wrote it");
-    }
+  /**
+   * Reads a manifest from a stream, which stays open.
+   *
+   * @param file the name of the manifest in messages
+   */
+  static BackupManifest read(InputStream in, String file) throws StoreException, IOException {
+    ObjectNode head = LIMITED.createObjectNode();
     List<Entry> entries = new ArrayList<>();
-    for (JsonNode entry : json.path("files")) {
-      String name = entry.path("name").asString("");
-      placeOf(name, backup, backup.resolve(SqliteStore.QUEUE_FILE));
-      entries.add(
-          new Entry(name, entry.path("bytes").asLong(-1), entry.path("sha256").asString("")));
+    // The entries are read one by one, because a tree of all of them would be too large.
+    try (JsonParser json = LIMITED.createParser(in)) {
+      json.nextToken();
+      for (String member = json.nextName(); member != null; member = json.nextName()) {
+        if (json.nextToken() == JsonToken.START_ARRAY && member.equals("files")) {
+          while (json.nextToken() == JsonToken.START_OBJECT) {
+            JsonNode entry = LIMITED.readTree(json);
+            entries.add(
+                new Entry(
+                    entry.path("name").asString(""),
+                    entry.path("bytes").asLong(-1),
+                    entry.path("sha256").asString("")));
+          }
+        } else {
+          head.set(member, LIMITED.readTree(json));
+        }
+      }
+    } catch (JacksonException damaged) {
+      if (damaged.getCause() instanceof TarBackup.DamagedException cut) {
+        throw cut;
+      }
+      throw new StoreException(file + " is damaged; take another backup", damaged);
     }
     BackupManifest manifest =
         new BackupManifest(
-            json.path("madeAt").asLong(0),
-            json.path("transactions").asLong(0),
-            json.path("queued").asLong(0),
+            head.path("madeAt").asLong(0),
+            head.path("transactions").asLong(0),
+            head.path("queued").asLong(0),
             entries);
-    if (!manifest.has(SqliteStore.QUEUE_FILE)) {
-      throw new StoreException(
-          file + " names no " + SqliteStore.QUEUE_FILE + "; take another backup");
-    }
-    if (manifest.has("node.key") != manifest.has("node.crt")) {
-      throw new StoreException(
-          file + " names only one of node.key and node.crt; take another backup");
-    }
+    manifest.requireValid(head.path("schema").asString(""), file);
     return manifest;
   }
 
-  private static String digest(Path file) throws IOException {
-    try (DigestInputStream in =
-        new DigestInputStream(Files.newInputStream(file), MessageDigest.getInstance("SHA-256"))) {
-      in.transferTo(OutputStream.nullOutputStream());
-      return HexFormat.of().formatHex(in.getMessageDigest().digest());
-    } catch (NoSuchAlgorithmException noJdk) {
-      throw new IllegalStateException(noJdk);
+  private void requireValid(String schema, String file) throws StoreException {
+    if (!SCHEMAS.contains(schema)) {
+      throw new StoreException(
+          file,
+          "has schema '" + BackupContents.printable(schema) + "'",
+          "expected: " + String.join(" or ", SCHEMAS),
+          "use the program that wrote it");
+    }
+    for (Entry entry : files) {
+      if (!BackupContents.isRestorable(entry.name())) {
+        throw new StoreException(
+            "%s names '%s', which no node has; take another backup"
+                .formatted(file, BackupContents.printable(entry.name())));
+      }
+    }
+    if (!has(SqliteStore.QUEUE_FILE)) {
+      throw new StoreException(
+          file + " names no " + SqliteStore.QUEUE_FILE + "; take another backup");
+    }
+    if (has("node.key") != has("node.crt")) {
+      throw new StoreException(
+          file + " names only one of node.key and node.crt; take another backup");
     }
   }
 }

@@ -32,18 +32,41 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory open(Path directory) throws StoreException {
     String name = "data directory " + directory;
     LocalDisk.create("data directory", directory);
-    if (Files.exists(directory.resolve(Restore.UNFINISHED))) {
-      throw new StoreException(
-          name + " is half restored: the restore was cut off; empty it, and restore again");
-    }
+    requireRestored(directory);
     LockFile lock = LockFile.take(directory.resolve(LOCK), name);
     try {
       Files.delete(Files.createTempFile(directory, ".writable", ""));
       SqliteLibrary.clean(directory);
+      BackupScratch.deleteAbandoned(directory);
       return new DataDirectory(directory, lock);
     } catch (IOException e) {
       lock.close();
       throw LockFile.notWritable(name, e);
+    }
+  }
+
+  /** Refuses a folder whose restore has not finished. */
+  static void requireRestored(Path directory) throws StoreException {
+    if (Files.exists(directory.resolve(Restore.UNFINISHED))) {
+      throw new StoreException(
+          "data directory "
+              + directory
+              + " is half restored: the restore was cut off; empty it, and restore again");
+    }
+  }
+
+  /** Whether a node has run in this folder, or a backup was restored into it. */
+  public static boolean isOne(Path directory) {
+    return Files.exists(directory.resolve(LOCK));
+  }
+
+  /** Whether a process is known to hold the folder. A copy of a running node's folder is free. */
+  public static boolean isHeld(Path directory) {
+    try (LockFile _ = LockFile.take(directory.resolve(LOCK), "data directory " + directory)) {
+      return false;
+    } catch (StoreException refused) {
+      // With a cause, the lock file could not be opened, as on a read-only snapshot.
+      return refused.getCause() == null;
     }
   }
 

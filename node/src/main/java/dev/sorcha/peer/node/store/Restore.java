@@ -1,31 +1,55 @@
 package dev.sorcha.peer.node.store;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * Creates a node's folder from a backup. Everything is checked before the first write, and a node
- * does not start in a folder whose restore was interrupted.
+ * Creates a node's folder from a backup. Files are checked against the manifest while they are
+ * written, and a restore that fails removes them again. If the process is killed instead, a node
+ * does not start in the folder.
  *
- * <p>Sequences continue after a gap of {@value #GAP}. The node may have assigned sequences after
- * the backup; an application that saw one of them would otherwise skip a new transaction.
+ * <p>{@link RestoredHistory} chooses where the sequences continue.
  */
 public final class Restore {
 
   /** A file that exists until the restore is complete. */
   static final String UNFINISHED = "restore.unfinished";
 
-  /** Three years at 10,000 transactions a second; 2^53 has room for 9,000 restores. */
-  static final long GAP = 1_000_000_000_000L;
+  private static final String REMEDY = "take another backup";
 
-  private Restore() {}
+  /** The name of the backup in messages. */
+  private final String backup;
+
+  private final Path dataDir;
+  private final Path queueFile;
+  private final Map<String, BackupManifest.Entry> written = new LinkedHashMap<>();
+
+  /** Writes all files of a backup, and returns its manifest. */
+  @FunctionalInterface
+  private interface Unpacking {
+    BackupManifest run() throws IOException, StoreException;
+  }
+
+  private Restore(String backup, Path dataDir, Path queueFile) {
+    this.backup = backup;
+    this.dataDir = dataDir;
+    this.queueFile = queueFile;
+  }
 
   /**
    * Restores a backup.
    *
+   * @param backup a folder, or a file with a tar archive
    * @param dataDir the new folder; it must not exist, or be empty
    * @param queueFile the new database of transactions; it must not exist
    * @throws StoreException if the backup is damaged, unfinished or from a newer program, or if a
@@ -33,68 +57,141 @@ public final class Restore {
    */
   public static BackupManifest into(Path backup, Path dataDir, Path queueFile)
       throws StoreException {
+    if (Files.exists(backup) && !Files.isDirectory(backup)) {
+      try (InputStream archive = Files.newInputStream(backup)) {
+        return fromArchive(archive, backup.toString(), dataDir, queueFile);
+      } catch (IOException e) {
+        throw new StoreException(backup, "cannot be read", e, "check its permissions and the disk");
+      }
+    }
     BackupManifest manifest = BackupManifest.read(backup);
+    Restore restore = new Restore(backup.toString(), dataDir, queueFile);
+    return restore.run(() -> restore.copyFolder(backup, manifest));
+  }
+
+  /**
+   * Restores a backup from a tar archive, which may be compressed with gzip.
+   *
+   * @param name the name of the stream in messages
+   */
+  public static BackupManifest fromArchive(
+      InputStream archive, String name, Path dataDir, Path queueFile) throws StoreException {
+    Restore restore = new Restore(name, dataDir, queueFile);
+    return restore.run(() -> restore.unpack(archive));
+  }
+
+  private BackupManifest run(Unpacking unpacking) throws StoreException {
     SqliteLibrary.load(dataDir);
-    try {
-      for (BackupManifest.Entry entry : manifest.files()) {
-        requireWhole(backup.resolve(entry.name()), entry);
-      }
-      Backup.requireEmpty(dataDir);
-      if (Files.exists(queueFile)) {
-        throw new StoreException(queueFile + " already exists; move it away");
-      }
-      LocalDisk.create("data directory", dataDir);
-      // Prevents a node from starting here until the end.
-      Files.createFile(dataDir.resolve(UNFINISHED));
-      DiskFiles.force(dataDir);
-      for (BackupManifest.Entry entry : manifest.files()) {
-        Path to = BackupManifest.placeOf(entry.name(), dataDir, queueFile);
-        DiskFiles.createFolder("folder", DiskFiles.folderOf(to));
-        DiskFiles.copy(backup.resolve(entry.name()), to);
-        DiskFiles.force(DiskFiles.folderOf(to));
-      }
-      try (Connection queue = Database.connect(queueFile, false)) {
-        Sql.commit(queue, true, Restore::leaveGap);
-      }
-      DiskFiles.force(DiskFiles.folderOf(queueFile));
-      Files.delete(dataDir.resolve(UNFINISHED));
-      DiskFiles.force(dataDir);
+    try (RestoreTarget target = RestoreTarget.claim(dataDir, queueFile)) {
+      BackupManifest manifest = unpacking.run();
+      requireSame(manifest);
+      requireUsable(SqliteStore.QUEUE_FILE, Schema.QUEUE);
+      requireUsable(SqliteStore.PEERS_FILE, Schema.PEERS);
+      RestoredHistory.begin(dataDir, queueFile);
+      target.commit();
       return manifest;
-    } catch (IOException | SQLException e) {
-      throw new StoreException("the backup " + backup, "cannot be restored", e, "check both disks");
+    } catch (TarBackup.DamagedException e) {
+      throw new StoreException(
+          backup,
+          "is cut off, damaged or not a backup",
+          String.valueOf(e.getMessage()),
+          "copy it again, or " + REMEDY);
+    } catch (IOException | SQLException | InvalidPathException e) {
+      throw new StoreException(
+          "the backup " + backup,
+          "cannot be restored",
+          e,
+          "check both disks and this user's permissions");
     }
   }
 
-  private static void requireWhole(Path file, BackupManifest.Entry entry)
-      throws StoreException, IOException {
-    if (!Files.isRegularFile(file)) {
-      throw new StoreException(file + " is missing; take another backup");
-    }
-    if (!BackupManifest.Entry.of(entry.name(), file).equals(entry)) {
-      throw new StoreException(
-          file + " is damaged: its hash differs from the manifest; take another backup");
-    }
-    boolean isQueue = entry.name().equals(SqliteStore.QUEUE_FILE);
-    if (isQueue || entry.name().equals(SqliteStore.PEERS_FILE)) {
-      try (Connection frozen = Database.connect(file, true)) {
-        (isQueue ? Schema.QUEUE : Schema.PEERS).check(frozen, file);
-        Database.requireIntact(frozen, file, "take another backup");
-      } catch (SQLException e) {
-        throw new StoreException(file, "cannot be read", e, "take another backup");
+  private BackupManifest copyFolder(Path folder, BackupManifest manifest)
+      throws IOException, StoreException {
+    for (BackupManifest.Entry entry : manifest.files()) {
+      Path file = folder.resolve(entry.name());
+      if (Files.isRegularFile(file)) {
+        try (InputStream in = Files.newInputStream(file)) {
+          write(entry.name(), Files.size(file), in);
+        }
       }
     }
+    return manifest;
   }
 
-  private static void leaveGap(Connection queue) throws SQLException {
-    if (Upgrade.isOld(queue)) {
-      Sql.execute(
-          queue,
-          "INSERT INTO sqlite_sequence (name, seq) SELECT 'transactions', 0"
-              + " WHERE NOT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name = 'transactions')");
-      Sql.update(
-          queue, "UPDATE sqlite_sequence SET seq = seq + ? WHERE name = 'transactions'", GAP);
-    } else {
-      Sql.update(queue, "UPDATE retention SET given_through = given_through + ?", GAP);
+  private BackupManifest unpack(InputStream archive) throws IOException, StoreException {
+    TarBackup.Reader tar = new TarBackup.Reader(archive);
+    Optional<BackupManifest> manifest = Optional.empty();
+    for (Optional<TarBackup.Member> next = tar.next(); next.isPresent(); next = tar.next()) {
+      if (next.get().name().equals(BackupManifest.FILE) && manifest.isEmpty()) {
+        manifest = Optional.of(BackupManifest.read(tar, subject(BackupManifest.FILE)));
+      } else {
+        write(next.get().name(), next.get().bytes(), tar);
+      }
+    }
+    return manifest.orElseThrow(
+        () -> new TarBackup.DamagedException("it ends without " + BackupManifest.FILE));
+  }
+
+  private void write(String name, long bytes, InputStream in) throws IOException, StoreException {
+    if (!BackupContents.isRestorable(name)) {
+      throw new StoreException(subject(name) + " is a file that no node has; " + REMEDY);
+    }
+    if (written.containsKey(name)) {
+      throw new StoreException(subject(name) + " is there twice; " + REMEDY);
+    }
+    BackupManifest.requireRoomFor(written.size() + 1);
+    Path file = BackupContents.placeOf(name, dataDir, queueFile);
+    Path folder = DiskFiles.folderOf(file);
+    DiskFiles.createFolder("folder", folder);
+    long free = Files.getFileStore(folder).getUsableSpace();
+    if (bytes > free) {
+      throw new StoreException(
+          "%s has %d bytes, but only %d are free in %s; free disk space, or choose another folder"
+              .formatted(subject(name), bytes, free, folder));
+    }
+    try (OutputStream out =
+        Files.newOutputStream(DiskFiles.create(file), StandardOpenOption.WRITE)) {
+      written.put(name, BackupManifest.Entry.copy(name, in, bytes, out));
+    }
+    DiskFiles.force(file);
+    DiskFiles.force(folder);
+  }
+
+  private String subject(String name) {
+    return BackupContents.printable(name) + " in " + backup;
+  }
+
+  private void requireSame(BackupManifest manifest) throws StoreException {
+    Map<String, BackupManifest.Entry> unlisted = new LinkedHashMap<>(written);
+    for (BackupManifest.Entry expected : manifest.files()) {
+      BackupManifest.Entry found = unlisted.remove(expected.name());
+      if (found == null) {
+        throw new StoreException(subject(expected.name()) + " is missing; " + REMEDY);
+      }
+      if (!found.equals(expected)) {
+        throw new StoreException(
+            subject(expected.name())
+                + " is damaged: its hash differs from the manifest; "
+                + REMEDY);
+      }
+    }
+    if (!unlisted.isEmpty()) {
+      String name = unlisted.keySet().iterator().next();
+      throw new StoreException(subject(name) + " is not in the manifest; " + REMEDY);
+    }
+  }
+
+  private void requireUsable(String name, Schema schema) throws StoreException {
+    if (!written.containsKey(name)) {
+      return;
+    }
+    Path shown = Path.of(backup, name);
+    try (Connection database =
+        Database.connect(BackupContents.placeOf(name, dataDir, queueFile), true)) {
+      schema.check(database, shown);
+      Database.requireIntact(database, shown, REMEDY);
+    } catch (SQLException e) {
+      throw new StoreException(subject(name), "cannot be read", e, REMEDY);
     }
   }
 }

@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,7 @@ final class BackupTest {
     assertThatExceptionOfType(StoreException.class)
         .isThrownBy(this::backUp)
         .withMessageContaining("the bytes of transaction " + FILM.id() + " are missing");
+    assertThat(backup).isEmptyDirectory();
   }
 
   @Test
@@ -191,6 +193,74 @@ final class BackupTest {
   }
 
   @Test
+  void backupHoldsEveryFileThatIsNotLeftOut() throws Exception {
+    List<String> kept =
+        List.of("api.tokens", "api.crt", "api.key", "later/feature é.bin", "tx_queue.db.later/1");
+    List<String> leftOut =
+        List.of("node.json", "api.tokens.new", "tx_queue.db.corrupt-1", "old/backup.json", "a.tar");
+    for (String name : Stream.concat(kept.stream(), leftOut.stream()).toList()) {
+      Files.createDirectories(data.resolve(name).getParent());
+      Files.writeString(data.resolve(name), name);
+    }
+    try (Connection later = OpenStore.shell(data.resolve("later.db"))) {
+      OpenStore.run(later, "PRAGMA journal_mode = WAL");
+      OpenStore.run(later, "CREATE TABLE only_in_the_journal (n)");
+      backUp();
+    }
+    restore();
+
+    kept.forEach(name -> assertThat(restored.resolve(name)).hasContent(name));
+    leftOut.forEach(name -> assertThat(restored.resolve(name)).doesNotExist());
+    try (Connection later = OpenStore.shell(restored.resolve("later.db"))) {
+      assertThat(Sql.number(later, "SELECT count(*) FROM only_in_the_journal")).isZero();
+    }
+  }
+
+  @Test
+  void queueFileMovesWithItsCompanions() throws Exception {
+    backUp();
+    Path elsewhere = root.resolve("disk/ledger");
+    Restore.into(backup, restored, elsewhere);
+    Path second = root.resolve("second");
+    Backup.write(restored, elsewhere, root.resolve("again"));
+    Restore.into(root.resolve("again"), second, second.resolve(SqliteStore.QUEUE_FILE));
+
+    assertThat(root.resolve("disk/ledger.log")).isNotEmptyDirectory();
+    try (OpenStore open = OpenStore.in(second)) {
+      assertThat(open.store.find(KEPT.id())).contains(KEPT);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ledger-wal", "ledger.log/0000000000000000001.log"})
+  void leftoversBesideTheQueueFileAreNotMixedIn(String name) throws Exception {
+    backUp();
+    Path leftover = root.resolve("disk").resolve(name);
+    Files.createDirectories(leftover.getParent());
+    Files.writeString(leftover, "of an earlier node");
+
+    assertThatExceptionOfType(StoreException.class)
+        .isThrownBy(() -> Restore.into(backup, restored, root.resolve("disk/ledger")))
+        .withMessageContaining("already exists");
+    assertThat(leftover).hasContent("of an earlier node");
+  }
+
+  @Test
+  void scratchFolderOfAKilledBackupIsDeletedAtTheStart() throws Exception {
+    Path abandoned = Files.createDirectory(data.resolve(".backup-1"));
+    Files.createFile(abandoned.resolve("lock"));
+    try (BackupScratch running = BackupScratch.in(data)) {
+      Path work = running.empty();
+      Files.createFile(Files.createDirectory(abandoned).resolve("lock"));
+
+      DataDirectory.open(data).close();
+
+      assertThat(abandoned).doesNotExist();
+      assertThat(work).exists();
+    }
+  }
+
+  @Test
   void nodeWithItsKeyElsewhereCanBeBackedUp() throws Exception {
     Files.delete(data.resolve("node.key"));
     Files.delete(data.resolve("node.crt"));
@@ -211,11 +281,18 @@ final class BackupTest {
       assertThat(open.accept(transaction("3"))).isEqualTo(3);
     }
     restore();
+    long first;
     try (OpenStore open = OpenStore.in(restored)) {
       assertThat(open.store.lastSequence()).isEqualTo(2);
-      assertThat(open.accept(transaction("other"))).isEqualTo(2 + Restore.GAP + 1);
-      assertThat(open.store.lastSequence()).isEqualTo(2 + Restore.GAP + 1);
+      first = open.accept(transaction("other"));
+      assertThat(first).isGreaterThan(RestoredHistory.MIN_JUMP);
+      assertThat(open.store.lastSequence()).isEqualTo(first);
       assertThat(open.store.deliveriesAfter(2, 10)).hasSize(1);
+    }
+    restored = root.resolve("restored again");
+    restore();
+    try (OpenStore open = OpenStore.in(restored)) {
+      assertThat(open.accept(transaction("another"))).isGreaterThan(first);
     }
   }
 
@@ -332,6 +409,6 @@ final class BackupTest {
     assertThatExceptionOfType(StoreException.class)
         .isThrownBy(this::backUp)
         .withMessageContaining("100001 files (expected: at most 100000)");
-    assertThat(backup).isEmptyDirectory();
+    assertThat(backup).doesNotExist();
   }
 }

@@ -1,0 +1,187 @@
+package dev.sorcha.peer.node.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Copies the log and the large bodies of a node that may be running. It works on one segment at a
+ * time, so a backup that goes to a stream needs no room for a second log.
+ */
+final class LogBackup {
+
+  private static final String TABLES = ".toc";
+  private static final String LOG = ".log";
+  private static final String LARGE = ".large";
+
+  /** The names in a backup of the folders that this class copies. */
+  static final Set<String> FOLDERS =
+      Set.of(
+          SqliteStore.QUEUE_FILE + TABLES,
+          SqliteStore.QUEUE_FILE + LOG,
+          SqliteStore.QUEUE_FILE + LARGE);
+
+  private static final String TABLE_NAME = "[0-9]{19}\\.toc";
+
+  private final Path queueFile;
+  private final Horizon horizon;
+  private final BackupScratch scratch;
+  private final BackupWriter writer;
+
+  /** The large transactions of the copied segments, by the numbers of their files. */
+  private final Map<Long, SegmentEntry> large = new HashMap<>();
+
+  private long transactions;
+
+  /**
+   * @param horizon what was pruned when the database was copied
+   */
+  LogBackup(Path queueFile, Horizon horizon, BackupScratch scratch, BackupWriter writer) {
+    this.queueFile = queueFile;
+    this.horizon = horizon;
+    this.scratch = scratch;
+    this.writer = writer;
+  }
+
+  /** Refuses a node with more files than a manifest can list. */
+  static void requireRoom(Path queueFile) throws IOException, StoreException {
+    int files =
+        DiskFiles.list(TransactionLog.folderOf(queueFile), Segment.NAME).size()
+            + DiskFiles.list(LargeFiles.folderOf(queueFile), LargeFiles.NAME).size();
+    if (files > BackupManifest.MOST_FILES) {
+      String most = "expected: at most " + BackupManifest.MOST_FILES;
+      throw new StoreException(
+          "the transactions take", files + " files", most, "stop the node and copy its folder");
+    }
+  }
+
+  /**
+   * Copies all files, and returns the number of transactions.
+   *
+   * @throws StoreException if the bytes of a large transaction are missing
+   */
+  long copy() throws IOException, StoreException, SQLException {
+    // A table without its segment is copied, too: it tells the restored node what to repair.
+    TreeSet<String> numbers = new TreeSet<>();
+    for (List<Path> files :
+        List.of(
+            DiskFiles.list(DiskFiles.beside(queueFile, TABLES), TABLE_NAME),
+            DiskFiles.list(TransactionLog.folderOf(queueFile), Segment.NAME))) {
+      files.forEach(file -> numbers.add(file.getFileName().toString().split("\\.", 2)[0]));
+    }
+    for (String number : numbers) {
+      copySegment(number, number.equals(numbers.last()));
+    }
+    // Large bodies come last, because the log refers to them.
+    large.keySet().removeAll(copyLargeBodies(queueFile, writer));
+    requirePruned();
+    return transactions;
+  }
+
+  private void copySegment(String number, boolean isNewest) throws IOException, StoreException {
+    Path work = scratch.empty();
+    Path queue = work.resolve(SqliteStore.QUEUE_FILE);
+    String table = TABLES + "/" + number + TABLES;
+    String segment = LOG + "/" + number + LOG;
+    // A table of contents may lag behind its segment, but must not be ahead of it.
+    boolean hasTable = copyUnlessPruned(table, queue);
+    boolean hasSegment = copyUnlessPruned(segment, queue);
+    if (hasTable && !isPrefix(DiskFiles.beside(queue, table), DiskFiles.beside(queueFile, table))) {
+      // Compaction has replaced both. The node rebuilds a missing table.
+      Files.delete(DiskFiles.beside(queue, table));
+    }
+    // Counting also completes a segment. The newest needs that; the others stay as they were.
+    if (hasSegment && isNewest) {
+      completeAndCount(queue);
+    }
+    for (String suffix : List.of(table, segment)) {
+      if (Files.exists(DiskFiles.beside(queue, suffix))) {
+        writer.add(SqliteStore.QUEUE_FILE + suffix, DiskFiles.beside(queue, suffix));
+      }
+    }
+    if (hasSegment && !isNewest) {
+      completeAndCount(queue);
+    }
+  }
+
+  private boolean copyUnlessPruned(String suffix, Path queue) throws IOException {
+    Path copy = DiskFiles.beside(queue, suffix);
+    Files.createDirectories(DiskFiles.folderOf(copy));
+    try (var in = Files.newInputStream(DiskFiles.beside(queueFile, suffix))) {
+      Files.copy(in, copy);
+      return true;
+    } catch (NoSuchFileException pruned) {
+      return false;
+    }
+  }
+
+  private static boolean isPrefix(Path copy, Path original) throws IOException {
+    try {
+      long difference = Files.mismatch(copy, original);
+      return difference < 0 || difference == Files.size(copy);
+    } catch (NoSuchFileException pruned) {
+      return false;
+    }
+  }
+
+  private void completeAndCount(Path queue) throws IOException, StoreException {
+    Path folder = TransactionLog.folderOf(queue);
+    try (TransactionLog log =
+        TransactionLog.open(folder, Long.MAX_VALUE, horizon, Segment.Disk.REAL)) {
+      for (LogCursor at = log.reads().after(0); at.next(); ) {
+        SegmentEntry entry = at.entry();
+        transactions += horizon.hasId(entry) && !entry.is(LogRecord.RETURNED) ? 1 : 0;
+        if (entry.is(LogRecord.LARGE) && horizon.hasBody(entry)) {
+          at.read().ifPresent(record -> large.put(record.stage(), entry));
+        }
+      }
+      log.complete();
+    }
+  }
+
+  /** Copies the files of large bodies, and returns their numbers. */
+  static Set<Long> copyLargeBodies(Path queueFile, BackupWriter writer)
+      throws IOException, StoreException {
+    Set<Long> copied = new HashSet<>();
+    for (Path file : DiskFiles.list(LargeFiles.folderOf(queueFile), LargeFiles.NAME)) {
+      FileChannel source;
+      try {
+        source = FileChannel.open(file);
+      } catch (NoSuchFileException pruned) {
+        continue;
+      }
+      try (source) {
+        writer.add(SqliteStore.QUEUE_FILE + LARGE + "/" + file.getFileName(), source);
+      }
+      copied.add(Long.parseLong(file.getFileName().toString()));
+    }
+    return copied;
+  }
+
+  /** A large body may be missing only because the running node pruned it during the copy. */
+  private void requirePruned() throws SQLException, StoreException {
+    if (large.isEmpty()) {
+      return;
+    }
+    try (Connection source = Database.connect(queueFile, true)) {
+      Horizon.Marks marks = LogState.read(source).marks();
+      for (SegmentEntry missing : large.values()) {
+        if (marks.hasBody(missing)) {
+          throw new StoreException(
+              "the bytes of transaction %s are missing in %s; check the disk"
+                  .formatted(missing.id(), LargeFiles.folderOf(queueFile)));
+        }
+      }
+    }
+  }
+}
