@@ -21,7 +21,8 @@ final class Deadline {
   Deadline(Duration period, LongSupplier nanos) {
     this.nanos = nanos;
     this.periodNanos = period.toNanos();
-    this.offsetNanos = Math.floorMod(nanos.getAsLong() * SPREAD, periodNanos);
+    // With an offset of 0, a clock that stands at 0 would be on a beat for ever.
+    this.offsetNanos = Math.floorMod((nanos.getAsLong() + 1) * SPREAD, periodNanos);
   }
 
   /** Plans the write for the first beat after a pause, unless it is planned. */
