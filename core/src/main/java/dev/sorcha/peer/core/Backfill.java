@@ -62,8 +62,8 @@ final class Backfill {
     this.server = server;
   }
 
-  void onStarted(StoredState.History stored, Effects out) {
-    held.onStarted(stored.old());
+  void onStarted(StoredState.History stored, Instant now, Effects out) {
+    held.onStarted(stored, now);
     reader.onStarted(stored.cursors());
     if (config.reads() || config.serves()) {
       out.schedule(TICK, new Timer.HistoryDue());

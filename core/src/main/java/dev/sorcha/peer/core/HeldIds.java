@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.model.TxId;
@@ -15,6 +16,10 @@ import java.util.Optional;
  *
  * <p>An archive node offers only recent ones, as if it had pruned the others: peers that keep an
  * hour would otherwise fetch years. Nodes that want those ask for them (see {@code core.history}).
+ *
+ * <p>No node offers the older half of the IDs that it can remember, and each tells its peers when
+ * the newest three quarters began. The last quarter is the reserve for what it forgets while it
+ * catches up, and for transactions that reached a peer late.
  */
 final class HeldIds implements Held {
 
@@ -22,30 +27,47 @@ final class HeldIds implements Held {
   private static final int MARKS = 60;
 
   private final Gossip gossip;
+  private final int capacity;
+  private final ArrivalTimes times;
   private final boolean ages;
   private final Duration recent;
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
 
+  /** The time of the oldest ID on disk at the start, if the store had forgotten older ones. */
+  private Optional<Instant> storedSince = Optional.empty();
+
   /** The end of the set at this moment. */
   private record Mark(long end, Instant at) {}
 
-  HeldIds(Gossip gossip, HistoryConfig config) {
+  HeldIds(Gossip gossip, int capacity, HistoryConfig config) {
+    this.capacity = capacity;
+    this.times = new ArrivalTimes(capacity);
     this.gossip = gossip;
     this.ages = config.serves();
     this.recent = config.recent();
   }
 
-  /**
-   * Begins after a restart.
-   *
-   * @param old number of IDs at the beginning of the set that are not offered
-   */
-  void onStarted(int old) {
-    gossip.offerFrom(gossip.firstHeld() + old);
+  /** Begins after a restart. */
+  void onStarted(StoredState.History stored, Instant now) {
+    gossip.offerFrom(gossip.firstHeld() + stored.old());
+    storedSince = stored.remembersSince();
+    long previous = gossip.firstHeld() - 1;
+    Instant previousAt = Instant.EPOCH;
+    for (StoredState.Arrival sample : stored.arrivals()) {
+      long position = gossip.numberOf(sample.id());
+      if (position > previous) {
+        times.add(position + 1, position == previous + 1 ? sample.at() : previousAt, sample.at());
+        previous = position;
+        previousAt = sample.at();
+      }
+    }
+    times.add(end(), previousAt, now);
   }
 
   /** Lets IDs grow old. */
   void onTime(Instant now) {
+    times.add(end(), now, now);
+    times.forgetBefore(first());
     if (!ages) {
       return;
     }
@@ -71,6 +93,24 @@ final class HeldIds implements Held {
   @Override
   public long offeredFrom() {
     return gossip.offeredFrom();
+  }
+
+  @Override
+  public Optional<Instant> remembersSince() {
+    long from = end() - capacity + capacity / 4;
+    return from > first()
+        ? Optional.of(times.earliestFrom(from))
+        : storedSince.map(since -> ArrivalTimes.earlier(since, earliestArrival()));
+  }
+
+  @Override
+  public Instant earliestArrival() {
+    return times.earliestFrom(first());
+  }
+
+  @Override
+  public long firstSince(Instant time) {
+    return times.firstSince(time);
   }
 
   @Override

@@ -97,7 +97,7 @@ public final class PeerCore {
     Members members = new Members(config.self().id());
     KnownPeers around = new KnownPeers(membership, links, members);
     this.outbox = new Outbox(config.outbox(), around, random);
-    HeldIds held = new HeldIds(gossip, config.history());
+    HeldIds held = new HeldIds(gossip, config.gossip().seenCapacity(), config.history());
     this.reconcile = new Reconcile(config.reconcile(), config.self().id(), held, random);
     this.guard = new Guard(config.guard(), members::isRemoved);
     this.budgets = new Budgets(config.limits());
@@ -352,7 +352,7 @@ public final class PeerCore {
   private void onStarted(Input.Started started, Instant now, Effects out) {
     guard.onStarted(started.stored().reputations(), now, out);
     gossip.onStarted(started.stored().held());
-    backfill.onStarted(started.stored().history(), out);
+    backfill.onStarted(started.stored().history(), now, out);
     contacts.onStarted(started, now, out);
     near.onStarted(out);
     visits.onStarted(out);

@@ -356,6 +356,7 @@ final class Assembly {
     Function<URI, LocalNode> view =
         scraped ->
             new LocalView(
+                engine,
                 mailbox,
                 store,
                 stop,

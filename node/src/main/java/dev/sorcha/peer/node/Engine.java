@@ -3,17 +3,21 @@ package dev.sorcha.peer.node;
 import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.AddressSource;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
-import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Capabilities;
+import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.RetentionSettings;
+import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.loop.EventLoop;
 import dev.sorcha.peer.node.loop.InputObserver;
 import dev.sorcha.peer.node.loop.Mailbox;
@@ -27,6 +31,7 @@ import dev.sorcha.peer.node.worker.WorkerRunner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -75,10 +80,34 @@ final class Engine {
 
   /** Sends the stored state to the core, as its first input. */
   void load(List<BootstrapNode> bootstrap) throws StoreException {
-    StoredState stored = store.storedState();
-    StoredState.History history =
-        past.state(store, stored.held(), recent(), host.clock().instant());
-    mailbox.put(new Input.Started(stored.with(history), bootstrap));
+    mailbox.put(new Input.Started(past.load(store, recent(), host.clock().instant()), bootstrap));
+  }
+
+  /**
+   * Stores transactions from a file: small ones, or a single large one. Blocks for the disk if they
+   * are not offered, because that must survive a restart.
+   *
+   * @param offered whether peers can fetch them from this node
+   */
+  CompletableFuture<Report.Imported> importBatch(
+      List<Transaction> transactions, PeerId from, boolean offered) {
+    if (!offered) {
+      past.beginOldImport(store.lastSequence());
+    }
+    Transaction first = transactions.getFirst();
+    CompletableFuture<Report.Imported> stored;
+    if (first.size() > Frame.MAX_WHOLE) {
+      List<Chunk> chunks = Chunk.allOf(first);
+      stored =
+          mailbox.ask(
+              replyTo -> new Input.ImportedLarge(first.id(), chunks, from, offered, replyTo));
+    } else {
+      stored = mailbox.ask(replyTo -> new Input.Imported(transactions, from, offered, replyTo));
+    }
+    return offered
+        ? stored
+        : stored.whenCompleteAsync(
+            (_, _) -> past.endOldImport(store.lastSequence()), host.background());
   }
 
   /** The configuration of the core that follows from the settings. */
@@ -123,6 +152,7 @@ final class Engine {
       InputObserver observer,
       Journal journal,
       Consumer<Throwable> crashed) {
+    InputObserver absences = absenceWatch();
     HistoryDesk history = new HistoryDesk(store, past, mailbox::put, host.background());
     return new EventLoop(
         host.loop(),
@@ -130,8 +160,24 @@ final class Engine {
         mailbox,
         new PeerCore(config, host.random()),
         new Driver(transport, store, history, addresses, journal),
-        observer,
+        (input, effects) -> {
+          absences.stepped(input, effects);
+          observer.stepped(input, effects);
+        },
         crashed);
+  }
+
+  /** Records a long absence as a gap, which reaches applications and the operator. */
+  private AbsenceWatch absenceWatch() {
+    return new AbsenceWatch(
+        settings.cacheTtl(),
+        () -> host.clock().toWall(host.clock().instant()),
+        past.lastContact(),
+        at -> host.background().execute(() -> past.saveContact(at)),
+        () -> {
+          long last = store.lastSequence();
+          store.addGap(last, last, Gap.Cause.ABSENT);
+        });
   }
 
   /** The limits of the store that follow from the settings. */

@@ -3,7 +3,6 @@ package dev.sorcha.peer.node;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.node.store.StoreException;
@@ -16,6 +15,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * {@code history.json} in the data folder: how far this node has read the delivery logs of archive
- * nodes. A lost file costs only time: the node then compares the logs from their beginning.
+ * nodes, which of its transactions it does not offer to peers, and when it last had a peer. A lost
+ * file loses no transaction: the node compares the logs from their beginning and offers more.
  */
 final class HistoryFile {
 
@@ -43,6 +44,15 @@ final class HistoryFile {
    * Transactions up to this sequence are not offered to others, because most came from archives.
    */
   private long fetchedThrough;
+
+  /** Imported transactions that were too old to be offered. */
+  private final SequenceRanges withheld = new SequenceRanges();
+
+  /** The last sequence before the old transactions that are being imported; otherwise -1. */
+  private long importingAfter = -1;
+
+  /** The last time at which this node had a peer, in Unix milliseconds; 0 if it never had one. */
+  private volatile long contactAt;
 
   private HistoryFile(Path file, boolean archive) {
     this.file = file;
@@ -64,6 +74,10 @@ final class HistoryFile {
     try {
       JsonNode root = JsonMapper.shared().readTree(Files.readAllBytes(read.file));
       read.fetchedThrough = root.path("fetchedThrough").asLong(0);
+      read.importingAfter = root.path("importingAfter").asLong(-1);
+      read.contactAt = root.path("contactAt").asLong(0);
+      root.path("withheld")
+          .forEach(range -> read.withheld.add(range.path(0).asLong(0), range.path(1).asLong(0)));
       if (root.path("archive").asBoolean(false) || !archive) {
         root.path("cursors")
             .properties()
@@ -83,10 +97,43 @@ final class HistoryFile {
 
   /** Notes a position, and writes the file. Blocks for the disk. */
   void save(PeerId peer, long cursor, long fetched) {
+    write(
+        () -> {
+          cursors.put(peer, cursor);
+          fetchedThrough = Math.max(fetchedThrough, fetched);
+        });
+  }
+
+  /** Notes that old transactions are about to be imported after a sequence. Blocks for the disk. */
+  void beginOldImport(long after) {
+    write(() -> importingAfter = importingAfter < 0 ? after : importingAfter);
+  }
+
+  /** Notes that they are stored, up to a sequence. Blocks for the disk. */
+  void endOldImport(long through) {
+    write(
+        () -> {
+          if (importingAfter >= 0) {
+            withheld.add(importingAfter, through);
+            importingAfter = -1;
+          }
+        });
+  }
+
+  /** The last time at which this node had a peer, by the wall clock. */
+  Optional<Instant> lastContact() {
+    return contactAt == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(contactAt));
+  }
+
+  /** Notes that this node has a peer. Blocks for the disk. */
+  void saveContact(Instant at) {
+    write(() -> contactAt = at.toEpochMilli());
+  }
+
+  private void write(Runnable change) {
     writing.lock();
     try {
-      cursors.put(peer, cursor);
-      fetchedThrough = Math.max(fetchedThrough, fetched);
+      change.run();
       Map<String, Object> facts = new LinkedHashMap<>();
       facts.put("schema", SCHEMA);
       facts.put("archive", archive);
@@ -94,6 +141,13 @@ final class HistoryFile {
       Map<String, Long> positions = new LinkedHashMap<>();
       cursors.forEach((id, position) -> positions.put(id.hex(), position));
       facts.put("cursors", positions);
+      facts.put(
+          "withheld",
+          withheld.asMap().entrySet().stream()
+              .map(it -> List.of(it.getKey(), it.getValue()))
+              .toList());
+      facts.put("importingAfter", importingAfter);
+      facts.put("contactAt", contactAt);
       Path draft = file.resolveSibling(NAME + ".new");
       Files.write(draft, JsonMapper.shared().writeValueAsBytes(facts));
       Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -105,17 +159,24 @@ final class HistoryFile {
   }
 
   /**
-   * The facts that the core needs after a start.
+   * Reads the state that the core needs after a start.
    *
-   * @param held the transactions that the core knows, oldest first
    * @param recent age up to which an archive node offers transactions to all peers
    */
-  StoredState.History state(
-      SqliteStore store, List<Announcement> held, Duration recent, Instant now)
-      throws StoreException {
+  StoredState load(SqliteStore store, Duration recent, Instant now) throws StoreException {
+    if (importingAfter >= 0) {
+      // The node stopped during an import.
+      endOldImport(store.lastSequence());
+    }
+    StoredState stored = store.storedState(withheld::contains);
     long old =
         archive ? Math.max(fetchedThrough, before(store, now.minus(recent))) : fetchedThrough;
-    return new StoredState.History(cursors, old == 0 ? 0 : count(store, held, old));
+    return stored.with(
+        new StoredState.History(
+            cursors,
+            old == 0 ? 0 : count(store, stored.held(), old),
+            ArrivalSamples.of(store, stored.held()),
+            store.oldestRemembered().map(Delivery::receivedAt)));
   }
 
   /** The last sequence that was received before this moment; 0 if there is none. */
@@ -137,16 +198,19 @@ final class HistoryFile {
   /** Number of transactions at the beginning of the list up to this sequence. */
   private static int count(SqliteStore store, List<Announcement> held, long through)
       throws StoreException {
-    List<Delivery> next = store.deliveriesAfter(through, 1);
-    if (next.isEmpty()) {
-      return held.size();
-    }
-    TxId first = next.getFirst().id();
-    for (int i = held.size() - 1; i >= 0; i--) {
-      if (held.get(i).id().equals(first)) {
-        return i;
+    int low = 0;
+    int high = held.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (store
+          .deliveryOf(held.get(middle).id())
+          .filter(it -> it.sequence() <= through)
+          .isPresent()) {
+        low = middle + 1;
+      } else {
+        high = middle;
       }
     }
-    return 0;
+    return low;
   }
 }

@@ -2,12 +2,10 @@ package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.boundary.DeadLetterMatch;
-import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.health.Verdict;
-import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -44,6 +42,7 @@ import java.util.function.Supplier;
 /** Implements the local API's view of the node: asks the core and reads from the store. */
 final class LocalView implements LocalNode {
 
+  private final Engine engine;
   private final Mailbox mailbox;
   private final SqliteStore store;
   private final StopSignal stop;
@@ -62,6 +61,7 @@ final class LocalView implements LocalNode {
   private final LogSwitch log = new LogSwitch();
 
   LocalView(
+      Engine engine,
       Mailbox mailbox,
       SqliteStore store,
       StopSignal stop,
@@ -78,6 +78,7 @@ final class LocalView implements LocalNode {
       Runnable tooLarge) {
     this.network = network;
     this.tooLarge = tooLarge;
+    this.engine = engine;
     this.mailbox = mailbox;
     this.store = store;
     this.stop = stop;
@@ -113,13 +114,7 @@ final class LocalView implements LocalNode {
   @Override
   public CompletableFuture<Report.Imported> store(
       List<Transaction> transactions, PeerId from, boolean offered) {
-    Transaction first = transactions.getFirst();
-    if (first.size() > Frame.MAX_WHOLE) {
-      List<Chunk> chunks = Chunk.allOf(first);
-      return mailbox.ask(
-          replyTo -> new Input.ImportedLarge(first.id(), chunks, from, offered, replyTo));
-    }
-    return mailbox.ask(replyTo -> new Input.Imported(transactions, from, offered, replyTo));
+    return engine.importBatch(transactions, from, offered);
   }
 
   @Override

@@ -378,7 +378,16 @@ public sealed interface Frame {
         case Found(var round, _, var wanted, var decoded, var last) ->
             new Found(round, List.of(), wanted, decoded, last);
         case Order(var life, _, _, var end) -> new Order(life, List.of(), end, end);
-        case Open _, Symbols _, More _, Settled _, Agree _, Refused _, AskOrder _ -> this;
+        case Open _,
+            Symbols _,
+            More _,
+            Settled _,
+            Agree _,
+            Refused _,
+            AskOrder _,
+            Memory _,
+            Skipped _ ->
+            this;
       };
     }
 
@@ -449,6 +458,24 @@ public sealed interface Frame {
       /** Too much differs: both ends should read each other's delivery log. */
       FAR
     }
+
+    /**
+     * The sender forgets old IDs, so the receiver must not offer what arrived before a time. Sent
+     * once, when a link opens.
+     *
+     * @param since the sender recognises all transactions that it received since this time
+     * @param now the sender's clock
+     */
+    record Memory(Instant since, Instant now) implements Recon {}
+
+    /**
+     * A round leaves out older transactions that the sender offers. The receiver finds them in the
+     * sender's delivery log.
+     *
+     * @param life the run of the sender in which the position counts
+     * @param before the position at which the compared set begins
+     */
+    record Skipped(long life, long before) implements Recon {}
 
     /**
      * Asks for the next page of the receiver's delivery log.

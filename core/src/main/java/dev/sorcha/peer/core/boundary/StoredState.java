@@ -38,20 +38,35 @@ public record StoredState(
   public static final StoredState EMPTY =
       new StoredState(List.of(), List.of(), List.of(), List.of(), List.of(), Optional.empty());
 
+  /** The time at which a transaction arrived, by the wall clock of that moment. */
+  public record Arrival(TxId id, Instant at) {}
+
   /**
-   * The past of a node that serves or fetches the history.
+   * The past of a node: what it has fetched from archive nodes, and how old its transactions are.
    *
    * @param cursors positions in the delivery logs of archive nodes, up to which everything is here
    * @param old number of transactions at the beginning of {@code held} that this node does not
    *     offer to others, because they are old
+   * @param arrivals the times of some transactions of {@code held}, in its order
+   * @param remembersSince the time of the oldest ID on disk, if older ones were forgotten
    */
-  public record History(Map<PeerId, Long> cursors, int old) {
+  public record History(
+      Map<PeerId, Long> cursors,
+      int old,
+      List<Arrival> arrivals,
+      Optional<Instant> remembersSince) {
 
     /** The state of a node that has fetched nothing, and offers all that it has. */
     public static final History NONE = new History(Collections.emptyMap(), 0);
 
     public History {
       cursors = Collections.unmodifiableMap(new LinkedHashMap<>(cursors));
+      arrivals = List.copyOf(arrivals);
+    }
+
+    /** A past without times. */
+    public History(Map<PeerId, Long> cursors, int old) {
+      this(cursors, old, List.of(), Optional.empty());
     }
   }
 

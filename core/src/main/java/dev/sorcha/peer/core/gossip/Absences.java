@@ -60,11 +60,17 @@ final class Absences {
   }
 
   /**
-   * Notes that a peer is reachable. Returns the number of the first transaction that it may lack.
+   * Notes that a peer is reachable. Returns the number of the first transaction to announce to it.
+   *
+   * @param compares whether the peer reconciles. After a long absence that is left to find what it
+   *     lacks, because the peer may have forgotten what it had
    */
-  long onPeerUp(PeerId peer) {
+  long onPeerUp(PeerId peer, boolean compares) {
     Reach before = peers.remove(peer);
-    long from = before == null ? lately() : before.from();
+    long from =
+        before == null || (compares && last.isAfter(before.upAt().plus(SETTLED)))
+            ? lately()
+            : before.from();
     remember(peer, new Reach(from, last));
     return from;
   }

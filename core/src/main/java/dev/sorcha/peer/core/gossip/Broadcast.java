@@ -76,7 +76,7 @@ final class Broadcast {
     outbox.stream()
         .filter(own -> !offers.isReading(own.id()))
         .forEach(own -> neighbour.announce(own, true));
-    long lacksFrom = absences.onPeerUp(neighbour.id());
+    long lacksFrom = absences.onPeerUp(neighbour.id(), compares && neighbour.streams);
     int most = config.recentOnLinkUp();
     int since = Math.clamp(holdings.seen().end() - lacksFrom, 0, most);
     boolean all = neighbour.streams && !compares;

@@ -99,9 +99,12 @@ final class SeenSet {
     offeredFrom = number;
   }
 
-  /** The number of the oldest ID that is offered to peers. */
+  /**
+   * The number of the oldest ID that is offered to peers. The older half of the capacity is never
+   * offered: peers may be about to forget those IDs, and would take them for new.
+   */
   long offeredFrom() {
-    return Math.max(first(), offeredFrom);
+    return Math.max(offeredFrom, added - Math.ceilDiv(capacity, 2));
   }
 
   /** The IDs among the last {@code most} that are offered and can be served, newest first. */

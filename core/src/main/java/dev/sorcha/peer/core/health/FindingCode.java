@@ -299,7 +299,7 @@ public enum FindingCode {
       "Duplicate filter is saturated",
       "The filter recognises fewer new transactions than it should, so the node looks more of"
           + " them up on disk. Nothing is lost.",
-      "none is needed: the node rebuilds the filter. If this lasts, report it",
+      "report this as a defect: each filter is sized for its segment and should never be this full",
       List.of()),
   QUEUE_STUCK(
       "queue.stuck",

@@ -26,7 +26,7 @@ public final class TransactionRules {
    */
   private static final double WANTED_REACH = 0.99;
 
-  /** Three times the rate of a full index (0.003, measured). */
+  /** More than ten times the rate for which the filter of a segment is sized. */
   private static final double FILTER_SATURATED = 0.01;
 
   /** Time for which a transaction that was missed for its size is reported. */
@@ -41,13 +41,13 @@ public final class TransactionRules {
     List<Finding> found = new ArrayList<>();
     fanout(facts).ifPresent(found::add);
     double rate = facts.storage().filterRate();
-    if (rate > FILTER_SATURATED) {
+    if (isSaturated(rate)) {
       found.add(
           new Finding(
               FindingCode.DEDUP_SATURATED,
               String.format(
                   Locale.ROOT,
-                  "the Bloom filter sends %.1f %% of new IDs to the database in vain",
+                  "the Bloom filter of a segment sends %.1f %% of new IDs to the disk in vain",
                   100 * rate)));
     }
     NodeStatus.Queue queue = facts.status().queue();
@@ -109,6 +109,11 @@ public final class TransactionRules {
             + event.sizeBytes()
             + " bytes, and MaxTransactionSize is "
             + event.limitBytes());
+  }
+
+  /** Whether a Bloom filter with this false-positive rate is a finding. */
+  public static boolean isSaturated(double rate) {
+    return rate > FILTER_SATURATED;
   }
 
   private static Optional<Finding> stuck(Facts facts, NodeStatus.Queue queue) {

@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.reconcile;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.model.TxId;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -18,6 +19,24 @@ public interface Held {
    * so that peers that have them see no difference, but not named.
    */
   default long offeredFrom() {
+    return first();
+  }
+
+  /**
+   * The time since which this node recognises every transaction that it received, with a reserve
+   * for those that it is about to forget; empty if it is far from forgetting any.
+   */
+  default Optional<Instant> remembersSince() {
+    return Optional.empty();
+  }
+
+  /** A time at or before the arrival of all known transactions. */
+  default Instant earliestArrival() {
+    return Instant.EPOCH;
+  }
+
+  /** The first position whose transaction may have arrived at this time or later. */
+  default long firstSince(Instant time) {
     return first();
   }
 

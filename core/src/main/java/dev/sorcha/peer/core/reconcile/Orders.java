@@ -19,6 +19,8 @@ import java.util.Optional;
  * far behind for coded symbols. The reader sets the pace. It asks for a page after it has fetched
  * most of the last ones, so pages never exceed its capacity, and the other end serves one page at a
  * time.
+ *
+ * <p>The same pages serve the {@link Scans} of what rounds leave out.
  */
 final class Orders {
 
@@ -30,6 +32,9 @@ final class Orders {
 
   /** Time without progress after which missing transactions are left for later. A guess. */
   private static final Duration STUCK = Duration.ofSeconds(5);
+
+  /** Pages per step of a scan, which takes one step a second: 160 kB/s. A guess. */
+  private static final int STEP_PAGES = 4;
 
   /** Peers whose position is remembered, as many as a peer table has. */
   private static final int MOST_CURSORS = 1_000;
@@ -43,37 +48,80 @@ final class Orders {
   /** Positions read in the logs of peers, least recently read first. */
   private final LinkedHashMap<PeerId, Partner.Cursor> cursors = new LinkedHashMap<>();
 
+  private final Scans scans;
+
   private int reading;
 
   Orders(ReconcileConfig config, Held held, long life) {
     this.config = config;
     this.held = held;
     this.life = life;
+    this.scans = new Scans(config.quietInterval());
+  }
+
+  long life() {
+    return life;
   }
 
   /** Starts to read a peer's delivery log, unless too many are being read. */
   void begin(Partner partner, Instant now, Effects out) {
-    if (partner.reading.isPresent()) {
+    if (partner.reading.filter(pages -> !pages.isStep).isPresent()) {
       return;
     }
     partner.slices.clear();
     partner.divided = false;
     if (reading >= config.maxReading()) {
       partner.dueAt(now.plus(STUCK));
+      // The peer may propose an agreement before this node has had its turn.
+      scans.add(partner, cursorOf(partner), Scans.TO_THE_END);
       return;
     }
     partner.notDue();
-    partner.told.clear();
     partner.reset();
-    Partner.Cursor after = cursors.getOrDefault(partner.id, new Partner.Cursor(0, 0));
-    partner.reading = Optional.of(new Partner.Reading(after, now));
     reading++;
+    if (partner.reading.isPresent()) {
+      // A page may be on its way, so the step goes on as a reading of the whole log.
+      partner.reading.get().isStep = false;
+      partner.reading.get().complete &= scans.isComplete(partner);
+      scans.remove(partner);
+    } else {
+      partner.told.clear();
+      read(partner, cursorOf(partner), now, out);
+    }
+  }
+
+  private Partner.Cursor cursorOf(Partner partner) {
+    return cursors.getOrDefault(partner.id, new Partner.Cursor(0, 0));
+  }
+
+  private static Partner.Reading read(
+      Partner partner, Partner.Cursor after, Instant now, Effects out) {
+    Partner.Reading pages = new Partner.Reading(after, now);
+    partner.reading = Optional.of(pages);
     out.send(partner.id, new Recon.AskOrder(after.life(), after.place()));
+    return pages;
+  }
+
+  /** The peer's rounds leave out its transactions before this position. */
+  void onSkipped(Partner partner, Partner.Cursor before) {
+    Partner.Cursor known = cursorOf(partner);
+    Partner.Cursor read =
+        known.life() == before.life() ? known : new Partner.Cursor(before.life(), 0);
+    if (read.place() < before.place()) {
+      scans.add(partner, read, before.place());
+    }
+  }
+
+  /** Begins the next step of a scan, if one is due. */
+  void scan(Instant now, Effects out) {
+    scans
+        .next(now)
+        .ifPresent(partner -> read(partner, scans.position(partner), now, out).isStep = true);
   }
 
   /** A peer asks for a page of our delivery log. */
   void onAsk(Partner partner, Recon.AskOrder ask, Effects out) {
-    long first = Math.max(held.first(), held.offeredFrom());
+    long first = partner.offeredFrom(held);
     long place = ask.life() == life ? Math.max(ask.after(), first) : first;
     long end = held.end();
     long lookTo = Math.min(end, place + LOOKED_AT);
@@ -99,7 +147,8 @@ final class Orders {
     boolean goesOn = pages.after.life() != order.life() || order.next() > pages.after.place();
     if (!goesOn && order.next() < order.end()) {
       // The peer repeats itself.
-      end(partner, now.plus(STUCK));
+      pages.complete = false;
+      end(partner, pages, now);
       return List.of();
     }
     List<Announcement> lacking = new ArrayList<>();
@@ -111,6 +160,7 @@ final class Orders {
     List<TxId> ids = lacking.stream().map(Announcement::id).toList();
     partner.claims(ids);
     pages.waiting = false;
+    pages.pages++;
     pages.progress = now;
     pages.after = new Partner.Cursor(order.life(), order.next());
     pages.atEnd = order.next() >= order.end();
@@ -129,30 +179,45 @@ final class Orders {
       return;
     }
     Partner.Reading pages = current.get();
-    if (!pages.atEnd) {
+    boolean isStepOver =
+        pages.isStep && (pages.pages >= STEP_PAGES || scans.isReached(partner, pages.after));
+    if (!pages.atEnd && !isStepOver) {
       pages.waiting = true;
       pages.progress = now;
       out.send(partner.id, new Recon.AskOrder(pages.after.life(), pages.after.place()));
     } else if (partner.told.isEmpty()) {
-      out.publish(new NodeEvent.OrderRead(partner.id, pages.entries, pages.lacking));
-      // If nothing was missing, another comparison would end in the same way until both ends agree.
-      end(partner, pages.lacking == 0 ? now.plus(STUCK) : now);
-      if (pages.complete) {
-        cursors.remove(partner.id);
-        cursors.put(partner.id, pages.after);
-        if (cursors.size() > MOST_CURSORS) {
-          cursors.pollFirstEntry();
-        }
-        // Both ends may agree without another full round.
-        partner.divided = true;
+      if (!pages.isStep) {
+        out.publish(new NodeEvent.OrderRead(partner.id, pages.entries, pages.lacking));
       }
+      end(partner, pages, now);
     }
   }
 
-  private void end(Partner partner, Instant nextRound) {
+  /** Ends a reading, also one that broke off. A scan reads later what this one has left. */
+  private void end(Partner partner, Partner.Reading pages, Instant now) {
     partner.reading = Optional.empty();
-    partner.dueAt(nextRound);
+    pages.complete &= partner.told.isEmpty();
+    if (pages.complete && (!pages.isStep || scans.isComplete(partner))) {
+      cursors.remove(partner.id);
+      cursors.put(partner.id, pages.after);
+      if (cursors.size() > MOST_CURSORS) {
+        cursors.pollFirstEntry();
+      }
+    }
+    if (pages.isStep) {
+      scans.onStepEnded(partner, pages, cursorOf(partner), now);
+      return;
+    }
     reading--;
+    // If nothing was missing, another comparison would end in the same way until both ends agree.
+    partner.dueAt(pages.atEnd && pages.lacking > 0 ? now : now.plus(STUCK));
+    if (pages.atEnd && pages.complete) {
+      scans.remove(partner);
+      // Both ends may agree without another full round.
+      partner.divided = true;
+    } else {
+      scans.add(partner, cursorOf(partner), Scans.TO_THE_END);
+    }
   }
 
   /** Checks for progress. What no peer serves is left to later rounds. */
@@ -163,9 +228,11 @@ final class Orders {
       return;
     }
     if (stuck.get().waiting) {
-      end(partner, now.plus(STUCK));
+      end(partner, stuck.get(), now);
     } else {
       stuck.get().complete = false;
+      // The claims of an unsettled round are given up with those of the pages.
+      partner.candidate = partner.candidate.filter(_ -> partner.settledHere);
       partner.told.clear();
       goOn(partner, now, out);
     }
@@ -173,6 +240,7 @@ final class Orders {
 
   /** A peer is gone. */
   void onGone(Partner partner) {
-    reading -= partner.reading.isPresent() ? 1 : 0;
+    reading -= partner.reading.filter(pages -> !pages.isStep).isPresent() ? 1 : 0;
+    scans.remove(partner);
   }
 }

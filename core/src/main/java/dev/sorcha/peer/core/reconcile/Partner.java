@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.reconcile;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -77,6 +78,18 @@ final class Partner {
   /** Rounds and pages that the peer requested since the last tick. */
   int asked;
 
+  /** A request for a page beyond that limit, which is answered at the next tick. */
+  Optional<Recon.AskOrder> deferred = Optional.empty();
+
+  /** The time at which the peer's memory begins, if it forgets IDs. */
+  Optional<Instant> remembersSince = Optional.empty();
+
+  /** The first position in this node's log that the peer can still recognise. */
+  private long recognisesFrom;
+
+  /** The position before which the peer was told to look in this node's log. */
+  long skippedBefore;
+
   private final LinkedHashSet<TxId> refused = new LinkedHashSet<>();
 
   /** Claimed transactions that the peer did not answer for, with the time of the first request. */
@@ -92,6 +105,11 @@ final class Partner {
   static final class Reading {
     /** Position after which the next page begins, in a certain run of the peer. */
     Cursor after;
+
+    /** Whether this is a step of a {@link Scans scan}, and not the reading of the whole log. */
+    boolean isStep;
+
+    int pages;
 
     /** Whether a page was requested and has not arrived. */
     boolean waiting = true;
@@ -118,6 +136,25 @@ final class Partner {
     this.id = id;
     this.next = next;
     this.claimants = claimants;
+  }
+
+  /**
+   * The peer says how far back it recognises transactions.
+   *
+   * <p>A peer's clock that is ahead moves the time back. One that is behind is not corrected,
+   * because this node's clock may be the wrong one. Either error then offers too much, never too
+   * little.
+   */
+  void onMemory(Recon.Memory memory, Held held, Instant now) {
+    Duration ahead = Duration.between(now, memory.now());
+    Instant since = ahead.isPositive() ? memory.since().minus(ahead) : memory.since();
+    remembersSince = Optional.of(since);
+    recognisesFrom = held.firstSince(since);
+  }
+
+  /** The first position in this node's log that may be named to the peer. */
+  long offeredFrom(Held held) {
+    return Math.max(recognisesFrom, Math.max(held.first(), held.offeredFrom()));
   }
 
   Optional<Instant> due() {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Compares this node's transactions with those of each neighbour in turn, and reports the missing
@@ -29,6 +30,9 @@ import java.util.random.RandomGenerator;
  * A round compares what arrived since the last agreement, so its cost depends on the differences
  * and not on the total. A round becomes the base of the next one only when both ends confirm that
  * they hold everything they lacked.
+ *
+ * <p>A node that forgets old IDs says so when a link opens, and the other end names no transaction
+ * that is older than the node's memory.
  */
 public final class Reconcile {
 
@@ -100,6 +104,11 @@ public final class Reconcile {
       return;
     }
     Partner partner = new Partner(peer, next, claimants);
+    // A time in the future comes from a wrong clock, and would make the peer withhold new ones.
+    held.remembersSince()
+        .or(this::memoryOfPeers)
+        .filter(since -> !since.isAfter(now))
+        .ifPresent(since -> out.send(peer, new Recon.Memory(since, now)));
     partners.put(peer, partner);
     if (self.compareTo(peer) < 0) {
       partner.dueAt(now);
@@ -110,6 +119,20 @@ public final class Reconcile {
       nextRound = now.plus(jittered(config.interval()));
       out.schedule(TICK, new Timer.ReconcileDue());
     }
+  }
+
+  /**
+   * The limit of a node that is too young to have forgotten anything, if at least half of its peers
+   * have one. Without it the node would take old transactions and pass them on as new. It is never
+   * later than this node's first transaction, so lying peers cannot hide what followed that.
+   */
+  private Optional<Instant> memoryOfPeers() {
+    List<Instant> limits =
+        partners.values().stream().flatMap(partner -> partner.remembersSince.stream()).toList();
+    return limits.isEmpty() || 2 * limits.size() < partners.size()
+        ? Optional.empty()
+        : Stream.concat(limits.stream(), Stream.of(held.earliestArrival()))
+            .min(Comparator.naturalOrder());
   }
 
   /** A peer's link is gone, and with it the state of reconciliation. */
@@ -170,7 +193,17 @@ public final class Reconcile {
       case Recon.AskOrder ask -> {
         if (partner.asked++ < ASKED_A_SECOND) {
           orders.onAsk(partner, ask, out);
+        } else {
+          partner.deferred = Optional.of(ask);
         }
+        yield Heard.NOTHING;
+      }
+      case Recon.Memory memory -> {
+        partner.onMemory(memory, held, now);
+        yield Heard.NOTHING;
+      }
+      case Recon.Skipped(var life, var before) -> {
+        orders.onSkipped(partner, new Partner.Cursor(life, before));
         yield Heard.NOTHING;
       }
       case Recon.Order order -> {
@@ -319,7 +352,9 @@ public final class Reconcile {
     }
     rounds.expire(now, out);
     for (Partner partner : partners.values()) {
-      partner.asked = 0;
+      partner.asked = partner.deferred.isPresent() ? 1 : 0;
+      partner.deferred.ifPresent(ask -> orders.onAsk(partner, ask, out));
+      partner.deferred = Optional.empty();
       rounds.expire(partner, now);
       // Transactions that arrived in another way count, too.
       partner.told.removeIf(held::holds);
@@ -330,6 +365,7 @@ public final class Reconcile {
         offenders.add(partner.id);
       }
     }
+    orders.scan(now, out);
     return offenders;
   }
 

@@ -93,14 +93,24 @@ final class Rounds {
     }
     long key0 = newKey();
     long key1 = newKey();
-    Snapshot set =
-        Snapshot.take(held, partner.base, config.window(), new ShortIds(key0, key1), slice);
+    Snapshot set = snapshot(partner, new ShortIds(key0, key1), slice, out);
     Round round = new Round(partner, newNumber(), slice, set, now);
     active = Optional.of(round);
     Symbol first = set.sketch().first();
     out.send(
         partner.id,
         new Recon.Open(round.number, partner.base.round(), key0, key1, slice, set.size(), first));
+  }
+
+  /** Takes the set for a round, and tells the peer if older transactions do not fit into it. */
+  private Snapshot snapshot(Partner partner, ShortIds shortIds, int slice, Effects out) {
+    Snapshot set = Snapshot.take(held, partner.base, config.window(), shortIds, slice);
+    long covered = Math.max(partner.base.cut(), partner.skippedBefore);
+    if (config.announces() && set.start() > Math.max(covered, partner.offeredFrom(held))) {
+      partner.skippedBefore = set.start();
+      out.send(partner.id, new Recon.Skipped(orders.life(), set.start()));
+    }
+    return set;
   }
 
   private long newKey() {
@@ -130,7 +140,7 @@ final class Rounds {
     }
     partner.lastRound = now;
     ShortIds shortIds = new ShortIds(open.key0(), open.key1());
-    Snapshot set = Snapshot.take(held, partner.base, config.window(), shortIds, open.slice());
+    Snapshot set = snapshot(partner, shortIds, open.slice(), out);
     int apart = Math.abs(set.size() - open.size());
     if (apart > decodable() * (open.slice() == Recon.WHOLE ? Recon.SLICES : 1)) {
       out.send(partner.id, new Recon.Refused(open.round(), Recon.Refusal.FAR));
@@ -239,7 +249,7 @@ final class Rounds {
         wanted.add(name);
       }
     }
-    List<Announcement> entries = offered(round.set, ours);
+    List<Announcement> entries = offered(round.partner, round.set, ours);
     round.told = entries.size();
     round.wanted = wanted.size();
     sendFound(round.partner, round.number, entries, wanted, out);
@@ -248,8 +258,8 @@ final class Rounds {
     }
   }
 
-  private List<Announcement> offered(Snapshot set, long[] names) {
-    return config.announces() ? set.named(names) : List.of();
+  private List<Announcement> offered(Partner partner, Snapshot set, long[] names) {
+    return config.announces() ? set.named(names, partner.offeredFrom(held)) : List.of();
   }
 
   private static void sendFound(
@@ -326,7 +336,7 @@ final class Rounds {
     List<Announcement> lacking = claimed(partner, found, serving.claimed(), config.maxSymbols());
     if (!found.wanted().isEmpty()) {
       long[] wanted = found.wanted().stream().mapToLong(Long::longValue).sorted().toArray();
-      sendFound(partner, found.round(), offered(serving.set(), wanted), List.of(), out);
+      sendFound(partner, found.round(), offered(partner, serving.set(), wanted), List.of(), out);
     }
     if (found.last()) {
       partner.serving = Optional.empty();

@@ -75,6 +75,11 @@ final class Snapshot {
     return sketch.size();
   }
 
+  /** The position at which the set begins. */
+  long start() {
+    return start;
+  }
+
   long cut() {
     return cut;
   }
@@ -93,10 +98,10 @@ final class Snapshot {
     return found;
   }
 
-  /** The transactions with these short IDs that are offered and can be served. */
-  List<Announcement> named(long[] sorted) {
+  /** The transactions with these short IDs, from a position on, that can be served. */
+  List<Announcement> named(long[] sorted, long from) {
     List<Announcement> entries = new ArrayList<>();
-    long from = Math.max(held.first(), held.offeredFrom());
+
     int place = -1;
     for (int i = 0; i < sketch.size() && entries.size() < sorted.length; i++) {
       place = places.nextSetBit(place + 1);

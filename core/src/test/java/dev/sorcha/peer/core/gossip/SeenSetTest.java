@@ -25,8 +25,8 @@ final class SeenSetTest {
   }
 
   @Test
-  void listsServableIdsNewestFirst() {
-    SeenSet seen = new SeenSet(3);
+  void listsServableIdsOfTheNewerHalfNewestFirst() {
+    SeenSet seen = new SeenSet(6);
     for (int i = 1; i <= 4; i++) {
       seen.add(id(i), i);
     }

@@ -185,6 +185,51 @@ final class ReconcileTest {
   }
 
   @Test
+  void readsALogThatIsLongerThanThePagesOfOneSecond() {
+    both(40_000);
+    b.hold(ids("b", 30_000));
+
+    meet();
+    passes(Duration.ofSeconds(10));
+
+    assertThat(a.holding).hasSize(70_000);
+  }
+
+  @Test
+  void findsDifferencesOlderThanTheWindow() {
+    a.hold(ids("a", 7));
+    b.hold(ids("b", 100));
+    both(ReconcileConfig.DEFAULT.window() + 9_000);
+
+    meet();
+    passes(Duration.ofSeconds(10));
+
+    assertThat(a.holding)
+        .hasSameSizeAs(b.holding)
+        .hasSize(ReconcileConfig.DEFAULT.window() + 9_107);
+    // Ten pages cover what the window leaves out, and they are read only once.
+    a.machine.onPeerDown(B);
+    meet();
+    passes(Duration.ofMinutes(5));
+    assertThat(a.kinds).filteredOn("AskOrder"::equals).hasSizeBetween(10, 11);
+  }
+
+  @Test
+  void repeatsAScanWhoseTransactionsCouldNotBeStored() {
+    b.hold(ids("b", 100));
+    both(ReconcileConfig.DEFAULT.window());
+    a.fetches = false;
+    meet();
+    passes(Duration.ofSeconds(20));
+
+    a.wanted.clear();
+    a.fetches = true;
+    passes(Duration.ofSeconds(90));
+
+    assertThat(a.holding).hasSameSizeAs(b.holding);
+  }
+
+  @Test
   void ignoresFramesOutsideOfRounds() {
     both(10);
     meet();

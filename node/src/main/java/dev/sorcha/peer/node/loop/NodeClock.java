@@ -74,7 +74,7 @@ public final class NodeClock implements InstantSource {
    * Converts a time to the wall clock. Times from before the start were read from disk and are
    * wall-clock times already.
    */
-  Instant toWall(Instant time) {
+  public Instant toWall(Instant time) {
     Instant now = instant();
     long measured = wall.instant().toEpochMilli() - now.toEpochMilli();
     if (Math.abs(measured - offsetMillis) >= LEAST_MILLIS) {

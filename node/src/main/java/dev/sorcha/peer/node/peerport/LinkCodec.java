@@ -451,6 +451,8 @@ final class LinkCodec {
           RECON_SETTLED,
           RECON_AGREE,
           RECON_REFUSED,
+          RECON_MEMORY,
+          RECON_SKIPPED,
           ASK_ORDER,
           ORDER ->
           ReconCodec.decode(message);

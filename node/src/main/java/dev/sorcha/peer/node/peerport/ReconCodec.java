@@ -11,12 +11,15 @@ import dev.sorcha.peer.wire.link.LinkFrame;
 import dev.sorcha.peer.wire.link.Order;
 import dev.sorcha.peer.wire.link.ReconAgree;
 import dev.sorcha.peer.wire.link.ReconFound;
+import dev.sorcha.peer.wire.link.ReconMemory;
 import dev.sorcha.peer.wire.link.ReconMore;
 import dev.sorcha.peer.wire.link.ReconOpen;
 import dev.sorcha.peer.wire.link.ReconRefused;
 import dev.sorcha.peer.wire.link.ReconSettled;
+import dev.sorcha.peer.wire.link.ReconSkipped;
 import dev.sorcha.peer.wire.link.ReconSymbols;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +60,10 @@ final class ReconCodec {
       case Recon.Agree(var round) -> out.setReconAgree(ReconAgree.newBuilder().setRound(round));
       case Recon.Refused(var round, var why) ->
           out.setReconRefused(ReconRefused.newBuilder().setRound(round).setReason(number(why)));
+      case Recon.Memory(var since, var now) ->
+          out.setReconMemory(ReconMemory.newBuilder().setSince(millis(since)).setNow(millis(now)));
+      case Recon.Skipped(var life, var before) ->
+          out.setReconSkipped(ReconSkipped.newBuilder().setLife(life).setBefore(before));
       case Recon.AskOrder(var life, var after) ->
           out.setAskOrder(AskOrder.newBuilder().setLife(life).setAfter(after));
       case Recon.Order(var life, var entries, var next, var end) ->
@@ -68,6 +75,10 @@ final class ReconCodec {
                   .setNext(next)
                   .setEnd(end));
     }
+  }
+
+  private static long millis(Instant time) {
+    return Math.max(0, time.toEpochMilli());
   }
 
   private static ByteString hashes(List<Announcement> entries) {
@@ -133,6 +144,19 @@ final class ReconCodec {
       case RECON_REFUSED -> {
         ReconRefused refused = message.getReconRefused();
         yield Optional.of(new Recon.Refused(refused.getRound(), refusal(refused.getReason())));
+      }
+      case RECON_MEMORY -> {
+        ReconMemory memory = message.getReconMemory();
+        within("now", memory.getNow(), Long.MAX_VALUE);
+        within("since", memory.getSince(), memory.getNow());
+        yield Optional.of(
+            new Recon.Memory(
+                Instant.ofEpochMilli(memory.getSince()), Instant.ofEpochMilli(memory.getNow())));
+      }
+      case RECON_SKIPPED -> {
+        ReconSkipped skipped = message.getReconSkipped();
+        within("before", skipped.getBefore(), Long.MAX_VALUE);
+        yield Optional.of(new Recon.Skipped(skipped.getLife(), skipped.getBefore()));
       }
       case ASK_ORDER -> {
         AskOrder ask = message.getAskOrder();

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -210,12 +211,19 @@ final class LogReads implements AutoCloseable {
 
   /** The newest IDs with their sizes, oldest first. */
   List<Announcement> newest(int most) throws IOException {
+    return newest(most, _ -> true);
+  }
+
+  /** The newest IDs that meet a condition. */
+  List<Announcement> newest(int most, Predicate<SegmentEntry> isWanted) throws IOException {
     return locked(
         () -> {
           Span span = span(most);
           NewestIds newest = new NewestIds((int) Math.min(span.ids(), most));
           for (LogCursor at = after(span.after()); at.next(); ) {
-            if (!at.entry().is(LogRecord.RETURNED) && horizon.hasId(at.entry())) {
+            if (!at.entry().is(LogRecord.RETURNED)
+                && horizon.hasId(at.entry())
+                && isWanted.test(at.entry())) {
               newest.append(at.entry());
             }
           }
@@ -247,13 +255,14 @@ final class LogReads implements AutoCloseable {
     return span;
   }
 
-  /** Estimated share of unknown IDs that cost a read from disk. */
+  /** The estimated false-positive rate of the worst Bloom filter; each segment has its own. */
   double falsePositiveRate() {
-    double right = 1;
+    double worst = 0;
     for (LogPart part : parts.values()) {
-      right *= part instanceof Segment segment ? 1 - segment.falsePositiveRate() : 1;
+      worst =
+          part instanceof Segment segment ? Math.max(worst, segment.falsePositiveRate()) : worst;
     }
-    return 1 - right;
+    return worst;
   }
 
   @Override

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -224,16 +225,46 @@ public final class SqliteStore implements AutoCloseable {
 
   /** Reads everything that a starting node needs; must run before the first save. */
   public StoredState storedState() throws StoreException {
+    return storedState(_ -> false);
+  }
+
+  /**
+   * Reads everything that a starting node needs.
+   *
+   * @param isWithheld sequences whose transactions the core must not offer to peers. They are left
+   *     out, unless they were submitted here or wait in the outbox
+   */
+  public StoredState storedState(LongPredicate isWithheld) throws StoreException {
+    Predicate<SegmentEntry> isHeld =
+        it -> !isWithheld.test(it.place()) || it.is(LogRecord.OWN) || store.outbox.has(it.id());
     PeersFile.Known known = reader.ask(() -> PeersFile.load(store.peersFile));
     return new StoredState(
         reader.rows(OutboxRows::waiting),
         reader.rows(OutboxRows::dead),
-        reader.ask(() -> records.newest(store.config.heldIds())),
+        reader.ask(() -> records.newest(store.config.heldIds(), isHeld)),
         known.pins(),
         known.peers(),
         known.tableKey(),
         known.reputations(),
         reader.rows(on -> VerdictRows.rejected(on, MOST_REJECTED)));
+  }
+
+  /** The delivery of a known ID, also if its body was pruned. */
+  public Optional<Delivery> deliveryOf(TxId id) throws StoreException {
+    Optional<LogReads.Known> known = reader.ask(() -> records.known(id));
+    return known.isEmpty()
+        ? Optional.empty()
+        : deliveriesAfter(known.get().sequence() - 1, Long.MAX_VALUE, 1).stream()
+            .filter(delivery -> delivery.id().equals(id))
+            .findFirst();
+  }
+
+  /** The delivery of the oldest known ID, if the store has forgotten older ones. */
+  public Optional<Delivery> oldestRemembered() throws StoreException {
+    long forgotten = store.horizon.marks().ids();
+    return forgotten == 0
+        ? Optional.empty()
+        : deliveriesAfter(forgotten, Long.MAX_VALUE, 1).stream().findFirst();
   }
 
   /** Reads a transaction; empty if it is missing, pruned or damaged. */

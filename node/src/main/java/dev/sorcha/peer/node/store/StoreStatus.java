@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param queuedBytes size of the bodies that wait for peers
  * @param damaged bodies read since the start whose hash did not match their ID
  * @param suspended named subscribers whose delivery is paused until it is resumed
- * @param filterRate estimated false-positive rate of the Bloom filter, 0 to 1
+ * @param filterRate estimated false-positive rate of the worst Bloom filter, 0 to 1
  * @param diskLow DISK_LOW: the node accepts nothing new until there is space
  * @param failed STORAGE_FAILED: every save fails until the file can be reopened
  * @param disk the disk of the database

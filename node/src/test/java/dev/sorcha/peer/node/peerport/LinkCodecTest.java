@@ -96,6 +96,8 @@ final class LinkCodecTest {
           new Frame.Recon.Refused(1, Frame.Recon.Refusal.BASE),
           new Frame.Recon.Refused(1, Frame.Recon.Refusal.FAR),
           new Frame.Recon.AskOrder(-1, Long.MAX_VALUE),
+          new Frame.Recon.Memory(Instant.EPOCH, Instant.ofEpochMilli(Long.MAX_VALUE)),
+          new Frame.Recon.Skipped(-1, Long.MAX_VALUE),
           new Frame.Recon.Order(1, List.of(new Announcement(ID, 0)), 1, 9));
 
   /** Frames that only nodes of this program understand. */

@@ -75,6 +75,9 @@ final class SimStore {
   /** All transactions in order of delivery: the first has sequence 1. */
   private final List<TxId> order = new ArrayList<>();
 
+  /** The first and the last transaction of each second in which some arrived. */
+  private final List<StoredState.Arrival> arrivals = new ArrayList<>();
+
   /** Positions in the logs of archive nodes. */
   private final LinkedHashMap<PeerId, Long> cursors = new LinkedHashMap<>();
 
@@ -121,7 +124,7 @@ final class SimStore {
             tableKey,
             List.copyOf(reputations.values()),
             List.of())
-        .with(new StoredState.History(cursors, old));
+        .with(new StoredState.History(cursors, old, arrivals, Optional.empty()));
   }
 
   void save(Change change) {
@@ -416,9 +419,19 @@ final class SimStore {
     if (bodies.put(id, written) == null) {
       sequences.put(id, (long) bodies.size());
       order.add(id);
+      noteArrival(id);
       ledger.onDelivered(node, id, written);
     }
     return true;
+  }
+
+  private void noteArrival(TxId id) {
+    Instant now = agenda.now();
+    if (arrivals.size() > 1
+        && arrivals.get(arrivals.size() - 2).at().getEpochSecond() == now.getEpochSecond()) {
+      arrivals.removeLast();
+    }
+    arrivals.add(new StoredState.Arrival(id, now));
   }
 
   private void tell(Input input) {

@@ -111,7 +111,7 @@ public final class WireSize {
           NUMBER + entries.size() * ENTRY + wanted.size() * 8 + 8;
       case Frame.Recon.Settled _, Frame.Recon.Agree _ -> NUMBER;
       case Frame.Recon.Refused refused -> NUMBER + 2;
-      case Frame.Recon.AskOrder ask -> 2 * NUMBER;
+      case Frame.Recon.AskOrder _, Frame.Recon.Memory _, Frame.Recon.Skipped _ -> 2 * NUMBER;
       case Frame.Recon.Order(var life, var entries, var next, var end) ->
           NUMBER + entries.size() * ENTRY + 8 + 4;
     };

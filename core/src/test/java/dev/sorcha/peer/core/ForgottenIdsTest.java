@@ -1,0 +1,166 @@
+package dev.sorcha.peer.core;
+
+import static dev.sorcha.peer.core.Samples.START;
+import static dev.sorcha.peer.core.Samples.info;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.gossip.GossipConfig;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** A node that remembers 100 IDs offers only those that its peers can recognise. */
+final class ForgottenIdsTest {
+
+  private static final int CAPACITY = 100;
+  private static final Duration YEAR = Duration.ofDays(365);
+
+  private final TestNode node =
+      new TestNode(
+          NodeConfig.defaults(info(500))
+              .withGossip(GossipConfig.DEFAULT.withSeenCapacity(CAPACITY)));
+
+  private final List<Announcement> held = new ArrayList<>();
+
+  @Test
+  void olderHalfOfTheMemoryIsNotOffered() {
+    startsWith(CAPACITY, i -> minutesAgo(CAPACITY - i), Optional.empty());
+
+    assertThat(offeredTo(node.peerUp(1))).isEqualTo(held.subList(50, 100));
+  }
+
+  @Test
+  void transactionsOlderThanAPeersMemoryAreOfferedOnlyToOthers() {
+    startsWith(20, i -> minutesAgo(20 - i), Optional.empty());
+    PeerId forgetful = node.peerUp(1);
+
+    node.sends(forgetful, new Frame.Recon.Memory(minutesAgo(5), START));
+
+    assertThat(offeredTo(forgetful)).isEqualTo(held.subList(15, 20));
+    assertThat(offeredTo(node.peerUp(2))).isEqualTo(held);
+  }
+
+  @Test
+  void peersClockThatIsAheadWithholdsNothingRecent() {
+    startsWith(20, i -> minutesAgo(20 - i), Optional.empty());
+    PeerId peer = node.peerUp(1);
+
+    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5).plus(YEAR), START.plus(YEAR)));
+
+    assertThat(offeredTo(peer)).isEqualTo(held.subList(15, 20));
+  }
+
+  @Test
+  void ownClockThatJumpedAheadWithholdsNothingRecent() {
+    node.passes(YEAR);
+    startsWith(20, i -> minutesAgo(20 - i), Optional.empty());
+    PeerId peer = node.peerUp(1);
+
+    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5), START));
+
+    assertThat(offeredTo(peer)).isEqualTo(held.subList(15, 20));
+  }
+
+  @Test
+  void transactionDatedTooEarlyIsOfferedWithThoseBeforeIt() {
+    startsWith(20, i -> i < 18 ? minutesAgo(20 - i) : Instant.EPOCH, Optional.empty());
+    PeerId peer = node.peerUp(1);
+
+    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5), START));
+
+    assertThat(offeredTo(peer)).isEqualTo(held.subList(15, 20));
+  }
+
+  @Test
+  void nodeSaysWhenTheNewestThreeQuartersOfItsMemoryBegan() {
+    startsWith(CAPACITY, i -> minutesAgo(CAPACITY - i), Optional.empty());
+
+    assertThat(memoryOnLinkUp()).containsExactly(new Frame.Recon.Memory(minutesAgo(75), START));
+  }
+
+  @Test
+  void nodeFarFromForgettingSetsNoLimit() {
+    startsWith(75, i -> minutesAgo(75 - i), Optional.empty());
+
+    assertThat(memoryOnLinkUp()).isEmpty();
+  }
+
+  @Test
+  void youngNodeTakesOverTheLimitOfItsPeers() {
+    startsWith(5, _ -> minutesAgo(1), Optional.empty());
+    node.sends(node.peerUp(2), new Frame.Recon.Memory(minutesAgo(30), START));
+
+    assertThat(memoryOnLinkUp()).containsExactly(new Frame.Recon.Memory(minutesAgo(30), START));
+  }
+
+  @Test
+  void lyingPeerCannotMoveTheLimitPastTheFirstTransaction() {
+    startsWith(5, _ -> minutesAgo(600), Optional.empty());
+    node.sends(node.peerUp(2), new Frame.Recon.Memory(START, START));
+
+    assertThat(memoryOnLinkUp()).containsExactly(new Frame.Recon.Memory(minutesAgo(600), START));
+  }
+
+  /** Old imports take the places of IDs on disk, but none in the core's set. */
+  @Test
+  void nodeWhoseStoreHasForgottenIdsSaysSo() {
+    startsWith(3, _ -> minutesAgo(1), Optional.of(minutesAgo(9)));
+
+    assertThat(memoryOnLinkUp()).containsExactly(new Frame.Recon.Memory(minutesAgo(9), START));
+  }
+
+  @Test
+  void nodeWhoseClockWentBackSetsNoLimit() {
+    startsWith(CAPACITY, _ -> START.plus(YEAR), Optional.empty());
+
+    assertThat(memoryOnLinkUp()).isEmpty();
+  }
+
+  private void startsWith(int count, IntFunction<Instant> at, Optional<Instant> remembersSince) {
+    List<StoredState.Arrival> arrivals = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      TxId id = TxId.hash(new byte[] {(byte) i});
+      held.add(new Announcement(id, 1));
+      arrivals.add(new StoredState.Arrival(id, at.apply(i)));
+    }
+    node.starts(
+        new StoredState(List.of(), List.of(), held, List.of(), List.of(), Optional.empty())
+            .with(new StoredState.History(Map.of(), 0, arrivals, remembersSince)));
+    node.written();
+  }
+
+  private List<Announcement> offeredTo(PeerId peer) {
+    node.sends(peer, new Frame.Recon.AskOrder(0, 0));
+    return sent(Frame.Recon.Order.class).getFirst().entries();
+  }
+
+  private List<Frame.Recon.Memory> memoryOnLinkUp() {
+    node.dialledBy(1);
+    node.saysHello(1);
+    return sent(Frame.Recon.Memory.class);
+  }
+
+  private <T extends Frame> List<T> sent(Class<T> kind) {
+    return node.written().stream()
+        .filter(Effect.Send.class::isInstance)
+        .map(effect -> ((Effect.Send) effect).frame())
+        .filter(kind::isInstance)
+        .map(kind::cast)
+        .toList();
+  }
+
+  private static Instant minutesAgo(int minutes) {
+    return START.minus(Duration.ofMinutes(minutes));
+  }
+}

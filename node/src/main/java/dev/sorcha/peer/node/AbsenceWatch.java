@@ -1,0 +1,88 @@
+package dev.sorcha.peer.node;
+
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.loop.InputObserver;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Notices that this node was without peers for longer than they keep transactions, whether it was
+ * stopped, asleep or cut off. It assumes that peers keep transactions for as long as this node
+ * does.
+ *
+ * <p>Used only by the event loop.
+ */
+final class AbsenceWatch implements InputObserver {
+
+  /** Time between two saves of the last contact, and more than the time between two timers. */
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+  private final Duration retention;
+  private final InstantSource wallClock;
+  private final Consumer<Instant> save;
+  private final Runnable report;
+  private final Set<PeerId> reachable = new HashSet<>();
+  private Optional<Instant> lastContact;
+  private Instant savedAt = Instant.EPOCH;
+
+  /**
+   * @param lastContact the last time at which an earlier run had a peer
+   * @param save stores the time of a contact; must not block
+   * @param report is called when a long absence ends; must not block
+   */
+  AbsenceWatch(
+      Duration retention,
+      InstantSource wallClock,
+      Optional<Instant> lastContact,
+      Consumer<Instant> save,
+      Runnable report) {
+    this.retention = retention;
+    this.wallClock = wallClock;
+    this.lastContact = lastContact;
+    this.save = save;
+    this.report = report;
+  }
+
+  @Override
+  public void stepped(Input input, List<Effect> effects) {
+    boolean isTick =
+        input instanceof Input.TimerFired(var timer)
+            && (timer instanceof Timer.ReconcileDue || timer instanceof Timer.LinksDue);
+    if (isTick && !reachable.isEmpty()) {
+      // After a sleep of the machine, the links look alive for a moment.
+      onContact(retention.plus(INTERVAL));
+    }
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Publish(NodeEvent.PeerUp up)) {
+        if (reachable.isEmpty()) {
+          onContact(retention);
+        }
+        reachable.add(up.peer());
+      } else if (effect instanceof Effect.Publish(NodeEvent.PeerDown down)) {
+        reachable.remove(down.peer());
+      }
+    }
+  }
+
+  private void onContact(Duration tolerated) {
+    Instant now = wallClock.instant();
+    if (lastContact.filter(last -> last.plus(tolerated).isBefore(now)).isPresent()) {
+      report.run();
+    }
+    lastContact = Optional.of(now);
+    if (Duration.between(savedAt, now).abs().compareTo(INTERVAL) >= 0) {
+      savedAt = now;
+      save.accept(now);
+    }
+  }
+}
