@@ -1,0 +1,178 @@
+package dev.sorcha.peer.node.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Runs {@code sorcha-peer} in processes that have only the product's own class path. They work in
+ * one folder, and closing ends those that still run.
+ */
+public final class Program implements AutoCloseable {
+
+  /** Generous, because the machine may be busy with other tests. */
+  public static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  /** The file with which nodes stay on loopback and contact no public server. */
+  private static final String CONFIG_FILE = "local.yaml";
+
+  private static final String CONFIG =
+      """
+      listen-address: 127.0.0.1
+      network-address:
+        stun-servers: []
+        http-lookup-services: []
+        port-mapping: false
+      """;
+
+  private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
+
+  private final List<String> command;
+  private final Path folder;
+  private final List<Run> runs = new CopyOnWriteArrayList<>();
+
+  private Program(Path folder, String... command) throws IOException {
+    this.command = List.of(command);
+    this.folder = folder;
+    Files.writeString(folder.resolve(CONFIG_FILE), CONFIG);
+  }
+
+  /** Returns this checkout's launcher, which runs the packaged jars as they are. */
+  public static Program current(Path folder) throws IOException {
+    return new Program(folder, CHECKOUT.resolve("sorcha-peer").toString());
+  }
+
+  /** Returns the program of a released commit, which is built unless that was done before. */
+  public static Program released(String commit, Path folder) throws Exception {
+    Process build =
+        new ProcessBuilder(CHECKOUT.resolve("build/released").toString(), commit)
+            .redirectErrorStream(true)
+            .start();
+    String output = build.inputReader().lines().collect(Collectors.joining("\n"));
+    assertThat(build.waitFor()).as(output).isZero();
+    return new Program(
+        folder,
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "--enable-native-access=ALL-UNNAMED",
+        "-cp",
+        CHECKOUT.resolve("target/released").resolve(commit) + "/*",
+        "dev.sorcha.peer.node.Main");
+  }
+
+  /** A process and the files that take its output. */
+  public record Run(String arguments, Process process, Path outFile, Path errFile) {
+
+    /** Waits for the end of the process. */
+    public int exitCode() throws InterruptedException {
+      assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+          .withFailMessage(() -> "still running: " + this)
+          .isTrue();
+      return process.exitValue();
+    }
+
+    public String out() {
+      return read(outFile);
+    }
+
+    public String err() {
+      return read(errFile);
+    }
+
+    private static String read(Path file) {
+      try {
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+      } catch (IOException unreadable) {
+        throw new AssertionError(unreadable);
+      }
+    }
+
+    @Override
+    public String toString() {
+      return "sorcha-peer " + arguments + "\n" + out() + err();
+    }
+  }
+
+  /** A node that was started with {@code run}. */
+  public record Node(Run run, Path dataDir) {
+
+    /** Waits until the node has been ready this many times; it starts again with a new key. */
+    public Node awaitReady(int times) {
+      await().atMost(TIMEOUT).until(() -> !run.process().isAlive() || readyLines() >= times);
+      assertThat(run.process().isAlive()).withFailMessage(() -> "ended: " + run).isTrue();
+      return this;
+    }
+
+    private long readyLines() {
+      return run.out().lines().filter(line -> line.startsWith("ready")).count();
+    }
+
+    /** Returns a member of {@code node.json}: id, peer, api, apiGrpc or telemetry. */
+    public String fact(String name) {
+      return JsonMapper.shared().readTree(dataDir.resolve("node.json")).required(name).asString();
+    }
+
+    /** Returns the value of the header that authorises calls of the API. */
+    public String bearer() throws IOException {
+      return "Bearer " + Files.readString(dataDir.resolve("api.token")).strip();
+    }
+  }
+
+  /** Starts a command, whose arguments are separated by spaces. */
+  public Run start(String arguments) throws IOException {
+    List<String> words = new ArrayList<>(command);
+    words.addAll(List.of(arguments.split(" +")));
+    Path out = Files.createTempFile(folder, "run", ".out");
+    Path err = Files.createTempFile(folder, "run", ".err");
+    ProcessBuilder builder =
+        new ProcessBuilder(words)
+            .directory(folder.toFile())
+            .redirectOutput(out.toFile())
+            .redirectError(err.toFile());
+    builder.environment().keySet().removeIf(name -> name.matches("SORCHA_PEER_.*|PeerService__.*"));
+    builder.environment().put("SORCHA_PEER_BUILD", "never");
+    builder.environment().put("SORCHA_PEER_JAVA_HOME", System.getProperty("java.home"));
+    Run run = new Run(arguments, builder.start(), out, err);
+    runs.add(run);
+    run.process().getOutputStream().close();
+    return run;
+  }
+
+  /** Runs a command that must succeed, and returns its output. */
+  public String output(String arguments) throws IOException, InterruptedException {
+    Run run = start(arguments);
+    assertThat(run.exitCode()).as("%s", run).isZero();
+    return run.out();
+  }
+
+  /** Starts a node in a data folder below the program's folder, without waiting for it. */
+  public Node startNode(String dataDir, String options) throws IOException {
+    String ports = "--port 0 --api-port 0 --api-grpc-port 0 --telemetry-port 0";
+    return new Node(
+        start(
+            "run --config %s --data-dir %s %s %s".formatted(CONFIG_FILE, dataDir, ports, options)),
+        folder.resolve(dataDir));
+  }
+
+  /** Returns every process that was started. */
+  public List<Run> runs() {
+    return List.copyOf(runs);
+  }
+
+  @Override
+  public void close() {
+    runs.forEach(run -> run.process().destroyForcibly().onExit().join());
+  }
+}
