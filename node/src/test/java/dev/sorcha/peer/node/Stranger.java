@@ -45,7 +45,7 @@ import javax.net.ssl.TrustManager;
  * A peer with one key that uses both protocols of a peer port and keeps no rules. It has no
  * listener.
  */
-final class Stranger implements AutoCloseable {
+public final class Stranger implements AutoCloseable {
 
   private static final Metadata.Key<String> PUSHBACK =
       Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
@@ -62,7 +62,7 @@ final class Stranger implements AutoCloseable {
 
   private final Map<String, Transaction> bodies = new ConcurrentHashMap<>();
 
-  Stranger(Path folder, PeerAddress node) throws Exception {
+  public Stranger(Path folder, PeerAddress node) throws Exception {
     this.identity = NodeIdentity.loadOrCreate(Files.createDirectories(folder));
     this.node = node;
     this.channel = channel();
@@ -97,7 +97,7 @@ final class Stranger implements AutoCloseable {
   }
 
   /** Returns the current connection for gRPC calls. */
-  ManagedChannel grpc() {
+  public ManagedChannel grpc() {
     return channel;
   }
 
@@ -161,11 +161,11 @@ final class Stranger implements AutoCloseable {
             .POST(HttpRequest.BodyPublishers.ofByteArray(body.bytes())));
   }
 
-  HttpRequest.Builder to(String path) {
+  public HttpRequest.Builder to(String path) {
     return HttpRequest.newBuilder(URI.create("https://" + node + path));
   }
 
-  HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+  public HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
     return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
