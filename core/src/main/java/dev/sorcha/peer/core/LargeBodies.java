@@ -29,6 +29,9 @@ import dev.sorcha.peer.core.transfer.Transfers;
 import dev.sorcha.peer.core.transfer.Ways;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,12 @@ import java.util.Optional;
  */
 final class LargeBodies {
 
+  /** Damaged bodies that are fetched at a time, so that new ones keep most places. A guess. */
+  private static final int MAX_REPAIRS = 8;
+
+  /** A repair that no peer has begun to serve in this time gives way to the next one. A guess. */
+  private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(5);
+
   private final Gossip gossip;
   private final Membership membership;
   private final Links links;
@@ -49,6 +58,9 @@ final class LargeBodies {
 
   /** Bodies that come from a file at the moment, and are not fetched from peers. */
   private final LinkedHashSet<TxId> imported = new LinkedHashSet<>();
+
+  /** Bodies that are fetched because the stored copy is damaged, with the time of the request. */
+  private final LinkedHashMap<TxId, Instant> repairs = new LinkedHashMap<>();
 
   LargeBodies(
       NodeConfig config, Gossip gossip, Membership membership, Links links, HistoryServer history) {
@@ -104,6 +116,31 @@ final class LargeBodies {
       }
     }
     transfers.onBatchEnded(now, out);
+  }
+
+  /** Fetches a body that is damaged in the store; returns false if too many are under way. */
+  boolean repair(Announcement what, List<PeerId> peers, Instant now, Effects out) {
+    for (TxId id : List.copyOf(repairs.keySet())) {
+      Optional<Report.Arriving> arriving = transfers.arriving(id);
+      boolean isOverdue = !repairs.getOrDefault(id, now).plus(REPAIR_TIMEOUT).isAfter(now);
+      if (arriving.isEmpty()
+          || (isOverdue && arriving.get().sources() == 0 && arriving.get().bytes() == 0)) {
+        transfers.onAccepted(id, out);
+        repairs.remove(id);
+      }
+    }
+    if (repairs.containsKey(what.id()) || imported.contains(what.id())) {
+      return true;
+    }
+    if (repairs.size() >= MAX_REPAIRS) {
+      return false;
+    }
+    repairs.put(what.id(), now);
+    // The transfer keeps only the first few peers, so each attempt begins with another one.
+    List<PeerId> sources = new ArrayList<>(peers);
+    Collections.rotate(sources, Math.floorMod(now.toEpochMilli(), sources.size()));
+    sources.forEach(peer -> transfers.onAnnounced(peer, what, false, now, out));
+    return true;
   }
 
   void onDue(Instant now, Effects out) {
@@ -198,6 +235,11 @@ final class LargeBodies {
 
   /** A body that came from peers is complete and on disk. */
   void onKept(TxId id, Instant now, Effects out) {
+    if (repairs.remove(id) != null) {
+      // A repaired body is not news. This also ends a transfer that an import has overtaken.
+      var _ = transfers.onKept(id).or(() -> transfers.onAccepted(id, out));
+      return;
+    }
     transfers
         .onKept(id)
         .ifPresent(

@@ -81,6 +81,7 @@ public final class PeerCore {
   private final Submissions submissions;
   private final Transactions transactions;
   private final Imports imports;
+  private final Repairing repairing;
   private final Backfill backfill;
   private final ArchiveLinks archives;
 
@@ -142,6 +143,7 @@ public final class PeerCore {
     this.submissions =
         new Submissions(config, links, gossip, large, outbox, reconcile, around, exclusions);
     this.imports = new Imports(gossip, large);
+    this.repairing = new Repairing(membership, gossip, refills, large, this::askable);
     this.transactions =
         new Transactions(
             config,
@@ -247,6 +249,7 @@ public final class PeerCore {
       }
       case Input.Suspended(var subscriber, var after, var through) ->
           out.publish(new NodeEvent.SubscriberSuspended(subscriber, after, through));
+      case Input.OfRepair ofRepair -> repairing.onInput(ofRepair, now, out);
       case Input.Judged judged -> transactions.onJudged(judged, out);
       case Input.Loaded(var id, var body, var reader) ->
           transactions.onLoaded(id, body, reader, now, out);
@@ -274,6 +277,7 @@ public final class PeerCore {
       }
       case Input.BatchEnded() -> {
         contacts.onBatchEnded(now, out);
+        repairing.onBatchEnded(now, out);
         large.onBatchEnded(now, out);
         backfill.onBatchEnded(now);
         gossip.takeOverflowed().forEach(peer -> onOverflow(peer, now, out));

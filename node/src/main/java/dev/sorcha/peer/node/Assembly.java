@@ -474,7 +474,8 @@ final class Assembly {
         now.suspended(),
         now.filterRate(),
         now.diskLow(),
-        now.failed());
+        now.failed(),
+        now.awaitingRepair());
   }
 
   private static Surroundings surroundings(

@@ -122,7 +122,9 @@ final class HealthFacts {
                 stored.disk().totalBytes(),
                 stored.disk().neededBytes()),
             stored.displaced().map(Path::toString).orElse(""),
-            stored.lostThrough()),
+            stored.lostThrough(),
+            stored.awaitingRepair(),
+            stored.damaged() - stored.awaitingRepair()),
         new Facts.Machine(
             Duration.ofNanos(loop.silentNanos()),
             loop.isRunning() && !stop.isDraining(),

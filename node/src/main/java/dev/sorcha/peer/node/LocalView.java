@@ -321,6 +321,11 @@ final class LocalView implements LocalNode {
   }
 
   @Override
+  public Optional<Transaction> repaired(TxId id) {
+    return read(() -> store.awaitRepair(id) ? store.find(id) : Optional.empty());
+  }
+
+  @Override
   public List<Transaction> find(List<TxId> ids) {
     return read(() -> store.find(ids));
   }

@@ -150,7 +150,7 @@ public final class PeerNode implements AutoCloseable, EarlierSignatures {
    * @throws StoreException if the transaction cannot be read
    */
   public Optional<Transaction> find(TxId id) throws StoreException {
-    return built.store().find(id).map(Transaction::copy);
+    return built.store().findOrAwaitRepair(id).map(Transaction::copy);
   }
 
   /**

@@ -63,6 +63,10 @@ final class StagedBodies implements ChunkedBodies {
 
   @Override
   public Optional<Chunk> chunk(TxId id, int place) {
-    return LocalView.read(() -> store.chunk(id, place));
+    return LocalView.read(
+        () -> {
+          Optional<Chunk> chunk = store.chunk(id, place);
+          return chunk.isEmpty() && store.awaitRepair(id) ? store.chunk(id, place) : chunk;
+        });
   }
 }

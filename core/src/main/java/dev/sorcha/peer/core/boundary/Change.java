@@ -64,6 +64,12 @@ public sealed interface Change {
     record Accept(TxId id, int sizeBytes, long stage) implements Large, OfBody {}
   }
 
+  /**
+   * Tells the store that this node knows no peer, so readers should not wait for a repair. The
+   * store sends no reply.
+   */
+  record NoRepairSource() implements Change {}
+
   /** Changes to outbox entries and dead letters. The store sends no reply. */
   sealed interface OfOutbox extends Change {}
 

@@ -336,6 +336,30 @@ public sealed interface Input {
    */
   record Suspended(String subscriber, long after, long through) implements OfStore {}
 
+  /** News of the store about transactions whose stored bytes are damaged or missing. */
+  sealed interface OfRepair extends OfStore {}
+
+  /** The store needs the bytes of these transactions. It asks again until it has them. */
+  record RepairWanted(List<Announcement> entries) implements OfRepair {
+    public RepairWanted {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /** The bytes of these transactions are on disk again, under their old sequences. */
+  record Repaired(List<Announcement> entries) implements OfRepair {
+    public Repaired {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /**
+   * Counts the transactions found damaged, and those repaired, since the last such input.
+   *
+   * @param left the number that still await their repair
+   */
+  record DamageChanged(long found, long repaired, long left) implements OfRepair {}
+
   /**
    * A verdict of a local subscriber is on disk.
    *

@@ -164,6 +164,16 @@ public sealed interface NodeEvent {
    */
   record SubscriberSuspended(String subscriber, long after, long through) implements NodeEvent {}
 
+  /** The stored bytes of this many transactions were found damaged or missing. */
+  record StorageDamaged(long transactions) implements NodeEvent {}
+
+  /**
+   * The bytes of this many damaged transactions are back.
+   *
+   * @param left the number that still await their repair
+   */
+  record StorageRepaired(long transactions, long left) implements NodeEvent {}
+
   /**
    * A local subscriber rejected a transaction.
    *

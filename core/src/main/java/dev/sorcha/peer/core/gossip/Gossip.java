@@ -435,6 +435,13 @@ public final class Gossip {
     holdings.tolerate(id, sizeBytes);
   }
 
+  /** The damaged bytes of a transaction are on the disk again. */
+  public void onRepaired(Announcement what) {
+    if (holdings.isSeen(what.id())) {
+      holdings.onHeld(what);
+    }
+  }
+
   /** Whether this node serves the transaction to peers. */
   public boolean serves(TxId id) {
     return holdings.serves(id);

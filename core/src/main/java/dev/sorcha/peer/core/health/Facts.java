@@ -59,6 +59,8 @@ public record Facts(
    *     vain, 0 to 1
    * @param displaced the file that was deleted or replaced while the node runs; otherwise empty
    * @param lostThrough the last sequence of a database that was missing at the start; otherwise 0
+   * @param damaged the number of transactions whose bytes await their repair
+   * @param repaired the number of transactions that were damaged since the start and no longer are
    */
   public record Storage(
       boolean alive,
@@ -69,7 +71,9 @@ public record Facts(
       double filterRate,
       Disk disk,
       String displaced,
-      long lostThrough) {
+      long lostThrough,
+      long damaged,
+      long repaired) {
     public Storage {
       backlogs = List.copyOf(backlogs);
     }

@@ -67,6 +67,24 @@ public enum FindingCode {
       "check that the disk of the old database is mounted; to use the old database, stop the node,"
           + " put the file back and start the node",
       List.of()),
+  STORAGE_DAMAGED(
+      "storage.damaged",
+      Severity.CRITICAL,
+      Duration.ZERO,
+      "Stored transactions are damaged",
+      "The node cannot serve their bytes and asks its peers for them. Subscribers wait for the"
+          + " repair, and are then told of a gap.",
+      "check the disk; if no peer has the transactions, submit them again or import an export"
+          + " that has them",
+      List.of()),
+  STORAGE_REPAIRED(
+      "storage.repaired",
+      Severity.INFO,
+      Duration.ZERO,
+      "Stored transactions were damaged",
+      "They are repaired, or have been pruned since. The damaged data is in tx_queue.db.damaged.",
+      "check the disk, then delete that folder",
+      List.of()),
   DISK_FILLING(
       "disk.filling",
       Severity.WARNING,

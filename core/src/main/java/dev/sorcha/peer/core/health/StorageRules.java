@@ -3,7 +3,7 @@ package dev.sorcha.peer.core.health;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Findings about the disk, and about lost or replaced databases. */
+/** Findings about the disk, damaged transactions, and lost or replaced databases. */
 final class StorageRules {
 
   /**
@@ -34,6 +34,16 @@ final class StorageRules {
               "the database was new or an old copy at the start; sequences up to "
                   + storage.lostThrough()
                   + " had been used before"));
+    }
+    if (storage.damaged() > 0) {
+      found.add(
+          new Finding(
+              FindingCode.STORAGE_DAMAGED, "transactions awaiting repair: " + storage.damaged()));
+    } else if (storage.repaired() > 0) {
+      found.add(
+          new Finding(
+              FindingCode.STORAGE_REPAIRED,
+              "damaged transactions since the start: " + storage.repaired()));
     }
     if (!storage.low() && isFilling(storage.disk())) {
       found.add(new Finding(FindingCode.DISK_FILLING, words(storage.disk())));

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.refill;
 
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.ReplyTo;
@@ -17,8 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Fetches pruned bodies from linked peers on demand, asking one peer at a time. The body goes to
- * the reader and is not saved again: it was pruned for lack of room.
+ * Fetches single bodies from linked peers, asking one peer at a time. A pruned body goes to the
+ * reader that wants it and is not saved again, because it was pruned for lack of room. A body that
+ * is damaged in the store is saved.
  *
  * <p>Only bodies that fit into one message ({@link Frame#MAX_WHOLE}) are fetched.
  */
@@ -36,13 +38,21 @@ public final class Refills {
   /** Time for a peer to serve: 200 KiB/s for the largest body. A guess. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+  /** Open questions from which on repairs wait, so that readers keep most places. A guess. */
+  private static final int MAX_OPEN_FOR_REPAIRS = 32;
+
+  /** Peers asked for one damaged body. The next attempt begins with other ones. A guess. */
+  private static final int MAX_ASKED_FOR_REPAIR = 16;
+
   private final LinkedHashMap<Long, Question> open = new LinkedHashMap<>();
   private long lastNumber;
 
   /**
+   * @param reader empty for a repair
    * @param peers the peer being asked, then the next ones
    */
-  private record Question(TxId id, ReplyTo<Report.Refilled> replyTo, ArrayDeque<PeerId> peers) {
+  private record Question(
+      TxId id, Optional<ReplyTo<Report.Refilled>> reader, ArrayDeque<PeerId> peers) {
 
     boolean isAsked(PeerId peer, TxId what) {
       return id.equals(what) && peer.equals(peers.peekFirst());
@@ -59,12 +69,37 @@ public final class Refills {
       out.tell(replyTo, new Report.Refilled(id, Optional.empty()));
       return;
     }
+    begin(id, peers, MOST_ASKED, Optional.of(replyTo), out);
+  }
+
+  /**
+   * Asks for a body that is damaged in the store.
+   *
+   * @param peers at least one
+   * @return false if too many questions are open
+   */
+  public boolean repair(TxId id, List<PeerId> peers, Effects out) {
+    if (open.size() >= MAX_OPEN_FOR_REPAIRS) {
+      return false;
+    }
+    if (open.values().stream().noneMatch(it -> it.reader().isEmpty() && it.id().equals(id))) {
+      begin(id, peers, MAX_ASKED_FOR_REPAIR, Optional.empty(), out);
+    }
+    return true;
+  }
+
+  private void begin(
+      TxId id,
+      List<PeerId> peers,
+      int maxAsked,
+      Optional<ReplyTo<Report.Refilled>> reader,
+      Effects out) {
     long number = ++lastNumber;
     ArrayDeque<PeerId> asked = new ArrayDeque<>();
-    for (int i = 0; i < Math.min(peers.size(), MOST_ASKED); i++) {
+    for (int i = 0; i < Math.min(peers.size(), maxAsked); i++) {
       asked.add(peers.get((int) ((number + i) % peers.size())));
     }
-    Question question = new Question(id, replyTo, asked);
+    Question question = new Question(id, reader, asked);
     open.put(number, question);
     ask(number, question, out);
   }
@@ -91,8 +126,11 @@ public final class Refills {
     boolean wanted = false;
     for (long number : asking(from, claimed)) {
       if (right) {
-        ReplyTo<Report.Refilled> replyTo = Objects.requireNonNull(open.remove(number)).replyTo();
-        out.tell(replyTo, new Report.Refilled(claimed, Optional.of(body)));
+        Objects.requireNonNull(open.remove(number))
+            .reader()
+            .ifPresentOrElse(
+                reader -> out.tell(reader, new Report.Refilled(claimed, Optional.of(body))),
+                () -> out.save(new Change.Keep(body, from)));
         wanted = true;
       } else {
         next(number, out);
@@ -129,7 +167,8 @@ public final class Refills {
     question.peers().removeFirst();
     if (question.peers().isEmpty()) {
       open.remove(number);
-      out.tell(question.replyTo(), new Report.Refilled(question.id(), Optional.empty()));
+      Report.Refilled nothing = new Report.Refilled(question.id(), Optional.empty());
+      question.reader().ifPresent(reader -> out.tell(reader, nothing));
     } else {
       ask(number, question, out);
     }

@@ -1,4 +1,4 @@
-/** Fetches pruned bodies from peers for a reader. */
+/** Fetches bodies from peers: pruned ones for a reader, and damaged ones for the store. */
 @NullMarked
 package dev.sorcha.peer.core.refill;
 

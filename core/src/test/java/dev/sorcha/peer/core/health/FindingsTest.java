@@ -60,6 +60,8 @@ final class FindingsTest {
                 world.displaced = "/data/lock";
                 world.storeFailed = true;
               }),
+          on(FindingCode.STORAGE_DAMAGED, "awaiting repair: 3", world -> world.damaged = 3),
+          on(FindingCode.STORAGE_REPAIRED, "since the start: 2", world -> world.repaired = 2),
           on(FindingCode.STORAGE_LOST, "sequences up to 8", world -> world.lostThrough = 8),
           on(FindingCode.STORAGE_FAILED, "could not be written", world -> world.storeFailed = true),
           on(FindingCode.NODE_STARTING, "while the node starts", world -> world.accepting = false),

@@ -47,6 +47,8 @@ final class World {
   boolean storeFailed;
   long diskFree = 100L << 30;
   String displaced = "";
+  long damaged;
+  long repaired;
   long lostThrough;
   boolean diskLow;
   int suspended;
@@ -212,7 +214,9 @@ final class World {
             filterRate,
             new Facts.Disk("/data", diskFree, 200L << 30, 64L << 20),
             displaced,
-            lostThrough),
+            lostThrough,
+            damaged,
+            repaired),
         new Facts.Machine(
             loopSilence,
             accepting,

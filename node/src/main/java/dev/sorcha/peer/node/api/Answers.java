@@ -297,9 +297,9 @@ final class Answers {
         .orElseThrow(() -> notFound(id));
   }
 
-  /** Fetches pruned bytes from linked peers; above 1 MiB it returns nothing. */
+  /** Borrows pruned or damaged bytes up to 1 MiB from linked peers, or awaits their repair. */
   static Optional<Transaction> refilled(LocalNode node, TxId id) {
-    return await(node.refill(id)).body();
+    return await(node.refill(id)).body().or(() -> node.repaired(id));
   }
 
   /**

@@ -216,6 +216,9 @@ public interface LocalNode {
    */
   CompletableFuture<Report.Refilled> refill(TxId id);
 
+  /** Waits a bounded time for the repair of a damaged transaction; empty if none takes place. */
+  Optional<Transaction> repaired(TxId id);
+
   /**
    * Returns the subscriber with this name, or creates it. Completes after the fsync.
    *

@@ -148,6 +148,10 @@ public final class EventLines {
               .with("subscriber", subscriber)
               .with("after", after)
               .with("through", through);
+      case NodeEvent.StorageDamaged(var count) ->
+          error(ERROR, "storage-damaged").with("transactions", count);
+      case NodeEvent.StorageRepaired(var count, var left) ->
+          info(STATE, "storage-repaired").with("transactions", count).with("left", left);
       case NodeEvent.Draining(var waiting, var atMost) ->
           info(STATE, "draining").with("waiting", waiting).with("at-most", atMost);
       case NodeEvent.Drained(var waiting) ->

@@ -69,6 +69,8 @@ public final class Metrics implements AutoCloseable {
   private final LongSupplier receivedBytes;
   private final JvmGcMetrics collections = new JvmGcMetrics();
   private final Counter chunkBytes;
+  private final Counter damageFound;
+  private final Counter damageRepaired;
   private final MultiGauge subscriberLag;
   private final MultiGauge subscriberLagSeconds;
 
@@ -122,6 +124,9 @@ public final class Metrics implements AutoCloseable {
     this.accepted = submitted(meters, "accepted");
     this.already = submitted(meters, "already");
     this.events = new EventCounters(meters);
+    this.damageFound = meters.counter("store.damage.found", "Transactions found damaged on disk");
+    this.damageRepaired =
+        meters.counter("store.repairs", "Damaged transactions that were repaired");
     this.chunkBytes = meters.counter("transfer.sent.bytes", "Bytes of chunks sent on links");
     this.reconciling = new ReconcileCounters(meters);
     FunctionCounter.builder("bandwidth.sent", sentBytes, LongSupplier::getAsLong)
@@ -353,6 +358,8 @@ public final class Metrics implements AutoCloseable {
       case NodeEvent.CheckFailed check -> peers.checkFailed(check.failure());
       case NodeEvent.ReachabilityChanged changed -> address.reachability(changed.verdict());
       case NodeEvent.Reconciled round -> reconciling.round(round);
+      case NodeEvent.StorageDamaged(var count) -> damageFound.increment((double) count);
+      case NodeEvent.StorageRepaired(var count, _) -> damageRepaired.increment((double) count);
       case NodeEvent.OrderRead order -> reconciling.orderRead(order);
       // Not counted here: EventCounters and the inputs count some of them.
       case NodeEvent.DuplicateBody _, NodeEvent.AttemptFailed _, NodeEvent.DeadLetterRetried _ -> {}

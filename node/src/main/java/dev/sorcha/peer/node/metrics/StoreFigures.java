@@ -12,6 +12,7 @@ package dev.sorcha.peer.node.metrics;
  * @param filterRate estimated false-positive rate of the Bloom filter, 0 to 1
  * @param low whether the disk is too full for new transactions
  * @param failed whether all writes fail
+ * @param damaged number of transactions whose bytes await their repair
  */
 public record StoreFigures(
     int waitingSaves,
@@ -24,9 +25,10 @@ public record StoreFigures(
     int suspended,
     double filterRate,
     boolean low,
-    boolean failed) {
+    boolean failed,
+    long damaged) {
 
   /** Figures of an empty store. */
   public static final StoreFigures EMPTY =
-      new StoreFigures(0, 0, 0, 0, 0, 0, 0, 0, 0, false, false);
+      new StoreFigures(0, 0, 0, 0, 0, 0, 0, 0, 0, false, false, 0);
 }

@@ -30,6 +30,7 @@ final class StoreGauges {
         "store.disk.low",
         "1 while the disk is too full for new transactions",
         now -> bit(now.low()));
+    gauge("store.damaged", "Damaged transactions that await their repair", StoreFigures::damaged);
     gauge("store.failed", "1 while every write fails", now -> bit(now.failed()));
   }
 

@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,28 +27,32 @@ record BodyReads(LogReads records, LargeFiles files) {
 
   /** The intact ones of some bodies up to 1 MiB. */
   List<Transaction> small(List<TxId> ids) throws IOException {
-    return records.read(ids).stream()
-        .filter(it -> !it.is(LogRecord.LARGE))
-        .flatMap(it -> whole(it).stream())
-        .toList();
+    List<Transaction> bodies = new ArrayList<>(ids.size());
+    for (LogRecord record : records.read(ids)) {
+      if (!record.is(LogRecord.LARGE)) {
+        whole(record).ifPresent(bodies::add);
+      }
+    }
+    return bodies;
   }
 
   /** Reads a body of any size, and returns whether all of its bytes are stored and undamaged. */
   boolean isIntact(TxId id) throws IOException {
     LogRecord record = records.read(id).orElse(null);
-    if (record == null || !record.is(LogRecord.LARGE)) {
-      return record != null && whole(record).isPresent();
+    boolean isIntact = record != null && new RecordCheck(files).isIntact(record);
+    if (record != null && !isIntact) {
+      records.onDamage(id);
     }
-    return IntStream.range(0, Chunk.countOf(record.sizeBytes()))
-        .allMatch(place -> verified(record, place).isPresent());
+    return isIntact;
   }
 
   /** A body of any size; empty if it is missing or damaged. */
   Optional<Transaction> whole(TxId id) throws IOException {
-    return records.read(id).flatMap(this::whole);
+    Optional<LogRecord> record = records.read(id);
+    return record.isEmpty() ? Optional.empty() : whole(record.get());
   }
 
-  private Optional<Transaction> whole(LogRecord record) {
+  private Optional<Transaction> whole(LogRecord record) throws IOException {
     if (record.is(LogRecord.LARGE)) {
       List<Chunk> all = new ArrayList<>();
       for (int place = 0;
@@ -84,37 +87,27 @@ record BodyReads(LogReads records, LargeFiles files) {
   }
 
   Piece piece(TxId id, int place) throws IOException {
-    return records
-        .read(id)
-        .map(it -> new Piece(it.sizeBytes(), chunk(it, place)))
-        .orElse(Piece.NONE);
+    LogRecord record = records.read(id).orElse(null);
+    return record == null ? Piece.NONE : new Piece(record.sizeBytes(), chunk(record, place));
   }
 
-  private Optional<Chunk> chunk(LogRecord record, int place) {
+  private Optional<Chunk> chunk(LogRecord record, int place) throws IOException {
     if (place >= Chunk.countOf(record.sizeBytes())) {
       return Optional.empty();
     }
     return record.is(LogRecord.LARGE) ? verified(record, place) : Optional.of(cut(record, place));
   }
 
-  private Optional<Chunk> verified(LogRecord record, int place) {
-    String damage = "its hash does not match";
+  private Optional<Chunk> verified(LogRecord record, int place) throws IOException {
     try {
       Chunk chunk = files.read(record.stage(), place, Chunk.sizeAt(place, record.sizeBytes()));
-      if (chunk.digest().equals(record.manifest().digests().get(place))) {
+      if (chunk.digest().equals(record.digest(place))) {
         return Optional.of(chunk);
       }
-    } catch (NoSuchFileException pruned) {
-      return Optional.empty();
     } catch (IOException unreadable) {
-      damage = unreadable.toString();
+      log.debug("cannot read chunk {} of transaction {}", place, record.id(), unreadable);
     }
-    log.error(
-        "chunk {} of transaction {} is DAMAGED ({}); the node does not serve it: check the disk."
-            + " Other transactions are not affected",
-        place,
-        record.id(),
-        damage);
+    records.onDamage(record.id());
     return Optional.empty();
   }
 }

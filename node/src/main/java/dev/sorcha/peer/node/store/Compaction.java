@@ -84,6 +84,7 @@ final class Compaction {
       }
       boolean isChanged = horizon.hasDropped(new Horizon.Range(segment.first() - 1, through));
       if (!behind.equals(seen.put(segment.first(), behind)) || isChanged) {
+        segment.setCompacting(true);
         running =
             new Job(
                 segment, CompletableFuture.supplyAsync(() -> smaller(segment, marks), background));
@@ -98,6 +99,7 @@ final class Compaction {
   }
 
   private void apply(Segment old, CompletableFuture<Optional<Segment>> result) {
+    old.setCompacting(false);
     if (result.isCompletedExceptionally()) {
       failed.add(old.first());
       log.warn(
@@ -123,11 +125,13 @@ final class Compaction {
         return Optional.of(segment);
       }
       if (left == 0) {
-        Files.delete(segment.file());
+        segment.toc().delete();
+        Files.deleteIfExists(segment.file());
         return Optional.empty();
       }
-      return Optional.of(
-          Segment.write(segment.file(), segment.first(), draft -> copy(segment, marks, draft)));
+      Damage damage = transactions.reads().damage();
+      Segment.Source kept = draft -> copy(segment, marks, draft);
+      return Optional.of(Segment.write(segment.file(), segment.first(), damage, kept));
     } catch (IOException e) {
       throw new CompletionException(e);
     }
@@ -147,7 +151,7 @@ final class Compaction {
     int bytes = 0;
     for (LogCursor at = new LogCursor(segment, 0); at.next(); ) {
       if (horizon.hasBody(at.entry(), marks)) {
-        at.read().ifPresent(records::add);
+        records.add(intact(at));
       } else if (keptBytes(at.entry(), marks) > 0) {
         at.head().map(LogRecord::gone).ifPresent(records::add);
       }
@@ -159,5 +163,15 @@ final class Compaction {
       }
     }
     draft.append(records, false, buffer);
+  }
+
+  /** A damaged record can be restored only in its place, so its segment stays as it is. */
+  private LogRecord intact(LogCursor at) throws IOException {
+    Optional<LogRecord> record = at.read();
+    if (record.isEmpty()) {
+      transactions.reads().damage().suspect(at.entry().place());
+      throw new IOException("transaction " + at.entry().id() + " is damaged and awaits its repair");
+    }
+    return record.get();
   }
 }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -92,6 +93,24 @@ final class DiskFiles {
 
   static Path create(Path file) throws IOException {
     return Files.createFile(file, ownerOnly("rw-------", folderOf(file)));
+  }
+
+  /** Opens a file for writing, and creates it and its folder if they are missing. */
+  static FileChannel openOrCreate(Path file) throws IOException {
+    try {
+      return FileChannel.open(file, StandardOpenOption.WRITE);
+    } catch (NoSuchFileException missing) {
+      ensureFolder(folderOf(file));
+      return FileChannel.open(create(file), StandardOpenOption.WRITE);
+    }
+  }
+
+  /** Creates a missing folder, but not its parent: a data folder that has vanished must stay away. */
+  static void ensureFolder(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      Files.createDirectory(folder, ownerOnly("rwx------", folderOf(folder)));
+      force(folderOf(folder));
+    }
   }
 
   /**

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class Group {
 
   private final StoreParts store;
-  private final BodyReads bodies;
   private final Instant now;
   private final SequencedMap<TxId, LogRecord> records = new LinkedHashMap<>();
   private final Map<TxId, Transaction> small = new HashMap<>();
@@ -51,7 +50,6 @@ final class Group {
 
   Group(StoreParts store) {
     this.store = store;
-    this.bodies = new BodyReads(store.log.reads(), store.large);
     this.now = Instant.ofEpochMilli(store.wallClock.millis());
     this.queuedBytes = store.outbox.bytes();
   }
@@ -63,6 +61,7 @@ final class Group {
    * @throws IOException if none of them counts as written
    */
   List<LogRecord> write(List<Change.OfBody> changes) throws IOException {
+    store.repair.abort();
     for (Change.OfBody change : changes) {
       switch (change) {
         case Change.Accept(var body) -> addSmall(change, body, Optional.empty());
@@ -74,6 +73,7 @@ final class Group {
         case Change.Large.Stage _ -> throw new IllegalArgumentException("no record: " + change);
       }
     }
+    store.repair.commit();
     List<LogRecord> written = List.copyOf(records.values());
     store.mark.cover(store.log.last() + written.size());
     store.log.append(written, isPromised);
@@ -125,8 +125,8 @@ final class Group {
   }
 
   /**
-   * A known body is written again only if its bytes were pruned or are damaged. It keeps its
-   * sequence and is not delivered again.
+   * A known body is appended again if its bytes were pruned, and restored in its place if they are
+   * damaged. It keeps its sequence and is not delivered again.
    */
   private void add(Change.OfBody change, LogRecord record) throws IOException {
     TxId id = record.id();
@@ -135,15 +135,20 @@ final class Group {
         here == null
             ? store.log.reads().known(id).map(LogReads.Known::sequence)
             : Optional.of(here.sequence());
-    boolean already = here != null || (sequence.isPresent() && bodies.isIntact(id));
+    RecordRepair.Copy copy =
+        here == null && sequence.isPresent()
+            ? store.repair.offer(record)
+            : RecordRepair.Copy.ABSENT;
+    boolean already = here != null || copy == RecordRepair.Copy.INTACT;
+    boolean isStored = already || copy == RecordRepair.Copy.RESTORED;
     boolean enters = record.is(LogRecord.OWN) && !store.outbox.has(id) && !entering.contains(id);
-    Optional<Input> refusal = refusal(change, already, enters ? record.sizeBytes() : 0);
+    Optional<Input> refusal = refusal(change, isStored, enters ? record.sizeBytes() : 0);
     if (refusal.isPresent()) {
       answers.add(refusal::get);
       return;
     }
     LogRecord stored = sequence.map(record::returned).orElse(record);
-    if (!already) {
+    if (!isStored) {
       records.put(id, stored);
     }
     if (enters) {
@@ -168,9 +173,9 @@ final class Group {
    *
    * @param queuesBytes bytes that the change adds to the outbox
    */
-  private Optional<Input> refusal(Change.OfBody change, boolean already, int queuesBytes) {
+  private Optional<Input> refusal(Change.OfBody change, boolean isStored, int queuesBytes) {
     long max = store.config.maxQueuedBytes();
-    if (store.room.isLow() && !already && !(change instanceof Change.Large.Keep)) {
+    if (store.room.isLow() && !isStored && !(change instanceof Change.Large.Keep)) {
       return Optional.of(store.room.refusal(change));
     }
     if (queuesBytes > 0 && queuedBytes + queuesBytes > max) {

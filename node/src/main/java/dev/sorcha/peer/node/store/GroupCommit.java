@@ -21,7 +21,11 @@ import org.slf4j.LoggerFactory;
  * @param committed receives new deliveries
  */
 record GroupCommit(
-    StoreParts store, Retention retention, Rows rows, Consumer<List<Delivery>> committed) {
+    StoreParts store,
+    Retention retention,
+    Rows rows,
+    Repairs repairs,
+    Consumer<List<Delivery>> committed) {
 
   private static final Logger log = LoggerFactory.getLogger(GroupCommit.class);
 
@@ -34,6 +38,7 @@ record GroupCommit(
         case Change.OfPeers peers -> later.add(() -> PeersFile.save(store.peers, peers));
         case Change.Large.Stage chunk -> later.add(() -> stage(chunk));
         case Change.Large.Unstage(var id) -> later.add(() -> store.stages.leave(id));
+        case Change.NoRepairSource() -> later.add(repairs.readers::end);
         case Change.OfBody body -> bodies.add(body);
         // Of entries that an earlier group accepted: releases make room for these bodies.
         case Change.Progress progress -> retention.released(store.outbox.apply(progress));

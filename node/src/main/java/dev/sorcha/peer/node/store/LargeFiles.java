@@ -1,19 +1,26 @@
 package dev.sorcha.peer.node.store;
 
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.Chunk;
+import dev.sorcha.peer.core.model.Manifest;
+import dev.sorcha.peer.core.model.RunningHash;
+import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 
 /**
  * The bytes of large bodies, one file per body, in a folder beside the database. The number of its
- * stage names a file and is never reused. A file of a transaction never changes. Only the log
- * assigns files to transactions (docs/adr/0020).
+ * stage names a file and is never reused. Only a repair replaces the file of a transaction. Only
+ * the log assigns files to transactions (docs/adr/0020).
  *
  * <p>The newest chunks are also in memory: peers and applications request most of them right after
  * their arrival. Reading and hashing them again took a fifth of the work for a body of 2 MiB.
@@ -82,9 +89,34 @@ final class LargeFiles {
         return chunk;
       }
     }
-    try (FileChannel file = FileChannel.open(file(stage))) {
+    return read(file(stage), place, size);
+  }
+
+  /** Reads a chunk from any file without checking its hash. */
+  static Chunk read(Path path, int place, int size) throws IOException {
+    try (FileChannel file = FileChannel.open(path)) {
       return Chunk.of(DiskFiles.read(file, (long) place * Chunk.SIZE, size).array());
     }
+  }
+
+  /** The contents of a file, whatever transaction it may be. */
+  record Contents(TxId id, Manifest manifest) {}
+
+  /** Hashes a file; empty if it is missing, or if no large transaction can have its size. */
+  static Optional<Contents> identify(Path file) throws IOException {
+    long length = file.toFile().length();
+    if (length < 1 || length > (long) Frame.Large.MAX_PLACES * Chunk.SIZE) {
+      return Optional.empty();
+    }
+    int size = (int) length;
+    RunningHash whole = new RunningHash();
+    List<TxId> digests = new ArrayList<>();
+    for (int place = 0; place < Chunk.countOf(size); place++) {
+      Chunk chunk = read(file, place, Chunk.sizeAt(place, size));
+      whole.add(chunk);
+      digests.add(chunk.digest());
+    }
+    return Optional.of(new Contents(whole.end(), new Manifest(size, digests)));
   }
 
   /** The stages of all files. */

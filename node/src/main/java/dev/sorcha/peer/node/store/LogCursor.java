@@ -62,18 +62,29 @@ final class LogCursor {
     return Objects.requireNonNull(entry);
   }
 
+  LogPart part() {
+    return Objects.requireNonNull(part);
+  }
+
   /** Reads the record; empty if it is damaged. */
   Optional<LogRecord> read() throws IOException {
-    return Objects.requireNonNull(part).read(entry());
+    return part().read(entry());
   }
 
   /** The stage of a large transaction's file; empty if damage has made it unknown. */
   Optional<Long> stage() throws IOException {
-    return read().map(LogRecord::stage);
+    Optional<LogRecord> record = read();
+    return record.isPresent()
+        ? record.map(LogRecord::stage)
+        : part()
+            .listed(entry())
+            .map(SegmentToc.Item::stage)
+            .filter(it -> it != SegmentToc.NO_STAGE);
   }
 
-  /** Reads the record without its content; empty if the head is damaged. */
+  /** The record without its content. The table of contents stands in for a damaged head. */
   Optional<LogRecord> head() throws IOException {
-    return Objects.requireNonNull(part).head(entry());
+    Optional<LogRecord> head = part().head(entry());
+    return head.isPresent() ? head : part().listed(entry()).map(SegmentToc.Item::head);
   }
 }

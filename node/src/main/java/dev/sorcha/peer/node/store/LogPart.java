@@ -23,6 +23,11 @@ sealed interface LogPart extends AutoCloseable permits Segment, OldPart {
   /** Reads a record without its content; empty if the head is damaged. */
   Optional<LogRecord> head(SegmentEntry entry) throws IOException;
 
+  /** What is known about a record without reading it; empty if this part keeps no such copy. */
+  default Optional<SegmentToc.Item> listed(SegmentEntry entry) throws IOException {
+    return Optional.empty();
+  }
+
   @Override
   void close();
 }

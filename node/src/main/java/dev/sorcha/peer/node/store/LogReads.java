@@ -11,7 +11,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -46,7 +45,7 @@ final class LogReads implements AutoCloseable {
   /** The parts by their first places. A change replaces the map. */
   private volatile NavigableMap<Long, LogPart> parts = new TreeMap<>();
 
-  private final AtomicLong damaged = new AtomicLong();
+  private final Damage damage = new Damage();
 
   LogReads(Horizon horizon) {
     this.horizon = horizon;
@@ -147,29 +146,61 @@ final class LogReads implements AutoCloseable {
               at = find(id);
             }
             if (at != null && horizon.hasBody(at.entry())) {
-              at.read().ifPresentOrElse(records::add, () -> onDamage(id));
+              Optional<LogRecord> record = at.read();
+              record.ifPresent(records::add);
+              if (record.isEmpty()) {
+                onDamage(at);
+              }
             }
           }
           return records;
         });
   }
 
-  /** Counts and reports a damaged record, which stays for inspection. */
-  void onDamage(TxId id) {
-    damaged.incrementAndGet();
-    log.error(
-        "the body of {} is DAMAGED; the node does not serve it: check the disk. Other transactions"
-            + " are not affected",
-        id);
+  /** The record that should have the bytes of a transaction. Store thread only. */
+  Optional<LogCursor> stored(TxId id) throws IOException {
+    return Optional.ofNullable(find(id)).filter(at -> horizon.hasBody(at.entry()));
   }
 
-  /** Number of damaged records that were read. */
-  long damaged() {
-    return damaged.get();
+  /** The place of that record; 0 if the bytes are not stored. */
+  long placeOf(TxId id) throws IOException {
+    return locked(() -> stored(id).map(at -> at.entry().place()).orElse(0L));
+  }
+
+  Damage damage() {
+    return damage;
+  }
+
+  /** Reports bytes that could not be read, unless they were pruned in the meantime. */
+  void onDamage(TxId id) throws IOException {
+    var _ =
+        locked(
+            () -> {
+              stored(id).ifPresent(this::onDamage);
+              return id;
+            });
+  }
+
+  private void onDamage(LogCursor at) {
+    if (at.part() instanceof Segment) {
+      onDamage(at.entry());
+    } else {
+      log.error("the body of {} in the old database is DAMAGED: check the disk", at.entry().id());
+    }
+  }
+
+  /** Reports a record whose bytes the node must have. */
+  void onDamage(SegmentEntry entry) {
+    if (damage.add(entry)) {
+      log.error(
+          "transaction {} is DAMAGED; the node fetches it again: check the disk. Other transactions"
+              + " are not affected",
+          entry.id());
+    }
   }
 
   /**
-   * The next deliveries in order.
+   * The next deliveries in order. Those that are left out as damaged are in {@link #damage}.
    *
    * @param goneThrough includes pruned bodies up to this sequence
    */
@@ -182,7 +213,7 @@ final class LogReads implements AutoCloseable {
             boolean counts =
                 entry.place() <= goneThrough ? horizon.hasId(entry) : horizon.hasBody(entry);
             if (counts && !entry.is(LogRecord.RETURNED)) {
-              at.head().ifPresent(head -> found.add(head.delivery()));
+              deliverable(at).ifPresent(head -> found.add(head.delivery()));
             }
           }
           return found;
@@ -207,6 +238,21 @@ final class LogReads implements AutoCloseable {
           }
           return count;
         });
+  }
+
+  private Optional<LogRecord> deliverable(LogCursor at) throws IOException {
+    SegmentEntry entry = at.entry();
+    if (!horizon.hasBody(entry)) {
+      return at.head();
+    }
+    if (damage.has(entry.place())) {
+      return Optional.empty();
+    }
+    Optional<LogRecord> head = at.part().head(entry);
+    if (head.isEmpty()) {
+      onDamage(entry);
+    }
+    return head;
   }
 
   /** The newest IDs with their sizes, oldest first. */

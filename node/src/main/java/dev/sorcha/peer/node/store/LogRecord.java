@@ -91,6 +91,11 @@ record LogRecord(
     return new Manifest(sizeBytes, digests);
   }
 
+  /** The hash of one chunk of a large transaction. */
+  TxId digest(int chunk) {
+    return id(ByteBuffer.wrap(content).position(Long.BYTES + chunk * TxId.BYTES));
+  }
+
   Delivery delivery() {
     return new Delivery(sequence, id, sizeBytes, at, from);
   }

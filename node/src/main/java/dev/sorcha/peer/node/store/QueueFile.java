@@ -180,6 +180,11 @@ final class QueueFile implements AutoCloseable {
     return Duration.ofNanos(Math.max(0, dueNanos - nanos.getAsLong()));
   }
 
+  /** Whether the folder is still this node's, right now. */
+  boolean isInPlace() {
+    return place.lost().isEmpty();
+  }
+
   private boolean isDisplaced() {
     displaced = place.lost();
     return displaced.isPresent();

@@ -134,6 +134,22 @@ final class SealedIndex extends SegmentIndex {
         : Optional.empty();
   }
 
+  /** The same index in a copy of the file. */
+  SealedIndex in(FileChannel copy) {
+    return new SealedIndex(copy, footer, filter);
+  }
+
+  /** Whether the file still has this footer, filter and slots. Entries have their own checksums. */
+  boolean isIntact() throws IOException {
+    return open(channel, first).filter(it -> it.footer.equals(footer)).isPresent()
+        && areSlotsIntact();
+  }
+
+  private boolean areSlotsIntact() throws IOException {
+    int length = slotsFor(count()) * Integer.BYTES;
+    return checksum(DiskFiles.read(channel, footer.slotsAt(), length), length) == footer.slotsSum();
+  }
+
   /** Where the records end. */
   long end() {
     return footer.end();
@@ -175,9 +191,7 @@ final class SealedIndex extends SegmentIndex {
     Optional<SegmentEntry> found = super.find(id);
     // The filter has the ID and the slots do not: once in a thousand unknown IDs, or after damage.
     if (found.isEmpty() && !areSlotsChecked) {
-      int length = slotsFor(count()) * Integer.BYTES;
-      if (checksum(DiskFiles.read(channel, footer.slotsAt(), length), length)
-          != footer.slotsSum()) {
+      if (!areSlotsIntact()) {
         throw new Damaged();
       }
       areSlotsChecked = true;

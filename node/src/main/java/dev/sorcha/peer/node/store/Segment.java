@@ -3,10 +3,12 @@ package dev.sorcha.peer.node.store;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One file of the {@link TransactionLog}. Records are only appended; a complete segment also has a
- * {@link SealedIndex} and never changes.
+ * One file of the {@link TransactionLog}, with its {@link SegmentToc table of contents}. Records
+ * are only appended. A complete segment also has a {@link SealedIndex}, and changes only when a
+ * damaged record is written again.
  *
  * <p>The store thread writes. Any thread that is never interrupted may read: an interrupt would
  * close the file.
@@ -39,21 +42,34 @@ final class Segment implements LogPart {
   }
 
   private final Path file;
-
   private final Disk disk;
   private final FileChannel channel;
+  private final SegmentToc toc;
+  private final Damage damage;
+  private final HeldPlace place;
   private volatile SegmentIndex index;
 
   /** Where the records end. */
   private volatile long end;
 
-  private Segment(Path file, Disk disk, FileChannel channel, SegmentIndex index, long end) {
-    this.file = file;
+  /** Whether another thread may be replacing both files. Used only by the store thread. */
+  private boolean isCompacting;
 
+  Segment(
+      Path file,
+      Disk disk,
+      FileChannel channel,
+      SegmentToc toc,
+      Damage damage,
+      SegmentSurvey.Contents contents) {
+    this.file = file;
     this.disk = disk;
     this.channel = channel;
-    this.index = index;
-    this.end = end;
+    this.toc = toc;
+    this.damage = damage;
+    this.place = HeldPlace.of(file);
+    this.index = contents.index();
+    this.end = contents.end();
   }
 
   /** The name of the file of a segment. Names sort like places. */
@@ -66,60 +82,86 @@ final class Segment implements LogPart {
     return Long.parseLong(file.getFileName().toString().substring(0, 19));
   }
 
+  /** The highest place that fits into a segment. */
+  static long highestPlace(long first) {
+    return first + Integer.MAX_VALUE - 1;
+  }
+
   /** Writes the records of a new segment. */
   interface Source {
     void writeTo(Segment draft) throws IOException;
   }
 
   /** Writes a complete segment. Its file appears, or changes, as a whole. */
-  static Segment write(Path file, long first, Source records) throws IOException {
+  static Segment write(Path file, long first, Damage damage, Source records) throws IOException {
     Path draft = DiskFiles.beside(file, DRAFT);
     Files.deleteIfExists(draft);
     try {
-      try (Segment segment = create(draft, first, Disk.REAL)) {
+      try (Segment segment = create(draft, first, Disk.REAL, damage)) {
         records.writeTo(segment);
         segment.seal();
-        segment.force();
+        Disk.REAL.force(segment.channel);
       }
+      // After a crash from here on, the table is written again from whichever file is there.
+      SegmentToc.of(file).delete();
       DiskFiles.rename(draft, file);
     } finally {
       // Has no effect after the move. A full disk needs the space.
       Files.deleteIfExists(draft);
     }
-    return open(file, first, Disk.REAL, false);
+    Segment written = open(file, openForWriting(file), damage);
+    written.toc.catchUp(written, true);
+    return written;
   }
 
   /**
    * Creates an empty segment, whose name survives a power cut. It takes over the empty file of an
    * attempt that failed.
    */
-  static Segment create(Path file, long first, Disk disk) throws IOException {
+  static Segment create(Path file, long first, Disk disk, Damage damage) throws IOException {
     if (Files.notExists(file) || Files.size(file) > 0) {
       DiskFiles.create(file);
     }
     DiskFiles.force(DiskFiles.folderOf(file));
-    return new Segment(file, disk, open(file), new OpenIndex(first), 0);
+    var empty = new SegmentSurvey.Contents(new OpenIndex(first), 0);
+    return new Segment(file, disk, openForWriting(file), SegmentToc.of(file), damage, empty);
   }
 
-  /**
-   * Opens a segment, and scans it if it has no index.
-   *
-   * @param isLast whether the file may end with a body, which can look like an index
-   */
-  static Segment open(Path file, long first, Disk disk, boolean isLast) throws IOException {
-    FileChannel channel = open(file);
-    Optional<SealedIndex> sealed = SealedIndex.open(channel, first);
-    if (sealed.isPresent()
-        && !(isLast && new SegmentScan(channel, file).passes(sealed.get().end()))) {
-      return new Segment(file, disk, channel, sealed.get(), sealed.get().end());
+  /** Opens a segment as it is, and changes no file. A start uses {@link SegmentRecovery}. */
+  static Segment open(Path file, FileChannel channel, Damage damage) throws IOException {
+    try {
+      SegmentToc toc = SegmentToc.of(file);
+      SegmentSurvey survey = survey(channel, toc, firstOf(file), damage);
+      Optional<SealedIndex> sealed = survey.sealed(true);
+      SegmentSurvey.Contents contents =
+          sealed.isPresent()
+              ? new SegmentSurvey.Contents(sealed.get(), sealed.get().end())
+              : survey.rebuild(Long.MAX_VALUE);
+      return new Segment(file, Disk.REAL, channel, toc, damage, contents);
+    } catch (IOException e) {
+      DiskFiles.close(channel);
+      throw e;
     }
-    OpenIndex index = new OpenIndex(first);
-    long end = new SegmentScan(channel, file).into(index);
-    return new Segment(file, disk, channel, index, end);
   }
 
-  private static FileChannel open(Path file) throws IOException {
+  private static SegmentSurvey survey(FileChannel channel, SegmentToc toc, long first, Damage to) {
+    return new SegmentSurvey(channel, toc, new Horizon.Range(first - 1, highestPlace(first)), to);
+  }
+
+  static FileChannel openForWriting(Path file) throws IOException {
     return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+  }
+
+  SegmentToc toc() {
+    return toc;
+  }
+
+  boolean isCompacting() {
+    return isCompacting;
+  }
+
+  void setCompacting(boolean compacting) {
+    isCompacting = compacting;
   }
 
   Path file() {
@@ -144,15 +186,40 @@ final class Segment implements LogPart {
     }
   }
 
-  /** Makes an index of the records in place of a damaged one. */
+  /** Makes an index of the table and the records in place of a damaged one. */
   private synchronized SegmentIndex scanned(SegmentIndex damaged) throws IOException {
     if (index == damaged) {
-      log.error("{}: its index is DAMAGED, and no transaction: check the disk", file);
-      OpenIndex again = new OpenIndex(first());
-      var _ = new SegmentScan(channel, file).into(again);
-      index = again;
+      log.error("{}: its index is DAMAGED; the node rebuilds it: check the disk", file);
+      SegmentSurvey survey = survey(channel, toc, first(), damage);
+      SegmentSurvey.Contents rebuilt = survey.rebuild(end);
+      if (rebuilt.end() < end) {
+        survey.lostNext(damaged.count() - rebuilt.index().count());
+      }
+      index = rebuilt.index();
     }
     return index;
+  }
+
+  /** Reads the parts of the index that look-ups trust, and rebuilds it if they are damaged. */
+  void checkIndex() throws IOException {
+    if (index instanceof SealedIndex sealed && !sealed.isIntact()) {
+      var _ = scanned(sealed);
+    }
+  }
+
+  /** Whether the index is in the file. */
+  boolean isSealed() {
+    return index instanceof SealedIndex;
+  }
+
+  /** The entries from one number to another. */
+  List<SegmentEntry> entries(int from, int to) throws IOException {
+    return look(all -> all.range(Math.min(from, all.count()), Math.min(to, all.count())));
+  }
+
+  /** The number of a record within this segment. */
+  int numberOf(SegmentEntry entry) throws IOException {
+    return look(all -> all.countThrough(entry.place() - 1));
   }
 
   /** The highest place; 0 without records. */
@@ -202,22 +269,39 @@ final class Segment implements LogPart {
    * @throws IOException if nothing may count as written
    */
   void append(List<LogRecord> records, boolean flushes, ByteBuffer buffer) throws IOException {
+    List<byte[]> heads = new ArrayList<>(records.size());
     long at = end;
     buffer.clear();
     for (LogRecord record : records) {
-      at = put(record.head().array(), buffer, at);
+      heads.add(record.head().array());
+      at = put(heads.getLast(), buffer, at);
       at = put(record.content(), buffer, at);
     }
     DiskFiles.drain(channel, buffer, at);
     if (flushes) {
-      force();
+      disk.force(channel);
     }
     long offset = end;
-    for (LogRecord record : records) {
+    for (int i = 0; i < records.size(); i++) {
+      LogRecord record = records.get(i);
+      toc.add(count(), heads.get(i), offset, SegmentToc.stageOf(record));
       ((OpenIndex) index).add(SegmentEntry.of(record, offset));
       offset += LogRecord.HEAD + record.content().length;
     }
     end = offset;
+    if (flushes) {
+      toc.writePending();
+    }
+  }
+
+  /** Writes a damaged record again. It survives a power cut after {@link #force}. */
+  void overwrite(SegmentEntry entry, LogRecord record) throws IOException {
+    if (!SegmentEntry.of(record, entry.offset()).equals(entry)
+        || LogRecord.HEAD + record.content().length != entry.recordBytes()) {
+      throw new IOException(file + ": transaction " + record.id() + " does not fit its place");
+    }
+    long contentAt = DiskFiles.write(channel, record.head(), entry.offset());
+    DiskFiles.write(channel, ByteBuffer.wrap(record.content()), contentAt);
   }
 
   private long put(byte[] bytes, ByteBuffer buffer, long at) throws IOException {
@@ -231,9 +315,10 @@ final class Segment implements LogPart {
     return position;
   }
 
-  /** Flushes all records to disk. */
+  /** Flushes all records to disk, and then lists them in the table. */
   void force() throws IOException {
     disk.force(channel);
+    toc.writePending();
   }
 
   /**
@@ -243,7 +328,7 @@ final class Segment implements LogPart {
    *     it after a failed fsync
    */
   Segment reopened(long flushed) throws IOException {
-    FileChannel again = open(file);
+    FileChannel again = openForWriting(file);
     try {
       again.truncate(end);
       for (long at = flushed; at < end; ) {
@@ -252,11 +337,40 @@ final class Segment implements LogPart {
                 again, DiskFiles.read(again, at, (int) Math.min(end - at, 1 << 18)), at);
       }
       disk.force(again);
-      return new Segment(file, disk, again, index, end);
+      return new Segment(file, disk, again, toc, damage, new SegmentSurvey.Contents(index, end));
     } catch (IOException e) {
       DiskFiles.close(again);
       throw e;
     }
+  }
+
+  /** The size of the open file, which is less than {@link #bytes} if it was cut. */
+  long fileBytes() throws IOException {
+    return channel.size();
+  }
+
+  /** Whether the path leads to another file than the open one, or to none. */
+  boolean isDisplaced() {
+    return place.lost().isPresent();
+  }
+
+  /** Copies the open file back to its path, which must be free; returns the segment there. */
+  Segment copiedBack() throws IOException {
+    Path draft = DiskFiles.beside(file, DRAFT);
+    try {
+      try (FileChannel copy = DiskFiles.openOrCreate(draft)) {
+        for (long at = 0; at < channel.size(); ) {
+          at += channel.transferTo(at, channel.size() - at, copy);
+        }
+        copy.force(false);
+      }
+      DiskFiles.rename(draft, file);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+    FileChannel again = openForWriting(file);
+    SegmentIndex same = index instanceof SealedIndex sealed ? sealed.in(again) : index;
+    return new Segment(file, disk, again, toc, damage, new SegmentSurvey.Contents(same, end));
   }
 
   /** Writes the index: the segment is complete. */
@@ -278,24 +392,34 @@ final class Segment implements LogPart {
     channel.truncate(end);
   }
 
+  /** Some bytes of the file; zeros where it ends or cannot be read. */
+  byte[] bytesAt(long offset, int length) throws IOException {
+    try {
+      return DiskFiles.read(channel, offset, length).array();
+    } catch (ClosedChannelException closed) {
+      throw closed;
+    } catch (IOException badSector) {
+      log.error("{}: cannot read at offset {}: {}", file, offset, badSector.toString());
+      return new byte[length];
+    }
+  }
+
   @Override
   public Optional<LogRecord> read(SegmentEntry entry) throws IOException {
-    byte[] bytes = DiskFiles.read(channel, entry.offset(), entry.recordBytes()).array();
-    return LogRecord.whole(bytes, 0, bytes.length).filter(it -> it.id().equals(entry.id()));
+    byte[] bytes = bytesAt(entry.offset(), entry.recordBytes());
+    return LogRecord.whole(bytes, 0, bytes.length).filter(entry::describes);
   }
 
   @Override
   public Optional<LogRecord> head(SegmentEntry entry) throws IOException {
-    byte[] bytes = DiskFiles.read(channel, entry.offset(), LogRecord.HEAD).array();
-    Optional<LogRecord> head = LogRecord.head(bytes, 0).filter(it -> it.id().equals(entry.id()));
-    if (head.isEmpty()) {
-      log.error(
-          "{}: the head of transaction {} is DAMAGED; the node does not deliver it: check the"
-              + " disk. Other transactions are not affected",
-          file,
-          entry.id());
-    }
-    return head;
+    return LogRecord.head(bytesAt(entry.offset(), LogRecord.HEAD), 0).filter(entry::describes);
+  }
+
+  @Override
+  public Optional<SegmentToc.Item> listed(SegmentEntry entry) throws IOException {
+    Optional<SegmentToc.Item> item = toc.read(numberOf(entry));
+    return item.filter(it -> it.entry().equals(entry))
+        .or(() -> Optional.of(SegmentToc.Item.guessedFrom(entry)));
   }
 
   @Override

@@ -19,6 +19,11 @@ record SegmentEntry(long place, TxId id, long offset, int sizeBytes, int flags) 
     return (flags & flag) != 0;
   }
 
+  /** Whether a record that was read at the offset is the one that belongs there. */
+  boolean describes(LogRecord record) {
+    return record.place() == place && record.id().equals(id);
+  }
+
   int recordBytes() {
     return LogRecord.HEAD + LogRecord.contentBytes(sizeBytes, flags);
   }

@@ -3,21 +3,26 @@ package dev.sorcha.peer.node.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Finds the records of a segment without an index, as after a crash. A damaged record costs only
- * itself. A torn record at the end was promised to nobody.
+ * Finds the records in a file without the help of an index. A damaged record costs only itself.
  *
  * <p>Strangers choose the bodies, and a body may look like records. So the scan skips a damaged
  * record by its length. It searches for the next head only if several bytes of a head are damaged.
  */
 final class SegmentScan {
 
-  private static final Logger log = LoggerFactory.getLogger(SegmentScan.class);
+  /** Receives the intact records of a scan. */
+  interface Visitor {
+
+    /**
+     * Receives the next record.
+     *
+     * @param followsDamage whether unreadable bytes precede the record
+     */
+    void onRecord(LogRecord record, long offset, boolean followsDamage) throws IOException;
+  }
 
   /**
    * At least two of the longest records with a body; contents of large transactions are shorter.
@@ -25,7 +30,6 @@ final class SegmentScan {
   private static final int WINDOW = 4 << 20;
 
   private final FileChannel channel;
-  private final Path file;
   private final long size;
   private final byte[] window;
 
@@ -34,43 +38,36 @@ final class SegmentScan {
 
   private int length;
 
-  SegmentScan(FileChannel channel, Path file) throws IOException {
+  SegmentScan(FileChannel channel) throws IOException {
     this.channel = channel;
-    this.file = file;
     this.size = channel.size();
     this.window = new byte[(int) Math.min(WINDOW, size)];
   }
 
-  /** Adds all intact records to an index; returns where the last one ends. */
-  long into(OpenIndex index) throws IOException {
-    long end = 0;
-    long place = 0;
-    long damagedFrom = -1;
-    long offset = 0;
+  /**
+   * Visits the intact records between two offsets whose places ascend within a range.
+   *
+   * @return where the last of them ends; {@code from} if there is none
+   */
+  long visit(long from, long to, Horizon.Range places, Visitor visitor) throws IOException {
+    long end = from;
+    long place = places.after();
+    long offset = from;
     boolean isAtHead = true;
-    while (offset + LogRecord.HEAD <= size) {
-      Optional<LogRecord> record = record(offset, place);
-      if (record.isEmpty()) {
-        damagedFrom = damagedFrom < 0 ? offset : damagedFrom;
+    while (offset + LogRecord.HEAD <= Math.min(to, size)) {
+      LogRecord record = record(offset).orElse(null);
+      long next = record == null ? offset : offset + LogRecord.HEAD + record.content().length;
+      if (record == null || record.place() <= place || !places.has(record.place()) || next > to) {
         int skipped = isAtHead ? repairedLength(offset) : 0;
         isAtHead = skipped > 0;
         offset += Math.max(1, skipped);
         continue;
       }
-      if (damagedFrom >= 0) {
-        log.error(
-            "{}: {} bytes from {} are DAMAGED, with at least one transaction; others are not"
-                + " affected: check the disk",
-            file,
-            offset - damagedFrom,
-            damagedFrom);
-        damagedFrom = -1;
-      }
+      visitor.onRecord(record, offset, offset > end);
       isAtHead = true;
-      place = record.get().place();
-      index.add(SegmentEntry.of(record.get(), offset));
-      offset += LogRecord.HEAD + record.get().content().length;
-      end = offset;
+      place = record.place();
+      offset = next;
+      end = next;
     }
     return end;
   }
@@ -103,12 +100,13 @@ final class SegmentScan {
     return bytes;
   }
 
-  /** The record at this offset, if it is intact and follows the last place. */
-  private Optional<LogRecord> record(long offset, long last) throws IOException {
-    int bytes = LogRecord.length(window, show(offset, LogRecord.HEAD));
+  /** The record at this offset, if it is intact. */
+  Optional<LogRecord> record(long offset) throws IOException {
+    int bytes =
+        offset + LogRecord.HEAD > size ? 0 : LogRecord.length(window, show(offset, LogRecord.HEAD));
     return bytes == 0 || bytes > window.length || offset + bytes > size
         ? Optional.empty()
-        : LogRecord.whole(window, show(offset, bytes), bytes).filter(it -> it.place() >= last);
+        : LogRecord.whole(window, show(offset, bytes), bytes);
   }
 
   /** Moves the window over some bytes of the file; returns where they begin in the window. */

@@ -273,6 +273,31 @@ public final class SqliteStore implements AutoCloseable {
     return recent.isPresent() ? recent : reader.ask(() -> bodies.whole(id));
   }
 
+  /**
+   * Waits a bounded time for the repair of a transaction whose read has failed.
+   *
+   * @return whether another read may succeed
+   */
+  public boolean awaitRepair(TxId id) throws StoreException {
+    Damage damage = records.damage();
+    if (damage.found() == 0) {
+      return false;
+    }
+    long place = reader.ask(() -> records.placeOf(id));
+    try {
+      return place > 0 && writer.repairs.readers.await(() -> !damage.has(place));
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Reads a transaction like {@link #find(TxId)}, but waits for the repair of a damaged one. */
+  public Optional<Transaction> findOrAwaitRepair(TxId id) throws StoreException {
+    Optional<Transaction> found = find(id);
+    return found.isEmpty() && awaitRepair(id) ? find(id) : found;
+  }
+
   /** Reads several transactions up to 1 MiB; missing, pruned and damaged ones are left out. */
   public List<Transaction> find(List<TxId> ids) throws StoreException {
     List<Transaction> found = new ArrayList<>();
@@ -472,7 +497,8 @@ public final class SqliteStore implements AutoCloseable {
         sums.ids(),
         sums.bytes(),
         store.outbox.bytes(),
-        records.damaged(),
+        records.damage().found(),
+        records.damage().count(),
         writer.retention.suspended(),
         records.falsePositiveRate(),
         store.room.isLow(),
@@ -501,6 +527,7 @@ public final class SqliteStore implements AutoCloseable {
   @Override
   public void close() {
     store.arrivals.close();
+    writer.repairs.readers.close();
     reader.close();
     // The writer must close last: the last connection copies the WAL into the file.
     writer.close();

@@ -41,6 +41,11 @@ final class Stages {
 
   private long last;
 
+  /** What the start has found. Used only by the store thread. */
+  private final Places incomplete = new Places();
+
+  private boolean hasUnknownOwner;
+
   /** Whether files without a transaction may exist. */
   private volatile boolean isUntidy = true;
 
@@ -131,7 +136,45 @@ final class Stages {
 
   /** Assigns a file to the large transaction at a cursor. */
   void use(LogCursor at) throws IOException {
-    at.stage().ifPresent(this::use);
+    Optional<Long> stage = at.stage();
+    stage.ifPresent(this::use);
+    hasUnknownOwner |= stage.isEmpty();
+    if (stage.isEmpty() || files.file(stage.get()).toFile().length() < at.entry().sizeBytes()) {
+      var _ = incomplete.add(at.entry().place());
+    }
+  }
+
+  /** Reports the records whose files the start has found missing or cut. */
+  void reportMissing(Damage damage) {
+    for (var next = incomplete.after(0); next.isPresent(); next = incomplete.after(0)) {
+      damage.suspect(next.getAsLong());
+      var _ = incomplete.remove(next.getAsLong());
+    }
+  }
+
+  /** Whether a large transaction has lost the name of its file. */
+  boolean hasUnknownOwner() {
+    return hasUnknownOwner;
+  }
+
+  /** Whether several records name this stage. */
+  synchronized boolean isShared(long stage) {
+    return used.getOrDefault(stage, 0) > 1;
+  }
+
+  /** Keeps the files that {@link #sweep} would delete. */
+  void setAsideUnused(SetAside setAside) throws IOException {
+    for (long stage : unused()) {
+      log.warn("no record names a large file; it is now {}", setAside.move(files.file(stage)));
+    }
+  }
+
+  private Set<Long> unused() throws IOException {
+    Set<Long> stages = files.present();
+    synchronized (this) {
+      stages.removeIf(stage -> used.containsKey(stage) || written.containsKey(stage));
+    }
+    return stages;
   }
 
   /** Called when the large transaction at a cursor was pruned. */
@@ -157,11 +200,7 @@ final class Stages {
   void sweep() {
     isUntidy = false;
     try {
-      Set<Long> unneeded = files.present();
-      synchronized (this) {
-        unneeded.removeIf(stage -> used.containsKey(stage) || written.containsKey(stage));
-      }
-      for (long stage : unneeded) {
+      for (long stage : unused()) {
         Files.deleteIfExists(files.file(stage));
       }
     } catch (IOException e) {

@@ -26,6 +26,7 @@ import java.time.Duration;
  * @param reserveBytes size of the reserve for a full disk; default 0, none
  * @param maxSegmentBytes largest size at which a segment of the log is complete; default 64 MiB
  * @param recentBytes memory for the newest bodies; default 1 MiB, some 1,000 bodies of 1 KiB
+ * @param repair the pace of scrubbing and repair
  * @param sharesThread whether the store thread also serves other nodes of this process; default
  *     false
  */
@@ -42,6 +43,7 @@ public record StoreConfig(
     long reserveBytes,
     long maxSegmentBytes,
     long recentBytes,
+    RepairConfig repair,
     boolean sharesThread)
     implements StoreConfigBuilder.With {
 
@@ -62,6 +64,7 @@ public record StoreConfig(
           0,
           64L << 20,
           1L << 20,
+          RepairConfig.DEFAULT,
           false);
 
   public StoreConfig {

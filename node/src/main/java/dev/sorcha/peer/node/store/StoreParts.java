@@ -56,6 +56,7 @@ final class StoreParts implements AutoCloseable {
   final LargeFiles large;
   final Stages stages;
   final TransactionLog log;
+  final RecordRepair repair;
   final SequenceMark mark;
   final CursorGuard cursors;
   final Gaps gaps;
@@ -113,12 +114,14 @@ final class StoreParts implements AutoCloseable {
       gaps.load(database);
       horizon = new Horizon(saved.marks());
       large = LargeFiles.of(queueFile);
-      stages = new Stages(large, Files.exists(logFolder) || Upgrade.isUnfinished(queueFile));
+      stages =
+          new Stages(large, TransactionLog.exists(logFolder) || Upgrade.isUnfinished(queueFile));
       log =
           opened(
               TransactionLog.open(
                   logFolder, config.segmentBytes(disk.getTotalSpace()), horizon, machine.disk()));
       upgrade.join(log);
+      repair = new RecordRepair(log, horizon, stages, large);
       mark = opened(SequenceMark.open(dataDir));
       peers = opened(PeersFile.open(peersFile));
       lostThrough =

@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param rows IDs on disk
  * @param bytes size of the stored bodies
  * @param queuedBytes size of the bodies that wait for peers
- * @param damaged bodies read since the start whose hash did not match their ID
+ * @param damaged transactions that were found damaged since the start
+ * @param awaitingRepair transactions whose bytes are damaged or missing now
  * @param suspended named subscribers whose delivery is paused until it is resumed
  * @param filterRate estimated false-positive rate of the worst Bloom filter, 0 to 1
  * @param diskLow DISK_LOW: the node accepts nothing new until there is space
@@ -32,6 +33,7 @@ public record StoreStatus(
     long bytes,
     long queuedBytes,
     long damaged,
+    long awaitingRepair,
     int suspended,
     double filterRate,
     boolean diskLow,

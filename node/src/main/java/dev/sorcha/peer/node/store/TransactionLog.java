@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class TransactionLog implements AutoCloseable {
   private final long segmentBytes;
   private final Segment.Disk disk;
   private final LogReads reads;
+  private final SetAside setAside;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
 
   /** The last segment while records can be appended to it. */
@@ -41,11 +43,23 @@ final class TransactionLog implements AutoCloseable {
     this.segmentBytes = segmentBytes;
     this.disk = disk;
     this.reads = reads;
+    this.setAside = new SetAside(folder);
   }
 
   /** The folder of the log, beside the database. */
   static Path folderOf(Path database) {
     return DiskFiles.beside(database, ".log");
+  }
+
+  /** A folder that belongs to a log, such as {@code tx_queue.db.toc}. */
+  static Path besideLog(Path folder, String suffix) {
+    return folder.resolveSibling(
+        folder.getFileName().toString().replaceFirst("\\.log$", "") + suffix);
+  }
+
+  /** Whether there is a log, or at least the record of what it contained. */
+  static boolean exists(Path folder) {
+    return Files.exists(folder) || Files.exists(SegmentToc.folderOf(folder));
   }
 
   /**
@@ -59,7 +73,7 @@ final class TransactionLog implements AutoCloseable {
     TransactionLog log = new TransactionLog(folder, segmentBytes, disk, new LogReads(horizon));
     DiskFiles.createFolder("folder", folder);
     try {
-      log.openSegments();
+      log.openSegments(horizon);
       return log;
     } catch (IOException e) {
       log.close();
@@ -71,18 +85,20 @@ final class TransactionLog implements AutoCloseable {
     }
   }
 
-  private void openSegments() throws IOException {
+  private void openSegments(Horizon horizon) throws IOException {
     for (Path draft : DiskFiles.list(folder, ".*\\" + Segment.DRAFT)) {
       Files.delete(draft);
     }
-    List<Path> files = DiskFiles.list(folder, Segment.NAME);
+    NavigableMap<Long, Path> files = SegmentRecovery.expectedFiles(folder);
+    SegmentRecovery recovery = new SegmentRecovery(disk, horizon, reads.damage(), setAside);
     Map<Long, Segment> segments = new HashMap<>();
     try {
-      for (Path file : files) {
+      for (Map.Entry<Long, Path> file : files.entrySet()) {
         if (open != null) {
           open.seal();
         }
-        open = Segment.open(file, Segment.firstOf(file), disk, file.equals(files.getLast()));
+        Horizon.Range places = SegmentRecovery.placesOf(file.getKey(), files);
+        open = recovery.open(file.getValue(), places, file.getKey().equals(files.lastKey()));
         segments.put(open.first(), open);
         last = Math.max(last, open.last());
       }
@@ -93,6 +109,7 @@ final class TransactionLog implements AutoCloseable {
       open.unseal();
       // A crash may have left records without an fsync.
       open.force();
+      open.toc().catchUp(open, false);
       flushed = open.bytes();
     } else {
       complete();
@@ -101,6 +118,10 @@ final class TransactionLog implements AutoCloseable {
 
   LogReads reads() {
     return reads;
+  }
+
+  SetAside setAside() {
+    return setAside;
   }
 
   /** The newest place; 0 if there is none. */
@@ -162,12 +183,12 @@ final class TransactionLog implements AutoCloseable {
     if (open != null
         && open.bytes() < segmentBytes
         && open.count() < MOST_RECORDS
-        && through - open.first() < Integer.MAX_VALUE) {
+        && through <= Segment.highestPlace(open.first())) {
       return open;
     }
     complete();
     flushed = 0;
-    return use(Segment.create(folder.resolve(Segment.name(from)), from, disk));
+    return use(Segment.create(folder.resolve(Segment.name(from)), from, disk, reads.damage()));
   }
 
   private Segment use(Segment segment) {
@@ -185,7 +206,18 @@ final class TransactionLog implements AutoCloseable {
       open = null;
       // A start trusts the index of every segment but the last.
       segment.force();
+      segment.toc().catchUp(segment, true);
     }
+  }
+
+  /** Puts a segment back whose file was deleted or replaced, from the file that is still open. */
+  void putBack(Segment displaced) throws IOException {
+    if (Files.exists(displaced.file())) {
+      var _ = setAside.move(displaced.file());
+    }
+    Segment again = displaced.copiedBack();
+    reads.change(parts -> parts.put(again.first(), again));
+    open = isOpen(displaced) ? again : open;
   }
 
   /**
@@ -194,6 +226,9 @@ final class TransactionLog implements AutoCloseable {
    * @throws IOException if the disk still fails
    */
   void recover() throws IOException {
+    if (open != null && open.isDisplaced()) {
+      putBack(open);
+    }
     if (open != null) {
       use(open.reopened(flushed));
     } else {

@@ -75,6 +75,7 @@ final class Upgrade {
   /** The first place that no copied segment in the log has. */
   private long first = 1;
 
+  private Damage damage = new Damage();
   private volatile boolean isStopped;
 
   private Upgrade(Path queueFile) {
@@ -186,6 +187,7 @@ final class Upgrade {
 
   /** Adds what is not copied yet to the log: the old database, then its append log. */
   void join(TransactionLog transactions) throws IOException, StoreException {
+    damage = transactions.reads().damage();
     if (Files.exists(old)) {
       try {
         part = Optional.of(new OldPart(old));
@@ -248,6 +250,7 @@ final class Upgrade {
         Segment.write(
             folder.resolve(Segment.name(first)),
             first,
+            damage,
             draft -> next[0] = copy(from, first, horizon, draft));
     return new Copied(segment, next[0]);
   }

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the store thread. It takes waiting changes, has them committed as one group and answered in
- * order. Between groups it does due work: later writes and pruning. Any thread may call it.
+ * order. Between groups it does due work: later writes, pruning, scrubbing and repairs. Any thread
+ * may call it.
  */
 final class Writer implements AutoCloseable {
 
@@ -33,6 +34,7 @@ final class Writer implements AutoCloseable {
   final Turns turns = new Turns();
   final SaveQueue saves;
   final Retention retention;
+  final Repairs repairs;
 
   /** Completes with the defect that ended the thread. */
   final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -48,12 +50,14 @@ final class Writer implements AutoCloseable {
     this.saves = new SaveQueue(turns, store.config.maxWaiting(), store.config.maxWaitingBytes());
     this.retention = new Retention(store);
     this.rows = new Rows(store, retention);
-    this.groups = new GroupCommit(store, retention, rows, committed);
+    this.repairs = new Repairs(store, turns::wake);
+    this.groups = new GroupCommit(store, retention, rows, repairs, committed);
   }
 
   /** Begins, after the rows are written that the core reads next. The thread closes the files. */
   void start() throws StoreException {
     retention.load();
+    repairs.start();
     if (store.outbox.isAhead() && !rows.save(true)) {
       throw new StoreException("the outbox cannot be written; check the disk");
     }
@@ -94,6 +98,7 @@ final class Writer implements AutoCloseable {
           put.size() + " changed and " + gone.size() + " removed peers";
       case Change.Reputations(var gone, var put) ->
           put.size() + " changed and " + gone.size() + " removed reputations and bans";
+      case Change.NoRepairSource _ -> "the end of the wait for a repair";
       case Change.TableKey _ -> "the key of the peer table";
       case Change.Revive(var ids, _) -> "the retry of " + ids.size() + " dead letters";
       case Change.Discard(var ids, _) -> "the discard of " + ids.size() + " dead letters";
@@ -177,6 +182,9 @@ final class Writer implements AutoCloseable {
     if (store.file.isOpen()) {
       rows.later();
     }
+    if (store.file.isOpen()) {
+      repairs.step();
+    }
   }
 
   /** The time until work is due without a request. */
@@ -188,7 +196,9 @@ final class Writer implements AutoCloseable {
     if (!store.file.isOpen()) {
       return store.file.untilDue().toNanos();
     }
-    return retention.isBusy() ? 0 : Math.min(rows.untilNanos(), IDLE.toNanos());
+    return retention.isBusy()
+        ? 0
+        : Math.min(Math.min(rows.untilNanos(), repairs.untilNanos()), IDLE.toNanos());
   }
 
   /** Refuses new changes, and commits waiting ones for at most ten seconds (guarantee D9). */

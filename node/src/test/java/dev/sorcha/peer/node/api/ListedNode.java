@@ -557,6 +557,11 @@ final class ListedNode implements LocalNode {
   }
 
   @Override
+  public Optional<Transaction> repaired(TxId id) {
+    return Optional.empty();
+  }
+
+  @Override
   public CompletableFuture<Report.Refilled> refill(TxId id) {
     Optional<Transaction> body = Optional.ofNullable(ofPeers).filter(held -> held.id().equals(id));
     return CompletableFuture.completedFuture(new Report.Refilled(id, body));

@@ -52,7 +52,7 @@ final class MetricsTest {
           () -> 17,
           () -> 23,
           Set.of(BOOTSTRAP),
-          () -> new StoreFigures(11, 12, 13, 14, 15, 16, 17, 18, 0.25, true, false),
+          () -> new StoreFigures(11, 12, 13, 14, 15, 16, 17, 18, 0.25, true, false, 19),
           () ->
               new Surroundings(
                   Instant.ofEpochSecond(2_000_000_000),

@@ -158,22 +158,23 @@ final class LargeStoreTest {
   }
 
   @Test
-  void servesAllButADamagedChunk() throws Exception {
+  void neverServesADamagedChunkAndSetsItsFileAside() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       stageFromAPeer(open, COUNT);
       open.store.save(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
       assertThat(open.next()).isEqualTo(new Input.Kept(FILM.id()));
     }
     damage(3);
-    try (LogLines log = LogLines.of(BodyReads.class);
+    try (LogLines log = LogLines.of(LogReads.class);
         OpenStore open = OpenStore.in(folder)) {
       assertThat(open.store.chunk(FILM.id(), 3)).isEmpty();
+      Path aside = folder.resolve("tx_queue.db.damaged/1");
+      await().atMost(OpenStore.SOON).until(() -> Files.exists(aside));
       // An older copy of the database would lack accepted transactions.
       assertThat(log.warnings())
           .singleElement()
           .asString()
           .endsWith("check the disk. Other transactions are not affected");
-      assertThat(open.store.chunk(FILM.id(), 4)).contains(Pieces.of(FILM, 4));
       assertThat(open.store.find(FILM.id())).isEmpty();
     }
   }
@@ -202,6 +203,8 @@ final class LargeStoreTest {
     }
     Path log = TransactionLog.folderOf(folder.resolve(SqliteStore.QUEUE_FILE));
     Path away = Files.move(log, folder.resolve("away"));
+    // With its tables of contents, the node would restore the log.
+    Files.move(SegmentToc.folderOf(log), folder.resolve("tables"));
     assertThatExceptionOfType(StoreException.class)
         .isThrownBy(() -> OpenStore.in(folder))
         .withMessageContaining("put the log back");

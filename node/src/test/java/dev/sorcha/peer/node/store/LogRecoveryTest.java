@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +25,12 @@ final class LogRecoveryTest {
   private static final LogRecord THIRD = record(3, new byte[] {3});
   private static final int SECOND_BEGINS = LogRecord.HEAD + 1;
 
-  @TempDir Path folder;
+  private Path folder;
+
+  @BeforeEach
+  void createFolder(@TempDir Path root) throws IOException {
+    folder = Files.createDirectory(root.resolve("queue.log"));
+  }
 
   private static LogRecord record(long place, byte[] body) {
     return new LogRecord(
@@ -62,6 +68,8 @@ final class LogRecoveryTest {
 
   private List<Long> deliveredFrom(byte[] bytes) throws Exception {
     Files.write(file(), bytes);
+    // Otherwise the table of contents would say where the records are.
+    SegmentToc.of(file()).delete();
     try (TransactionLog log = open()) {
       return log.reads().deliveriesAfter(0, 0, 10).stream().map(Delivery::sequence).toList();
     }

@@ -15,7 +15,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -35,12 +37,20 @@ final class OpenStore implements AutoCloseable {
   final BlockingQueue<Input> said;
   final List<Delivery> committed;
 
+  /** News about damage, which come at any time and so are not among the answers. */
+  final Queue<Input> repairNews;
+
   private OpenStore(
-      Path file, SqliteStore store, BlockingQueue<Input> said, List<Delivery> committed) {
+      Path file,
+      SqliteStore store,
+      BlockingQueue<Input> said,
+      List<Delivery> committed,
+      Queue<Input> repairNews) {
     this.file = file;
     this.store = store;
     this.said = said;
     this.committed = committed;
+    this.repairNews = repairNews;
   }
 
   static OpenStore in(Path folder) throws StoreException {
@@ -74,16 +84,17 @@ final class OpenStore implements AutoCloseable {
     Path file = folder.resolve(SqliteStore.QUEUE_FILE);
     BlockingQueue<Input> said = new LinkedBlockingQueue<>();
     List<Delivery> committed = new CopyOnWriteArrayList<>();
+    Queue<Input> repairNews = new ConcurrentLinkedQueue<>();
     SqliteStore store =
         new SqliteStore(
             new StoreParts(
                 folder,
                 file,
                 config,
-                input -> said(input, said),
+                input -> said(input, input instanceof Input.OfRepair ? repairNews : said),
                 new StoreParts.Machine(source, disk, nanos)),
             committed::addAll);
-    return new OpenStore(file, store, said, committed);
+    return new OpenStore(file, store, said, committed, repairNews);
   }
 
   /** A store whose clock the test controls: while it stands still, no write is due. */
@@ -93,7 +104,7 @@ final class OpenStore implements AutoCloseable {
   }
 
   /** Hides fsyncs, whose time matters only to {@link FlushedTest}. */
-  private static void said(Input input, BlockingQueue<Input> said) {
+  private static void said(Input input, Queue<Input> said) {
     if (input instanceof Input.Kept kept) {
       said.add(new Input.Kept(kept.id(), true, kept.already()));
     } else if (!(input instanceof Input.Flushed)) {

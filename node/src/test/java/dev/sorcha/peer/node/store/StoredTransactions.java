@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.store;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class StoredTransactions {
     Path folder = TransactionLog.folderOf(dataDir.resolve(SqliteStore.QUEUE_FILE));
     List<Row> rows = new ArrayList<>();
     for (Path file : DiskFiles.list(folder, Segment.NAME)) {
-      try (Segment segment = Segment.open(file, Segment.firstOf(file), Segment.Disk.REAL, true)) {
+      try (Segment segment = Segment.open(file, FileChannel.open(file), new Damage())) {
         for (LogCursor at = new LogCursor(segment, 0); at.next(); ) {
           boolean isIntact =
               at.read().stream().anyMatch(it -> Transaction.of(it.content()).id().equals(it.id()));

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +33,12 @@ final class TransactionLogTest {
   /** Thirty records per segment. */
   private static final long SEGMENT = 20_000;
 
-  @TempDir Path folder;
+  private Path folder;
+
+  @BeforeEach
+  void createFolder(@TempDir Path root) throws IOException {
+    folder = Files.createDirectory(root.resolve("queue.log"));
+  }
 
   private final Horizon horizon = new Horizon(Horizon.Marks.NONE);
 
@@ -263,6 +269,22 @@ final class TransactionLogTest {
       }
       compact(compaction, horizon.marks());
       assertThat(files()).hasSize(1);
+    }
+  }
+
+  @Test
+  void compactionLeavesASegmentWithANeededDamagedRecord() throws Exception {
+    try (TransactionLog log = open()) {
+      fill(log, 1, 60);
+      byte[] bytes = Files.readAllBytes(files().getFirst());
+      bytes[(int) entry(log, 5).offset() + 200] ^= 1;
+      Files.write(files().getFirst(), bytes);
+      horizon.spare(entry(log, 5));
+
+      compact(log, new Horizon.Marks(0, 40, 40, List.of()));
+
+      assertThat(files().getFirst()).hasBinaryContent(bytes);
+      assertThat(log.reads().damage().takeSuspects().has(5)).isTrue();
     }
   }
 

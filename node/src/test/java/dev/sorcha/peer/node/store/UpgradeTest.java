@@ -129,7 +129,7 @@ final class UpgradeTest {
                   List.of(from.read(entry).orElseThrow()), false, ByteBuffer.allocate(4_096));
             }
           };
-      Segment.write(log.resolve(Segment.name(1)), 1, first).close();
+      Segment.write(log.resolve(Segment.name(1)), 1, new Damage(), first).close();
     }
   }
 

@@ -1,0 +1,108 @@
+package dev.sorcha.peer.core;
+
+import static dev.sorcha.peer.core.Samples.info;
+import static dev.sorcha.peer.core.Samples.only;
+import static dev.sorcha.peer.core.Samples.tx;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Fetching the bytes of transactions that are damaged in the store. */
+final class RepairingTest {
+
+  private static final Transaction ONE = tx("one");
+  private static final Frame GET = new Frame.Get(List.of(ONE.id()));
+
+  private final TestNode node = new TestNode(NodeConfig.defaults(info(500)));
+
+  private void storeWants(Announcement... entries) {
+    node.happens(new Input.RepairWanted(List.of(entries)));
+    node.happens(new Input.BatchEnded());
+  }
+
+  private static Announcement small(Transaction body) {
+    return new Announcement(body.id(), body.size());
+  }
+
+  private static List<Change> saved(List<Effect> written) {
+    return only(Effect.Save.class, written).stream().map(Effect.Save::change).toList();
+  }
+
+  @Test
+  void savesTheBodyOfAPeerWithoutAnnouncingIt() {
+    node.starts(StoredState.EMPTY);
+    PeerId peer = node.peerUp(1);
+    storeWants(small(ONE));
+    assertThat(node.framesTo(peer, node.written())).contains(GET);
+    PeerId other = node.peerUp(2);
+    node.written();
+
+    node.sends(peer, new Frame.Body(ONE.id(), ONE));
+    node.happens(new Input.Kept(ONE.id()));
+    node.happens(new Input.BatchEnded());
+
+    List<Effect> written = node.written();
+    assertThat(saved(written)).containsExactly(new Change.Keep(ONE, peer));
+    assertThat(node.framesTo(other, written)).isEmpty();
+    assertThat(Samples.events(NodeEvent.Learned.class, written)).isEmpty();
+  }
+
+  @Test
+  void nodeWithoutPeersEndsTheWaitAndAsksItsFirstPeer() {
+    node.starts(StoredState.EMPTY);
+    storeWants(small(ONE));
+    assertThat(saved(node.written())).contains(new Change.NoRepairSource());
+
+    node.dialledBy(1);
+    node.saysHello(1);
+
+    assertThat(node.framesTo(Samples.peer(1), node.written())).contains(GET);
+  }
+
+  @Test
+  void requestThatTheStoreDoesNotRepeatExpires() {
+    node.starts(StoredState.EMPTY);
+    storeWants(small(ONE));
+    node.passes(Duration.ofMinutes(3));
+
+    node.dialledBy(1);
+    node.saysHello(1);
+
+    assertThat(node.framesTo(Samples.peer(1), node.written())).doesNotContain(GET);
+  }
+
+  @Test
+  void repairsLeaveHalfOfTheRequestsToReaders() {
+    node.starts(StoredState.EMPTY);
+    PeerId peer = node.peerUp(1);
+
+    storeWants(
+        IntStream.range(0, 100).mapToObj(i -> small(tx("n" + i))).toArray(Announcement[]::new));
+
+    assertThat(node.framesTo(peer, node.written()))
+        .filteredOn(Frame.Get.class::isInstance)
+        .hasSize(32);
+  }
+
+  @Test
+  void largeBodyIsFetchedInChunks() {
+    node.starts(StoredState.EMPTY);
+    PeerId peer = node.peerUp(1);
+
+    storeWants(new Announcement(ONE.id(), Frame.MAX_WHOLE + 1));
+
+    assertThat(node.framesTo(peer, node.written())).contains(new Frame.Large.AskContents(ONE.id()));
+  }
+}
