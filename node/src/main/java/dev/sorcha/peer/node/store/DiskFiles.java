@@ -105,7 +105,9 @@ final class DiskFiles {
     }
   }
 
-  /** Creates a missing folder, but not its parent: a data folder that has vanished must stay away. */
+  /**
+   * Creates a missing folder, but not its parent: a data folder that has vanished must stay away.
+   */
   static void ensureFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       Files.createDirectory(folder, ownerOnly("rwx------", folderOf(folder)));

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.store;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -71,6 +72,19 @@ final class LockFile implements AutoCloseable {
     channel
         .truncate(0)
         .write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
+  }
+
+  /** Whether a user holds the lock. Unlike {@link #take}, this writes nothing. */
+  static boolean isHeld(Path file) throws IOException {
+    if (Files.notExists(file)) {
+      return false;
+    }
+    if (heldHere.contains(DiskFiles.folderOf(file).toRealPath().resolve(file.getFileName()))) {
+      return true;
+    }
+    try (FileChannel reader = FileChannel.open(file)) {
+      return reader.tryLock(LOCKED_BYTE, 1, true) == null;
+    }
   }
 
   private static StoreException inUse(String guarded, String holder) {

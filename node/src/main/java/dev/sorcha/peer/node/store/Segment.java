@@ -132,11 +132,7 @@ final class Segment implements LogPart {
     try {
       SegmentToc toc = SegmentToc.of(file);
       SegmentSurvey survey = survey(channel, toc, firstOf(file), damage);
-      Optional<SealedIndex> sealed = survey.sealed(true);
-      SegmentSurvey.Contents contents =
-          sealed.isPresent()
-              ? new SegmentSurvey.Contents(sealed.get(), sealed.get().end())
-              : survey.rebuild(Long.MAX_VALUE);
+      SegmentSurvey.Contents contents = survey.contents(survey.sealed(true), true);
       return new Segment(file, Disk.REAL, channel, toc, damage, contents);
     } catch (IOException e) {
       DiskFiles.close(channel);

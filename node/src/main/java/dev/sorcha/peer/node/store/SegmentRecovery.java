@@ -55,18 +55,13 @@ record SegmentRecovery(Segment.Disk disk, Horizon horizon, Damage damage, SetAsi
           return open(file, places, isLast);
         }
       }
+      Segment segment =
+          new Segment(file, disk, channel, toc, damage, survey.contents(sealed, isLast));
       if (sealed.isPresent()) {
-        toc.onListed(0, Math.min(toc.count(), sealed.get().count()));
-        var contents = new SegmentSurvey.Contents(sealed.get(), sealed.get().end());
-        return new Segment(file, disk, channel, toc, damage, contents);
+        toc.onListed(0, Math.min(toc.count(), segment.count()));
+      } else {
+        keepTail(segment, channel.size());
       }
-      SegmentSurvey.Contents contents = survey.rebuild(Long.MAX_VALUE);
-      if (!isLast && toc.count() == 0) {
-        // A complete segment has lost its index, and nothing says where it ended.
-        survey.lostThrough(places.through());
-      }
-      Segment segment = new Segment(file, disk, channel, toc, damage, contents);
-      keepTail(segment, channel.size());
       return segment;
     } catch (IOException e) {
       DiskFiles.close(channel);

@@ -113,6 +113,19 @@ final class SegmentSurvey {
         .toList();
   }
 
+  /** What the segment should contain: its index says so, or else its table and its records. */
+  Contents contents(Optional<SealedIndex> sealed, boolean isLast) throws IOException {
+    if (sealed.isPresent()) {
+      return new Contents(sealed.get(), sealed.get().end());
+    }
+    Contents contents = rebuild(Long.MAX_VALUE);
+    if (!isLast && toc.count() == 0) {
+      // A complete segment has lost its index, and nothing says where it ended.
+      lostThrough(places.through());
+    }
+    return contents;
+  }
+
   /**
    * Reads all records, and reports those that are listed but not intact. The file is searched only
    * where the table has no items.
@@ -164,7 +177,7 @@ final class SegmentSurvey {
   }
 
   /** Reports the places after the last record that was found as lost without a trace. */
-  void lostThrough(long through) {
+  private void lostThrough(long through) {
     if (through > place) {
       damage.addUnidentified(place, through);
     }

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.store;
 
-import java.io.RandomAccessFile;
 import static dev.sorcha.peer.node.store.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.OpenStore.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.KnownGaps;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
