@@ -123,6 +123,17 @@ tests:
         exp_samples:
           - labels: '{}'
             value: 1
+  - name: PeerStorageDamaged
+    interval: 1m
+    input_series:
+      - series: 'store_damaged{instance="a"}'
+        values: '3x20'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PeerStorageDamaged", alertstate="firing", code="storage.damaged", severity="critical"})
+        eval_time: 15m
+        exp_samples:
+          - labels: '{}'
+            value: 1
   - name: PeerDiscoveryStale
     interval: 1m
     input_series:

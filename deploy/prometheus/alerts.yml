@@ -125,6 +125,18 @@ groups:
           description: >-
             {{ $labels.instance }} refuses submissions: its disk is full or has failed.
           runbook: docs/runbook.md, row PeerStorageFailing; or 'sorcha-peer explain storage.failed'
+      - alert: PeerStorageDamaged
+        expr: >-
+          store_damaged > 0
+        for: 10m
+        labels:
+          severity: critical
+          code: storage.damaged
+        annotations:
+          summary: Stored transactions are damaged
+          description: >-
+            {{ $labels.instance }} has {{ $value }} damaged transactions that no peer has restored.
+          runbook: docs/runbook.md, row PeerStorageDamaged; or 'sorcha-peer explain storage.damaged'
       - alert: PeerDiscoveryStale
         expr: >-
           time() - last_successful_discovery_timestamp_seconds > 2700 and last_successful_discovery_timestamp_seconds > 0

@@ -165,7 +165,7 @@ final class LargeBodies {
 
   /** Old transactions of an archive node are not in gossip's set. */
   private boolean serves(PeerId to, TxId id) {
-    return gossip.serves(id) || history.hasNamed(to, id);
+    return gossip.serves(id) || history.hasNamed(to, id) || gossip.mayHaveArchived(id);
   }
 
   /** Returns provable faults of peers. */

@@ -92,7 +92,7 @@ public final class PeerCore {
     this.config = config;
     this.membership = new Membership(config.membership(), config.self(), random);
     this.links = new Links(config.link(), config.self().id(), random);
-    this.gossip = new Gossip(config.gossip(), membership::known, random);
+    this.gossip = new Gossip(config.gossip(), membership::known, config.history().serves(), random);
     HistoryServer history = new HistoryServer(config.history());
     this.large = new LargeBodies(config, gossip, membership, links, history);
     Members members = new Members(config.self().id());

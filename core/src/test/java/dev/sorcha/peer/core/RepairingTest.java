@@ -1,5 +1,7 @@
 package dev.sorcha.peer.core;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.tx;
@@ -94,6 +96,22 @@ final class RepairingTest {
     assertThat(node.framesTo(peer, node.written()))
         .filteredOn(Frame.Get.class::isInstance)
         .hasSize(32);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyAnArchiveLooksOnItsDiskForAnIdThatItHasForgotten(boolean isArchive) {
+    NodeConfig config = NodeConfig.defaults(info(500));
+    TestNode server = new TestNode(config.withHistory(config.history().withServes(isArchive)));
+    server.starts(StoredState.EMPTY);
+    PeerId peer = server.peerUp(1);
+
+    server.sends(peer, GET);
+    server.sends(peer, new Frame.Large.AskContents(ONE.id()));
+
+    List<Effect> written = server.written();
+    assertThat(only(Effect.Load.class, written)).hasSize(isArchive ? 1 : 0);
+    assertThat(only(Effect.LoadContents.class, written)).hasSize(isArchive ? 1 : 0);
   }
 
   @Test

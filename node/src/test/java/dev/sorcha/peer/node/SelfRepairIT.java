@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import java.util.concurrent.Callable;
 import static dev.sorcha.peer.node.Nodes.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -41,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SelfRepairIT {
 
   private static final int COUNT = 27;
-  private static final int HEAD = 97;
+  private static final int HEAD = 101;
   private static final int RECORD = 1_000;
 
   /** The size of the record of a large transaction with 17 chunks. */
@@ -196,7 +197,7 @@ final class SelfRepairIT {
   }
 
   private Running start(String name, PeerNode... bootstrap) throws Exception {
-    RepairConfig quick = new RepairConfig(1L << 30, Duration.ofMillis(200), SOON);
+    RepairConfig quick = new RepairConfig(1L << 30, Duration.ofHours(1), SOON);
     List<SqliteStore> opened = new ArrayList<>();
     Assembly.StoreOpening smallSegments =
         (dataDir, queueFile, config, sink, committed) -> {
@@ -223,6 +224,10 @@ final class SelfRepairIT {
     Path folder = root.resolve(name);
     return FolderCheck.examine(folder, folder.resolve(SqliteStore.QUEUE_FILE), (_, _) -> {})
         .problems();
+  }
+
+  private static void soon(Callable<Boolean> condition) {
+    await().atMost(SOON).pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
   /** Reads like a subscriber that goes on after a gap; returns the sequences that it missed. */
@@ -254,7 +259,7 @@ final class SelfRepairIT {
     try (Running running = start(name, peer)) {
       assertThat(readAll(running.node())).isEmpty();
 
-      await().atMost(SOON).until(() -> running.store().status().awaitingRepair() == 0);
+      soon(() -> running.store().scrubPasses() > 0 && running.store().status().awaitingRepair() == 0);
       assertThat(running.store().gaps().all()).isEmpty();
       assertThat(running.store().lastSequence()).isEqualTo(COUNT);
     }
@@ -268,7 +273,8 @@ final class SelfRepairIT {
 
     try (Running running = start(name)) {
       long lost = fault.lostAlone().size();
-      await().atMost(SOON).until(() -> running.store().status().awaitingRepair() == lost);
+      soon(() -> running.store().scrubPasses() > 0);
+      soon(() -> running.store().status().awaitingRepair() == lost);
 
       assertThat(readAll(running.node())).isEqualTo(fault.lostAlone());
     }

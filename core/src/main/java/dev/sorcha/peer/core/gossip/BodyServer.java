@@ -80,7 +80,9 @@ final class BodyServer {
 
   /** Reads a body from the disk, at once or later. Returns false if that is impossible. */
   private boolean mayLoad(TxId id, LoadFor reader, Effects out) {
-    if (!holdings.servesWhole(id) || waitingLoads.size() >= MAX_WAITING_LOADS) {
+    // Anybody can ask an archive for IDs that do not exist, so those requests get few places.
+    boolean isOld = holdings.mayHaveArchived(id) && waitingLoads.size() < MAX_LOADS;
+    if (!(isOld || holdings.servesWhole(id)) || waitingLoads.size() >= MAX_WAITING_LOADS) {
       return false;
     }
     waitingLoads.add(new WaitingLoad(id, reader));
@@ -97,7 +99,7 @@ final class BodyServer {
       boolean isGone =
           next.reader() instanceof LoadFor.Peer(var peer) && !neighbours.contains(peer);
       if (!isGone) {
-        int size = holdings.seen().sizeOf(next.id());
+        int size = holdings.mayHaveArchived(next.id()) ? Frame.MAX_WHOLE : holdings.seen().sizeOf(next.id());
         loading.add(size);
         loadingBytes += size;
         out.load(next.id(), next.reader());

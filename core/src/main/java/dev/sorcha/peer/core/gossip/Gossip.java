@@ -56,10 +56,20 @@ public final class Gossip {
    *     bodies are pushed
    */
   public Gossip(GossipConfig config, IntSupplier knownPeers, RandomGenerator random) {
+    this(config, knownPeers, false, random);
+  }
+
+  /**
+   * Creates the gossip of a node that may be an archive.
+   *
+   * @param isArchive whether the disk has older transactions than the seen set
+   */
+  public Gossip(
+      GossipConfig config, IntSupplier knownPeers, boolean isArchive, RandomGenerator random) {
     this.config = config;
     this.neighbours = new Neighbours(config.push(), knownPeers);
     this.neighbours.push(config.fanout() == 0);
-    this.holdings = new Holdings(config);
+    this.holdings = new Holdings(config, isArchive);
     this.acks = new StoredAcks(neighbours, holdings);
     this.checks = new StoreChecks(holdings.seen());
     this.credits = new Credits(config, neighbours);
@@ -440,6 +450,11 @@ public final class Gossip {
     if (holdings.isSeen(what.id())) {
       holdings.onHeld(what);
     }
+  }
+
+  /** Whether this is an archive whose disk may have a transaction that its memory has forgotten. */
+  public boolean mayHaveArchived(TxId id) {
+    return holdings.mayHaveArchived(id);
   }
 
   /** Whether this node serves the transaction to peers. */

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  */
 final class Holdings {
 
+  private final boolean isArchive;
   private final SeenSet seen;
   private final TransactionPool pool;
   private final Rejected rejected = new Rejected();
@@ -48,7 +49,8 @@ final class Holdings {
     }
   }
 
-  Holdings(GossipConfig config) {
+  Holdings(GossipConfig config, boolean isArchive) {
+    this.isArchive = isArchive;
     this.seen = new SeenSet(config.seenCapacity());
     this.pool = new TransactionPool(config.poolBytes());
   }
@@ -220,6 +222,11 @@ final class Holdings {
   /** Whether peers get the transaction from this node. */
   boolean serves(TxId id) {
     return seen.contains(id) && !rejected.contains(id);
+  }
+
+  /** Whether only the disk of this archive can tell if a peer may get the transaction. */
+  boolean mayHaveArchived(TxId id) {
+    return isArchive && !seen.contains(id) && !rejected.contains(id);
   }
 
   /** Whether peers get the transaction as one body: a large one is served in chunks. */

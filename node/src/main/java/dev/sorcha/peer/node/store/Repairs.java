@@ -42,11 +42,11 @@ final class Repairs {
   private static final Logger log = LoggerFactory.getLogger(Repairs.class);
 
   final RepairWait readers;
+  final Scrub scrub;
 
   private final StoreParts store;
   private final Damage damage;
   private final RecordRepair repair;
-  private final Scrub scrub;
 
   /** Transactions to ask for once no file is left to search. */
   private final List<Announcement> wanted = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store;
 
+import java.util.concurrent.atomic.AtomicLong;
 import dev.sorcha.peer.core.model.Chunk;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,6 +54,7 @@ final class Scrub {
   /** Whether this pass began in the middle of the log. */
   private boolean isPartial;
 
+  private final AtomicLong passes = new AtomicLong();
   private long indexChecked = -1;
   private long watched;
   private long dueNanos;
@@ -73,6 +75,11 @@ final class Scrub {
     int start = Math.floorMod(store.wallClock.millis(), Math.max(1, firsts.size()));
     this.isPartial = start > 0;
     this.place = isPartial ? firsts.get(start) - 1 : 0;
+  }
+
+  /** The number of complete passes since the start. Any thread. */
+  long passes() {
+    return passes.get();
   }
 
   long untilNanos(long now) {
@@ -189,11 +196,12 @@ final class Scrub {
     if (first == null) {
       return endPass();
     }
-    checkToc(part, first, records);
+    rewriteDerived(part, first, records);
     return spent * 1_000_000_000L / config.scrubBytesPerSecond();
   }
 
   private long endPass() {
+    passes.addAndGet(isPartial ? 0 : 1);
     long pause = isPartial ? 0 : config.scrubPause().toNanos();
     isPartial = false;
     place = 0;
@@ -202,13 +210,17 @@ final class Scrub {
     return pause;
   }
 
-  private void checkToc(@Nullable LogPart part, SegmentEntry first, int records)
+  /** Rewrites damaged items of the table, and an index that had to be rebuilt. */
+  private void rewriteDerived(@Nullable LogPart part, SegmentEntry first, int records)
       throws IOException {
     if (part instanceof Segment segment && !segment.isCompacting()) {
       int from = segment.numberOf(first);
       int to = Math.min(from + records, segment.toc().listed());
       if (from < to) {
         segment.toc().update(segment, from, to);
+      }
+      if (!store.log.isOpen(segment)) {
+        reseal(segment);
       }
     }
   }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * enough to write the record again exactly as it was.
  *
  * <pre>
- *   item = head of the record : 97, offset : 4, stage of a large transaction : 8, crc32c : 4
+ *   item = head of the record : 101, offset : 4, stage of a large transaction : 8, crc32c : 4
  * </pre>
  *
  * <p>Items are written after the fsync of their records and need none of their own. A table may

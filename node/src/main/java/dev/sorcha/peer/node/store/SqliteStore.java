@@ -508,6 +508,11 @@ public final class SqliteStore implements AutoCloseable {
         store.lostThrough);
   }
 
+  /** How often the scrub has read the whole log since the start. */
+  public long scrubPasses() {
+    return writer.repairs.scrub.passes();
+  }
+
   /** Bytes of the changes that are not written. */
   public long savingBytes() {
     return writer.saves.bytes();

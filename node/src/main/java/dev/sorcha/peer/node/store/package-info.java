@@ -21,6 +21,19 @@
  * fsync. A failed one is dropped and a damaged file replaced, because the node can learn its peers
  * again.
  *
+ * <p>The folder {@code tx_queue.db.toc} has a second copy of the head of every record, so the store
+ * knows what the log should contain. A damaged record keeps its place, and is written there again:
+ *
+ * <pre>
+ *   SegmentRecovery (start) ─┐              ┌─► RepairWait ──► Gaps ──► readers wait, then get a gap
+ *   Scrub (background) ──────┼──► Damage ───┤
+ *   any failed read ─────────┘       ▲      └─► Repairs ──► core ──► peers ──┐
+ *                                    └──────── RecordRepair ◄── Group ◄──────┴── resubmission, import
+ * </pre>
+ *
+ * <p>What a repair replaces goes to {@code tx_queue.db.damaged}. {@code FolderCheck} examines the
+ * files of a stopped node without changing them.
+ *
  * <p>{@code Retention} decides what to delete, {@code Compaction} frees the space. Rationale of the
  * log: docs/adr/0005.
  */
