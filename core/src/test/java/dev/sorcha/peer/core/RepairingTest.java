@@ -1,7 +1,5 @@
 package dev.sorcha.peer.core;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.tx;
@@ -20,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetching the bytes of transactions that are damaged in the store. */
 final class RepairingTest {

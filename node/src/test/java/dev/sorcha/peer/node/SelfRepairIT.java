@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node;
 
-import java.util.concurrent.Callable;
 import static dev.sorcha.peer.node.Nodes.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -259,7 +259,9 @@ final class SelfRepairIT {
     try (Running running = start(name, peer)) {
       assertThat(readAll(running.node())).isEmpty();
 
-      soon(() -> running.store().scrubPasses() > 0 && running.store().status().awaitingRepair() == 0);
+      soon(
+          () ->
+              running.store().scrubPasses() > 0 && running.store().status().awaitingRepair() == 0);
       assertThat(running.store().gaps().all()).isEmpty();
       assertThat(running.store().lastSequence()).isEqualTo(COUNT);
     }

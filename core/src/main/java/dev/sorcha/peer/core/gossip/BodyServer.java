@@ -99,7 +99,10 @@ final class BodyServer {
       boolean isGone =
           next.reader() instanceof LoadFor.Peer(var peer) && !neighbours.contains(peer);
       if (!isGone) {
-        int size = holdings.mayHaveArchived(next.id()) ? Frame.MAX_WHOLE : holdings.seen().sizeOf(next.id());
+        int size =
+            holdings.mayHaveArchived(next.id())
+                ? Frame.MAX_WHOLE
+                : holdings.seen().sizeOf(next.id());
         loading.add(size);
         loadingBytes += size;
         out.load(next.id(), next.reader());

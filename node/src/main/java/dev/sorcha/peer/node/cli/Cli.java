@@ -70,6 +70,7 @@ public final class Cli {
                   "cert",
                   "backup",
                   "restore",
+                  "check",
                   "hash",
                   "explain",
                   "completion",
@@ -111,6 +112,7 @@ public final class Cli {
       case "cert" -> CertCommand.commandLine(console);
       case "backup" -> new CommandLine(new BackupCommand(console));
       case "restore" -> new CommandLine(new RestoreCommand(console));
+      case "check" -> new CommandLine(new CheckCommand(console));
       case "hash" -> new CommandLine(new HashCommand(console));
       case "explain" -> new CommandLine(new ExplainCommand(console));
       case "completion" -> new CommandLine(new CompletionCommand(console));

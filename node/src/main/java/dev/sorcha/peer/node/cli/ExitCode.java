@@ -24,6 +24,9 @@ public final class ExitCode {
   /** The node refused the request. */
   public static final int REFUSED = 6;
 
+  /** Stored data is damaged (sysexits.h, EX_DATAERR). */
+  public static final int DAMAGED = 65;
+
   /** Try again later (sysexits.h, EX_TEMPFAIL). */
   public static final int TRY_LATER = 75;
 

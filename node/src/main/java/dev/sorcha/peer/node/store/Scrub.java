@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.store;
 
-import java.util.concurrent.atomic.AtomicLong;
 import dev.sorcha.peer.core.model.Chunk;
 import java.io.IOException;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,0 +1,140 @@
+package dev.sorcha.peer.node.cli;
+
+import dev.sorcha.peer.node.store.FolderCheck;
+import dev.sorcha.peer.node.store.SqliteStore;
+import dev.sorcha.peer.node.store.StoreException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Examines the files of a stopped node or of a backup. */
+@Command(
+    name = "check",
+    description = "Look for damage in a stopped node's folder or in a backup.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    footerHeading = "%n",
+    footer =
+        "This reads every transaction and changes nothing. It exits with 0 if all is intact, 65 if"
+            + " something is damaged, and 1 if the check is not possible.")
+final class CheckCommand implements Callable<Integer> {
+
+  private final Console console;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      converter = TypedPath.class,
+      description = "Folder of the node (default: ./peer-data).")
+  private Path dataDir = Path.of("./peer-data");
+
+  @Option(
+      names = "--queue-file",
+      paramLabel = "FILE",
+      converter = TypedPath.class,
+      description =
+          "Database of transactions, if PersistencePath names another place (default: tx_queue.db"
+              + " in the folder).")
+  private @Nullable Path queueFile;
+
+  @Mixin private Output output = new Output();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FOLDER",
+      converter = TypedPath.class,
+      description = "Backup or data folder to check instead of --data-dir.")
+  private @Nullable Path folder;
+
+  CheckCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws CommandFailed {
+    Path checked = folder == null ? dataDir : folder;
+    Progress progress = new Progress(console);
+    FolderCheck.Result result;
+    try {
+      result =
+          FolderCheck.examine(
+              checked,
+              queueFile == null ? checked.resolve(SqliteStore.QUEUE_FILE) : queueFile,
+              (done, total) ->
+                  progress.say(
+                      () -> "checked %d of %d MB".formatted(done / 1_000_000, total / 1_000_000)));
+    } catch (StoreException refused) {
+      throw new CommandFailed(ExitCode.FAILED, String.valueOf(refused.getMessage()));
+    }
+    if (output.isJson()) {
+      console.print(Json.line(json(checked, result)));
+    } else {
+      printText(checked, result);
+    }
+    return result.problemCount() == 0 ? ExitCode.OK : ExitCode.DAMAGED;
+  }
+
+  private void printText(Path checked, FolderCheck.Result result) {
+    for (FolderCheck.Problem found : result.problems()) {
+      console.print(Words.plain(found.file() + " " + found.problem() + affected(found), 2_000));
+      console.print("  remedy: " + found.remedy());
+    }
+    long unlisted = result.problemCount() - result.problems().size();
+    if (unlisted > 0) {
+      console.print("and " + count(unlisted, "more problem"));
+    }
+    console.print(
+        "%s  %s  %s read%s"
+            .formatted(
+                result.problemCount() == 0 ? "intact" : "DAMAGED",
+                checked,
+                count(result.transactions(), "transaction"),
+                result.problemCount() == 0 ? "" : ", " + count(result.problemCount(), "problem")));
+  }
+
+  private static String affected(FolderCheck.Problem found) {
+    if (found.lastSequence() == 0) {
+      return "";
+    }
+    String sequences =
+        found.firstSequence() == found.lastSequence()
+            ? "sequence " + found.firstSequence()
+            : "sequences " + found.firstSequence() + " to " + found.lastSequence();
+    return found.transactions() == 0
+        ? ": " + sequences
+        : ": " + count(found.transactions(), "transaction") + ", " + sequences;
+  }
+
+  private static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  private static Map<String, Object> json(Path checked, FolderCheck.Result result) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("schema", "check/v1");
+    json.put("folder", checked.toString());
+    json.put("backup", result.isBackup());
+    json.put("intact", result.problemCount() == 0);
+    json.put("transactions", result.transactions());
+    json.put("problemCount", result.problemCount());
+    json.put("problems", result.problems().stream().map(CheckCommand::json).toList());
+    return json;
+  }
+
+  private static Map<String, Object> json(FolderCheck.Problem found) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("file", found.file().toString());
+    json.put("problem", found.problem());
+    json.put("remedy", found.remedy());
+    json.put("transactions", found.transactions());
+    json.put("firstSequence", found.firstSequence());
+    json.put("lastSequence", found.lastSequence());
+    return json;
+  }
+}

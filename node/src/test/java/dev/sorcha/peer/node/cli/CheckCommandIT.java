@@ -1,0 +1,116 @@
+package dev.sorcha.peer.node.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.PeerNode;
+import dev.sorcha.peer.node.config.AddressSettings;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** The command {@code check} on data folders and backups. */
+@Timeout(120)
+@Tag("promise")
+final class CheckCommandIT {
+
+  private static final String SEGMENT = "tx_queue.db.log/0000000000000000001.log";
+
+  @TempDir Path root;
+  private LocalNodes nodes;
+  private PeerNode node;
+
+  @BeforeEach
+  void startANodeWithThreeTransactions() throws Exception {
+    nodes = new LocalNodes(root);
+    node = nodes.start("alder", changes -> changes.address = AddressSettings.NOBODY);
+    for (String text : new String[] {"one", "two", "three"}) {
+      node.submit(Transaction.of(text.getBytes(StandardCharsets.UTF_8))).get(60, TimeUnit.SECONDS);
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.close();
+  }
+
+  private Map<Path, TxId> files() throws IOException {
+    Map<Path, TxId> hashes = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        hashes.put(file, TxId.hash(Files.readAllBytes(file)));
+      }
+    }
+    return hashes;
+  }
+
+  @Test
+  void runningNodeIsRefusedAndStoppedOneIsIntact() {
+    CommandRun running = nodes.run("alder", "check");
+    assertThat(running.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(running.err()).contains("a node is running");
+
+    node.close();
+
+    CommandRun stopped = nodes.run("alder", "check");
+    assertThat(stopped.exitCode()).as(stopped.out()).isZero();
+    assertThat(stopped.out()).startsWith("intact").contains("3 transactions read");
+  }
+
+  @Test
+  void damageIsNamedWithARemedyAndNoFileChanges() throws Exception {
+    node.close();
+    Files.delete(root.resolve("alder").resolve(SEGMENT));
+    Files.writeString(root.resolve("alder/cursors.mark"), "damaged");
+    Map<Path, TxId> before = files();
+
+    CommandRun text = nodes.run("alder", "check");
+    CommandRun json = nodes.run("alder", "check", "--output", "json");
+
+    assertThat(text.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(text.out())
+        .contains(SEGMENT + " is missing: 3 transactions, sequences 1 to 3")
+        .contains("remedy: start the node: it fetches")
+        .contains("cursors.mark is damaged");
+    JsonNode result = Json.parse(json.out().getBytes(StandardCharsets.UTF_8));
+    assertThat(json.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(result.path("intact").asBoolean()).isFalse();
+    assertThat(result.path("problems").path(1).path("lastSequence").asLong()).isEqualTo(3);
+    assertThat(files()).isEqualTo(before);
+  }
+
+  @Test
+  void backupIsComparedWithItsManifest() throws Exception {
+    Path backup = root.resolve("backup");
+    assertThat(nodes.run("alder", "backup", backup.toString()).exitCode()).isZero();
+    CommandRun intact = nodes.run("alder", "check", backup.toString());
+    assertThat(intact.exitCode()).as(intact.out()).isZero();
+
+    Files.writeString(backup.resolve("node.key"), "another key");
+
+    CommandRun damaged = nodes.run("alder", "check", backup.toString());
+    assertThat(damaged.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(damaged.out()).contains("node.key differs", "take a new backup");
+  }
+
+  @Test
+  void folderOfNoNodeIsRefused() {
+    CommandRun run = nodes.run("nobody", "check");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(run.err()).contains("is neither a node's folder nor a backup");
+  }
+}
