@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.store.Backup;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.Restore;
+import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
@@ -191,6 +194,28 @@ final class GapsIT {
     } finally {
       channel.shutdownNow();
     }
+  }
+
+  @Test
+  void cursorOfAnEarlierRestoreMissesNothingOfTheNextAndIsToldOfIt() throws Exception {
+    Path backup = root.resolve("backup");
+    Backup.write(folder, folder.resolve(SqliteStore.QUEUE_FILE), backup);
+    long cursor = 0;
+    for (String life : List.of("first", "second")) {
+      node.close();
+      Path restored = root.resolve(life);
+      Restore.into(backup, restored, restored.resolve(SqliteStore.QUEUE_FILE));
+      start(life);
+      long next = submit(life);
+
+      assertThat(next).isGreaterThan(cursor).isLessThan(1L << 53);
+      HttpResponse<String> page = get("/transactions/batch?after=" + Math.max(2, cursor));
+      assertThat(page.body()).endsWith(life);
+      assertThat(page.headers().firstValue("Sorcha-Gap").orElseThrow()).contains("restored");
+      cursor = next;
+    }
+    // A page ends before a gap, so that the next one can report it.
+    assertThat(get("/transactions/batch?after=0").body()).endsWith("two");
   }
 
   @Test

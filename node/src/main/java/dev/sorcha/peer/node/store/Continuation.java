@@ -48,15 +48,13 @@ final class Continuation {
         log.last() == 0 && (isWithoutDatabase || (database.isNew() && mark.last() > 0));
     long known = Math.max(accounted, given);
     SequenceMark.State state = mark.state();
+    // Without its mark the folder may be an old copy, and nothing says how far the original came.
+    boolean isFork = state == SequenceMark.State.MISSING && database.expectsMark() && !isAllLost;
     long before =
         switch (state) {
           case RUNNING, STOPPED, RESTORED -> Math.max(mark.last(), known);
-          case MISSING, DAMAGED -> {
-            if (isAllLost) {
-              yield RestoredHistory.after(known, now, new SecureRandom());
-            }
-            yield state == SequenceMark.State.DAMAGED ? known + JUMP_WITHOUT_MARK : known;
-          }
+          case MISSING -> isAllLost || isFork ? afterEveryHistory(known, now) : known;
+          case DAMAGED -> isAllLost ? afterEveryHistory(known, now) : known + JUMP_WITHOUT_MARK;
         };
     boolean isLoss =
         switch (state) {
@@ -70,7 +68,7 @@ final class Continuation {
       recoverPruned();
     }
     long lastDelivery = log.reads().lastDelivery();
-    if (state == SequenceMark.State.RESTORED && lastDelivery < mark.last()) {
+    if (isFork || (state == SequenceMark.State.RESTORED && lastDelivery < mark.last())) {
       gaps.add(Math.max(lastDelivery, arrivals.first() - 1), before, Gap.Cause.RESTORED);
     }
     if (isLoss) {
@@ -84,6 +82,10 @@ final class Continuation {
     }
     log.skipThrough(before);
     return isLoss ? before : 0;
+  }
+
+  private static long afterEveryHistory(long known, Instant now) {
+    return RestoredHistory.after(known, now, new SecureRandom());
   }
 
   /** Finds out from the log how far it was pruned, for a database that has lost its marks. */

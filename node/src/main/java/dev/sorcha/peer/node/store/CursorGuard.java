@@ -93,8 +93,10 @@ final class CursorGuard {
    * @param isNew whether the database knew nothing of earlier runs
    * @param hasMarks whether the marks of retention are those of the last run
    * @param given the last sequence that the database itself knew
+   * @param expectsMark whether a node has run on this database, and so has left a {@link
+   *     SequenceMark}. Databases of older versions may have none
    */
-  record Found(boolean isNew, boolean hasMarks, long given) {}
+  record Found(boolean isNew, boolean hasMarks, long given, boolean expectsMark) {}
 
   /** Restores the rows of a database that was just opened, if they need it. */
   Found recover(Connection database) throws SQLException {
@@ -106,15 +108,16 @@ final class CursorGuard {
   private Found recover(Connection database, State state) throws SQLException {
     CursorTables before = CursorTables.read(database);
     boolean isNew = before.generation() == 0;
+    boolean expectsMark = Sql.number(database, "SELECT version IS NOT NULL FROM seal") == 1;
     if (state == State.INTACT) {
-      return new Found(isNew, !isNew, before.given());
+      return new Found(isNew, !isNew, before.given(), expectsMark);
     }
     if (copy.isEmpty()) {
       Sql.commit(database, true, SubscriberRows::rewind);
       report(
           state.words,
           "there is no copy, so all subscribers begin again with the oldest transaction");
-      return new Found(false, true, 0);
+      return new Found(false, true, 0, expectsMark);
     }
     CursorTables saved = copy.get();
     Sql.commit(
@@ -135,7 +138,8 @@ final class CursorGuard {
             ? "it had no subscribers"
             : "these subscribers were recovered and may get transactions again: "
                 + String.join(", ", names));
-    return new Found(isNew, true, state == State.DAMAGED ? saved.given() : before.given());
+    return new Found(
+        isNew, true, state == State.DAMAGED ? saved.given() : before.given(), expectsMark);
   }
 
   /** Reports a database that was lost together with the copy. */

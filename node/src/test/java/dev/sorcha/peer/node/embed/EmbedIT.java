@@ -76,6 +76,25 @@ final class EmbedIT {
   }
 
   @Test
+  void lostTransactionsEndTheDeliveriesWithTheirGap() throws Exception {
+    EmbeddedNode first = start(settings("alder"));
+    submit(first, "order 1");
+    first.close();
+    // The mark says that the log once went up to 5000.
+    Files.writeString(root.resolve("alder/sequence.mark"), "0000000000000005000\n");
+    EmbeddedNode again = start(settings("alder"));
+    submit(again, "order 2");
+
+    Told told = new Told();
+    again.deliveriesAfter(0).subscribe(told);
+    assertThat(told.next()).isEqualTo("order 1");
+    assertThat(told.next()).isEqualTo(new Gap(1, 5000, "lost").toString());
+    Told resumed = new Told();
+    again.deliveriesAfter(5000).subscribe(resumed);
+    assertThat(resumed.next()).isEqualTo("order 2");
+  }
+
+  @Test
   void refusalsHaveTheirExceptions() throws Exception {
     Path file =
         Files.writeString(root.resolve("peer.yaml"), "transaction-distribution: {roles: []}\n");
@@ -113,7 +132,10 @@ final class EmbedIT {
 
     @Override
     public void onError(Throwable refusal) {
-      signals.add(refusal.getClass().getSimpleName());
+      signals.add(
+          refusal instanceof NodeException.CursorTooOld missing
+              ? missing.gap().toString()
+              : refusal.getClass().getSimpleName());
     }
 
     @Override

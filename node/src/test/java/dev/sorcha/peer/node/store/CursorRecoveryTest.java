@@ -215,6 +215,20 @@ final class CursorRecoveryTest {
   }
 
   @Test
+  void folderWithoutItsMarkBeginsANewHistory() throws Exception {
+    Files.delete(mark);
+
+    try (OpenStore open = OpenStore.in(folder)) {
+      long next = open.accept(transaction("next"));
+      assertThat(next).isBetween(1_700_000_000_000_000L, 1L << 53);
+      assertThat(open.store.gaps().all())
+          .extracting(KnownGaps.Entry::gap)
+          .containsExactly(new Gap(10, next - 1, Gap.Cause.RESTORED));
+      assertThat(open.store.deliveriesAfter(0, 100)).hasSize(11);
+    }
+  }
+
+  @Test
   void individualAcknowledgementsSurviveARestart() throws Exception {
     Subscriber.Handled handled = new Subscriber.Handled(9, List.of(4L, 7L));
     try (OpenStore open = OpenStore.in(folder)) {

@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.KnownGaps;
+import dev.sorcha.peer.node.facts.KnownGaps.Step;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +64,34 @@ final class GapsTest {
     nanos += Duration.ofSeconds(30).toNanos();
 
     assertThat(gaps.known().isAwaitingRepair(gap)).isFalse();
+  }
+
+  @Test
+  void readerGetsTheRowsBeforeAGapThenWaitsAndIsThenTold() {
+    gaps.add(2, 3, DAMAGED, Duration.ofSeconds(30));
+    assertThat(step(gaps.known(), 0, 1, 2, 4)).isEqualTo(new Step(2, Optional.empty(), false));
+    assertThat(step(gaps.known(), 2, 4)).isEqualTo(new Step(0, Optional.empty(), true));
+
+    nanos += Duration.ofSeconds(30).toNanos();
+
+    assertThat(step(gaps.known(), 2, 4).gap()).contains(new Gap(2, 3, DAMAGED));
+    assertThat(step(gaps.known(), 2).gap()).contains(new Gap(2, 3, DAMAGED));
+    assertThat(step(gaps.known(), 3, 4).readable()).isEqualTo(1);
+  }
+
+  @Test
+  void readThatMissedARowJustBeforeItsRepairIsRepeated() {
+    gaps.add(2, 3, DAMAGED);
+    KnownGaps beforeTheRead = gaps.known();
+    gaps.remove(2, 3);
+
+    assertThat(step(beforeTheRead, 2, 4).mustWait()).isTrue();
+    assertThat(step(gaps.known(), 2, 3, 4).readable()).isEqualTo(2);
+  }
+
+  /** Judges a read of a log that ends with sequence 4. */
+  private Step step(KnownGaps before, long cursor, Integer... rows) {
+    return gaps.known().step(before, cursor, List.of(rows), Integer::longValue, 4);
   }
 
   @Test
