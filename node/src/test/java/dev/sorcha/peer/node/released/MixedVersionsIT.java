@@ -81,7 +81,7 @@ final class MixedVersionsIT {
         .untilAsserted(
             () ->
                 assertThat(json(sender, "/transactions/" + hash + "/status").path("peers"))
-                    .filteredOn(peer -> peer.path("custody").asBoolean(false))
+                    .filteredOn(peer -> peer.path("custody").asLong(0) > 0)
                     .map(peer -> peer.path("id").asString())
                     .containsExactly(receiver.fact("id")));
     awaitBytes(receiver, body);

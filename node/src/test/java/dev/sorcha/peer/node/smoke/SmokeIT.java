@@ -37,11 +37,13 @@ final class SmokeIT {
       assertAll(
           () -> {
             tour.run();
-            assertThat(tour.required())
-                .filteredOn(name -> !seen.called.contains(name))
-                .as("offered by the product, but without a call in Tour.java")
-                .isEmpty();
-            PromisedLines.named("outputs.txt").assertKeptBy(seen.outputs);
+            assertAll(
+                () ->
+                    assertThat(tour.required())
+                        .filteredOn(name -> !seen.called.contains(name))
+                        .as("offered by the product, but without a call in Tour.java")
+                        .isEmpty(),
+                () -> PromisedLines.named("outputs.txt").assertKeptBy(seen.outputs));
           },
           () -> assertThat(seen.failures).as("unexpected outcomes").isEmpty(),
           () ->
