@@ -124,7 +124,7 @@ final class HealthFacts {
             stored.displaced().map(Path::toString).orElse(""),
             stored.lostThrough(),
             stored.awaitingRepair(),
-            stored.damaged() - stored.awaitingRepair()),
+            stored.damaged() - stored.awaitingRepair() + store.rebuiltFiles()),
         new Facts.Machine(
             Duration.ofNanos(loop.silentNanos()),
             loop.isRunning() && !stop.isDraining(),

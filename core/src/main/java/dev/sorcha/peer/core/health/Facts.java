@@ -60,7 +60,7 @@ public record Facts(
    * @param displaced the file that was deleted or replaced while the node runs; otherwise empty
    * @param lostThrough the last sequence of a database that was missing at the start; otherwise 0
    * @param damaged the number of transactions whose bytes await their repair
-   * @param repaired the number of transactions that were damaged since the start and no longer are
+   * @param repaired the number of transactions and files that were damaged but no longer are
    */
   public record Storage(
       boolean alive,

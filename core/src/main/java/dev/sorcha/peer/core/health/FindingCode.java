@@ -81,8 +81,8 @@ public enum FindingCode {
       "storage.repaired",
       Severity.INFO,
       Duration.ZERO,
-      "Stored transactions were damaged",
-      "They are repaired, or have been pruned since. The damaged data is in tx_queue.db.damaged.",
+      "Stored data was damaged",
+      "It is repaired, or has been pruned since. Whatever was replaced is in tx_queue.db.damaged.",
       "check the disk, then delete that folder",
       List.of()),
   DISK_FILLING(

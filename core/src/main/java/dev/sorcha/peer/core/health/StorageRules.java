@@ -43,7 +43,7 @@ final class StorageRules {
       found.add(
           new Finding(
               FindingCode.STORAGE_REPAIRED,
-              "damaged transactions since the start: " + storage.repaired()));
+              "damaged transactions and files since the start: " + storage.repaired()));
     }
     if (!storage.low() && isFilling(storage.disk())) {
       found.add(new Finding(FindingCode.DISK_FILLING, words(storage.disk())));

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.node.cli;
 
 import dev.sorcha.peer.node.store.FolderCheck;
-import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.node.store.StoreException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -65,7 +64,7 @@ final class CheckCommand implements Callable<Integer> {
       result =
           FolderCheck.examine(
               checked,
-              queueFile == null ? checked.resolve(SqliteStore.QUEUE_FILE) : queueFile,
+              queueFile == null ? QueueLocation.of(checked) : queueFile,
               (done, total) ->
                   progress.say(
                       () -> "checked %d of %d MB".formatted(done / 1_000_000, total / 1_000_000)));

@@ -39,6 +39,7 @@ final class Damage {
   private Listener listener = new Listener() {};
   private volatile long count;
   private final AtomicLong found = new AtomicLong();
+  private final AtomicLong rebuiltFiles = new AtomicLong();
 
   private <T> T locked(Supplier<T> work) {
     lock.lock();
@@ -109,6 +110,15 @@ final class Damage {
   /** The number of records that were found damaged since the start. */
   long found() {
     return found.get();
+  }
+
+  /** Counts a segment, index or table that had to be written again from what was left. */
+  void onFileRebuilt() {
+    rebuiltFiles.incrementAndGet();
+  }
+
+  long rebuiltFiles() {
+    return rebuiltFiles.get();
   }
 
   /** Adds a record that failed a check, by a caller that does not know whether it is pruned. */

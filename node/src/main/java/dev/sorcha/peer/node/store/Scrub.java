@@ -126,6 +126,7 @@ final class Scrub {
     if (segment.isDisplaced()) {
       log.error("{} was deleted or replaced; the node writes it again", segment.file());
       store.log.putBack(segment);
+      damage.onFileRebuilt();
       return;
     }
     if (segment.fileBytes() < segment.bytes()) {
@@ -196,6 +197,7 @@ final class Scrub {
     if (first == null) {
       return endPass();
     }
+    store.repair.commit();
     rewriteDerived(part, first, records);
     return spent * 1_000_000_000L / config.scrubBytesPerSecond();
   }
@@ -216,8 +218,9 @@ final class Scrub {
     if (part instanceof Segment segment && !segment.isCompacting()) {
       int from = segment.numberOf(first);
       int to = Math.min(from + records, segment.toc().listed());
-      if (from < to) {
-        segment.toc().update(segment, from, to);
+      if (from < to && segment.toc().update(segment, from, to)) {
+        log.warn("{} was damaged and is written again: check the disk", segment.toc().file());
+        damage.onFileRebuilt();
       }
       if (!store.log.isOpen(segment)) {
         reseal(segment);
@@ -231,8 +234,8 @@ final class Scrub {
     int begun = chunks;
     chunks = 0;
     if (!store.horizon.hasBody(entry)) {
-      if (entry.is(LogRecord.GONE) && store.repair.repairAlone(at)) {
-        store.repair.commit();
+      if (entry.is(LogRecord.GONE)) {
+        var _ = store.repair.repairAlone(at);
       }
       return 0;
     }

@@ -47,6 +47,10 @@ final class Segment implements LogPart {
   private final SegmentToc toc;
   private final Damage damage;
   private final HeldPlace place;
+
+  /** A draft gets its table only when it has replaced the segment. */
+  private final boolean isDraft;
+
   private volatile SegmentIndex index;
 
   /** Where the records end. */
@@ -68,6 +72,7 @@ final class Segment implements LogPart {
     this.toc = toc;
     this.damage = damage;
     this.place = HeldPlace.of(file);
+    this.isDraft = file.toString().endsWith(DRAFT);
     this.index = contents.index();
     this.end = contents.end();
   }
@@ -100,7 +105,7 @@ final class Segment implements LogPart {
       try (Segment segment = create(draft, first, Disk.REAL, damage)) {
         records.writeTo(segment);
         segment.seal();
-        Disk.REAL.force(segment.channel);
+        segment.force();
       }
       // After a crash from here on, the table is written again from whichever file is there.
       SegmentToc.of(file).delete();
@@ -192,6 +197,7 @@ final class Segment implements LogPart {
         survey.lostNext(damaged.count() - rebuilt.index().count());
       }
       index = rebuilt.index();
+      damage.onFileRebuilt();
     }
     return index;
   }
@@ -280,7 +286,9 @@ final class Segment implements LogPart {
     long offset = end;
     for (int i = 0; i < records.size(); i++) {
       LogRecord record = records.get(i);
-      toc.add(count(), heads.get(i), offset, SegmentToc.stageOf(record));
+      if (!isDraft) {
+        toc.add(count(), heads.get(i), offset, SegmentToc.stageOf(record));
+      }
       ((OpenIndex) index).add(SegmentEntry.of(record, offset));
       offset += LogRecord.HEAD + record.content().length;
     }

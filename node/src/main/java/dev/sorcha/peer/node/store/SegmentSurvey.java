@@ -119,6 +119,9 @@ final class SegmentSurvey {
       return new Contents(sealed.get(), sealed.get().end());
     }
     Contents contents = rebuild(Long.MAX_VALUE);
+    if (!isLast) {
+      damage.onFileRebuilt();
+    }
     if (!isLast && toc.count() == 0) {
       // A complete segment has lost its index, and nothing says where it ended.
       lostThrough(places.through());

@@ -193,8 +193,10 @@ final class SegmentToc {
   /**
    * Checks the items from one number to another against the segment, whose records must be flushed,
    * and writes those that are missing or wrong.
+   *
+   * @return whether any had to be written
    */
-  void update(Segment segment, int from, int to) throws IOException {
+  boolean update(Segment segment, int from, int to) throws IOException {
     List<SegmentEntry> entries = segment.entries(from, to);
     List<Optional<Item>> found = read(from, from + entries.size());
     List<Item> wanted = new ArrayList<>(entries.size());
@@ -210,6 +212,7 @@ final class SegmentToc {
       write(from, bytes.flip());
     }
     onListed(from, from + entries.size());
+    return differs;
   }
 
   /** Only an intact record outranks an intact item. */

@@ -508,6 +508,11 @@ public final class SqliteStore implements AutoCloseable {
         store.lostThrough);
   }
 
+  /** How often a damaged segment, index or table of contents was rebuilt since the start. */
+  public long rebuiltFiles() {
+    return records.damage().rebuiltFiles();
+  }
+
   /** How often the scrub has read the whole log since the start. */
   public long scrubPasses() {
     return writer.repairs.scrub.passes();

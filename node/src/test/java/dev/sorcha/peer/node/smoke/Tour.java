@@ -120,6 +120,7 @@ final class Tour implements AutoCloseable {
     commands.call(
         """
         0 restore saved --data-dir restored --output json
+        0 check saved --output json
         0 import all.sorcha --output json
         0 bundle --for own.sketch own.bundle --output json
         0 watch --subscriber reader --after 32 --count 1 --output json

@@ -205,7 +205,8 @@ final class RepairTest {
     flip(toc.file(), 3 * SegmentToc.ITEM + 20);
     assertThat(toc.read(3)).isEmpty();
     try (OpenStore open = OpenStore.in(folder, CONFIG)) {
-      soon(() -> toc.read(3).isPresent());
+      soon(() -> open.store.rebuiltFiles() == 1);
+      assertThat(toc.read(3)).isPresent();
       assertThat(open.store.status().damaged()).isZero();
     }
   }
