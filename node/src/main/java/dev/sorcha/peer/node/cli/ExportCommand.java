@@ -69,6 +69,16 @@ final class ExportCommand implements Callable<Integer> {
           "exported",
           output);
       return ExitCode.OK;
+    } catch (ApiProblem refusal) {
+      if (!refusal.code().equals("CURSOR_AHEAD")) {
+        throw refusal;
+      }
+      // The node's advice is for applications, which can begin again from any cursor.
+      throw new CommandFailed(
+          refusal.exitCode(),
+          file
+              + ": ends with a transaction that this node does not have at that sequence; it is"
+              + " another node, or its disk was set back: write to another file");
     }
   }
 }

@@ -154,7 +154,7 @@ final class BackupCommandsIT {
 
     for (CommandRun refused : new CommandRun[] {behind, overtaken}) {
       assertThat(refused.exitCode()).isEqualTo(ExitCode.NOT_FOUND);
-      assertThat(refused.err()).contains("CURSOR_AHEAD");
+      assertThat(refused.err()).contains("set back", "write to another file");
     }
     assertThat(root.resolve("nightly")).hasBinaryContent(before);
   }
