@@ -114,6 +114,11 @@ final class KnownPeers implements Surroundings {
   }
 
   @Override
+  public boolean acknowledges(PeerId peer) {
+    return links.speaksOurs(peer);
+  }
+
+  @Override
   public boolean heardSince(PeerId peer, Instant since) {
     return links.heardSince(peer, since);
   }

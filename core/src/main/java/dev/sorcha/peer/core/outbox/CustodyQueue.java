@@ -66,6 +66,9 @@ final class CustodyQueue {
    */
   private static final Duration BEHIND = Duration.ofSeconds(5);
 
+  /** An acknowledgement this young stands, so that rapid resubmissions cannot prevent custody. */
+  private static final Duration RECENT = Duration.ofSeconds(2);
+
   /**
    * Entries outside an attempt that one tick checks, oldest first. When a missing peer is evicted,
    * all of them reach custody at once; this limits the pause of the core and the store's queue.
@@ -301,10 +304,28 @@ final class CustodyQueue {
   void onRemoved(PeerId peer) {
     for (Entry entry : entries.values()) {
       entry.notRefusedBy(peer);
-      entry.unsaved.removeIf(holder -> holder.peer().equals(peer));
-      copied -= entry.receipt.custody() == 1 && entry.receipt.hasCustody(peer) ? 1 : 0;
-      entry.receipt.withdraw(peer, around::groupOf);
+      withdraw(entry, peer);
     }
+  }
+
+  /**
+   * An entry is submitted again. Peers may have pruned their copies while it waited, so those that
+   * can be asked must acknowledge again.
+   */
+  void onResubmitted(Entry entry, Instant now) {
+    for (PeerId peer : entry.receipt.keepers()) {
+      if (around.acknowledges(peer) && entry.receipt.acknowledgedBefore(peer, now.minus(RECENT))) {
+        withdraw(entry, peer);
+        lane(entry).remove(entry);
+        ready(entry);
+      }
+    }
+  }
+
+  private void withdraw(Entry entry, PeerId peer) {
+    entry.unsaved.removeIf(holder -> holder.peer().equals(peer));
+    copied -= entry.receipt.custody() == 1 && entry.receipt.hasCustody(peer) ? 1 : 0;
+    entry.receipt.withdraw(peer, around::groupOf);
   }
 
   void onTold(PeerId peer, List<TxId> ids, Instant now) {

@@ -175,6 +175,10 @@ public final class Outbox {
       refuse(id, replyTo, Report.Refusal.QUEUE_FULL, full.get(), out);
       return;
     }
+    Entry queued = entries.get(id);
+    if (queued != null) {
+      queue.onResubmitted(queued, now);
+    }
     List<ReplyTo<Report.OfSubmission>> waiting = new ArrayList<>();
     waiting.add(replyTo);
     saving.put(id, new Saving(id, sizeBytes, application, urgent, body, waiting));

@@ -95,9 +95,18 @@ final class Receipt {
 
   /** Whether the peer was first notified before this time. */
   boolean wasToldBefore(PeerId peer, Instant time) {
+    return isBefore(peer, Fact.TOLD, time);
+  }
+
+  /** Whether the peer acknowledged its copy before this time. */
+  boolean acknowledgedBefore(PeerId peer, Instant time) {
+    return isBefore(peer, Fact.CUSTODY, time);
+  }
+
+  private boolean isBefore(PeerId peer, Fact fact, Instant time) {
     int row = contacts.find(peer);
-    Instant told = row == ContactTimes.NONE ? null : contacts.since(row, Fact.TOLD);
-    return told != null && told.isBefore(time);
+    Instant since = row == ContactTimes.NONE ? null : contacts.since(row, fact);
+    return since != null && since.isBefore(time);
   }
 
   /** Whether the peer was notified more than once. */

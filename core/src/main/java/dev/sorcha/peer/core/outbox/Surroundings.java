@@ -27,6 +27,9 @@ public interface Surroundings {
   /** Number of their net groups, counted up to 2. */
   int groups();
 
+  /** Whether a peer is reachable and acknowledges a copy each time it is asked. */
+  boolean acknowledges(PeerId peer);
+
   /** The net group of a reachable peer. */
   NetGroup groupOf(PeerId peer);
 

@@ -213,4 +213,23 @@ final class CopyCallersTest {
     assertThat(told()).containsExactly(copies(true, A));
     bench.assertInOutbox();
   }
+
+  @Test
+  void repeatedSubmissionAsksPeersToRenewOldAcknowledgements() {
+    bench.known = 2;
+    bench.up(A);
+    bench.accepts(t);
+    bench.stored(A, t);
+    bench.passes(Duration.ofHours(2));
+
+    submitsKnownBytes();
+    asks(2);
+    savesKnownBytes(false);
+    assertThat(told()).isEmpty();
+    assertThat(bench.told).containsExactly(t.id(), t.id());
+
+    bench.stored(A, t);
+    assertThat(told()).containsExactly(copies(true, A));
+    assertThat(bench.outbox.queue().copied()).isOne();
+  }
 }

@@ -89,6 +89,11 @@ final class OutboxBench implements Surroundings {
   }
 
   @Override
+  public boolean acknowledges(PeerId peer) {
+    return reachable.containsKey(peer);
+  }
+
+  @Override
   public boolean heardSince(PeerId peer, Instant since) {
     return !silent.contains(peer);
   }
