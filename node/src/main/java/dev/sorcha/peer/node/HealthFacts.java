@@ -133,7 +133,8 @@ final class HealthFacts {
             renewal.get(),
             fleeting,
             exposed()),
-        sightings.facts(port.clockOffset()));
+        sightings.facts(port.clockOffset()),
+        GapFacts.of(store.gaps(), store.cursorProblem(), Instant.now()));
   }
 
   private static int minHealthyPeers(int wanted) {

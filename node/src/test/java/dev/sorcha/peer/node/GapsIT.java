@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
@@ -166,6 +167,11 @@ final class GapsIT {
       assertThat(events).extracting(it -> it.path("gap").toString()).containsExactly("", "", LOST);
     }
     assertThat(get("/subscribers").body()).contains("\"behind\":3");
+    await()
+        .atMost(Nodes.SOON)
+        .untilAsserted(
+            () ->
+                assertThat(get("/health").body()).contains("delivery.gap", "sequences 3 to 5000"));
   }
 
   @Test

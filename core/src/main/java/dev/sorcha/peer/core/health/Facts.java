@@ -23,7 +23,26 @@ public record Facts(
     Optional<AddressView> address,
     Storage storage,
     Machine machine,
-    Sightings sightings) {
+    Sightings sightings,
+    Gaps gaps) {
+
+  /**
+   * What applications have missed lately, described for people.
+   *
+   * @param certain the gaps in which transactions are missing, in the order of delivery
+   * @param possible the gaps in which transactions may be missing
+   * @param cursorProblem why cursors had to be recovered since the start; otherwise empty
+   */
+  public record Gaps(List<String> certain, List<String> possible, String cursorProblem) {
+
+    /** Nothing was missed. */
+    public static final Gaps NONE = new Gaps(List.of(), List.of(), "");
+
+    public Gaps {
+      certain = List.copyOf(certain);
+      possible = List.copyOf(possible);
+    }
+  }
 
   /**
    * The relevant configuration of the node.

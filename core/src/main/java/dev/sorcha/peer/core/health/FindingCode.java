@@ -366,11 +366,43 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "An application has missed deliveries",
-      "It did not acknowledge for so long that the node needed the space. Delivery is paused"
+      "It did not acknowledge for so long that the node needed the space, or it has reached a"
+          + " damaged or lost part of the log. Delivery is paused"
           + " until an operator resumes it.",
       "resume soon with 'sorcha-peer subscribers resume NAME': the node fetches missing"
           + " transactions from peers while these still have them (TransactionCacheTTL)."
           + " 'sorcha-peer subscribers' shows the gap",
+      List.of()),
+  DELIVERY_GAP(
+      "delivery.gap",
+      Severity.WARNING,
+      Duration.ZERO,
+      "Transactions are missing from the log",
+      "They were lost, or are damaged and no peer has restored them. Applications that reach this"
+          + " place are stopped and told of the gap. The finding ends after a day or a repair.",
+      "check the disk, and import the transactions from another node's export if one has them."
+          + " Then resume the subscribers that 'sorcha-peer subscribers' shows as suspended",
+      List.of()),
+  DELIVERY_UNCERTAIN(
+      "delivery.uncertain",
+      Severity.INFO,
+      Duration.ZERO,
+      "Applications may have missed transactions",
+      "The node was restored from a backup, or was away for longer than its peers keep"
+          + " transactions. Applications learn of it with their next delivery. The finding ends"
+          + " after a day.",
+      "if the applications need every transaction, import an export of an archive node, or of a"
+          + " node that still has them",
+      List.of()),
+  CURSORS_RECOVERED(
+      "subscriber.recovered",
+      Severity.WARNING,
+      Duration.ZERO,
+      "Cursors of subscribers were damaged or lost",
+      "The database was damaged, new or an old copy. The node took its subscribers from a second"
+          + " copy if there was one, so they may get some transactions again.",
+      "check the disk, and compare 'sorcha-peer subscribers' with your applications. A restart"
+          + " ends the finding",
       List.of()),
   SUBSCRIBER_LAGGING(
       "subscriber.lagging",

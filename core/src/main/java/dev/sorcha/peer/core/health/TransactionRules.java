@@ -74,6 +74,11 @@ public final class TransactionRules {
               Text.count(suspended, "subscriber") + " stopped reading and missed transactions"));
     }
     lagging(facts.storage().backlogs()).ifPresent(found::add);
+    gaps(FindingCode.DELIVERY_GAP, facts.gaps().certain()).ifPresent(found::add);
+    gaps(FindingCode.DELIVERY_UNCERTAIN, facts.gaps().possible()).ifPresent(found::add);
+    if (!facts.gaps().cursorProblem().isEmpty()) {
+      found.add(new Finding(FindingCode.CURSORS_RECOVERED, facts.gaps().cursorProblem()));
+    }
     int passedOver = facts.sightings().passedOver();
     if (passedOver > FLOOD_PER_MINUTE) {
       found.add(
@@ -82,6 +87,15 @@ public final class TransactionRules {
               passedOver + " ignored announcements and protocol violations in the last minute"));
     }
     return found;
+  }
+
+  /** Names the last gap, and counts the others. */
+  private static Optional<Finding> gaps(FindingCode code, List<String> gaps) {
+    if (gaps.isEmpty()) {
+      return Optional.empty();
+    }
+    String others = gaps.size() == 1 ? "" : "; " + Text.count(gaps.size() - 1, "earlier gap");
+    return Optional.of(new Finding(code, gaps.getLast() + others));
   }
 
   /** The finding for an outbox that refuses submissions; for probes. */

@@ -64,6 +64,18 @@ final class FindingsTest {
           on(FindingCode.STORAGE_REPAIRED, "since the start: 2", world -> world.repaired = 2),
           on(FindingCode.STORAGE_LOST, "sequences up to 8", world -> world.lostThrough = 8),
           on(FindingCode.STORAGE_FAILED, "could not be written", world -> world.storeFailed = true),
+          on(
+              FindingCode.DELIVERY_GAP,
+              "second; 1 earlier gap",
+              world -> world.gaps = new Facts.Gaps(List.of("first", "second"), List.of(), "")),
+          on(
+              FindingCode.DELIVERY_UNCERTAIN,
+              "a restore",
+              world -> world.gaps = new Facts.Gaps(List.of(), List.of("a restore"), "")),
+          on(
+              FindingCode.CURSORS_RECOVERED,
+              "billing",
+              world -> world.gaps = new Facts.Gaps(List.of(), List.of(), "recovered billing")),
           on(FindingCode.NODE_STARTING, "while the node starts", world -> world.accepting = false),
           on(
               FindingCode.NODE_DRAINING,

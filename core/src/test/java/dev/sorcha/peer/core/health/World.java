@@ -49,6 +49,7 @@ final class World {
   String displaced = "";
   long damaged;
   long repaired;
+  Facts.Gaps gaps = Facts.Gaps.NONE;
   long lostThrough;
   boolean diskLow;
   int suspended;
@@ -240,6 +241,7 @@ final class World {
             refusedBy,
             refusedBecause,
             passedOver,
-            oversized));
+            oversized),
+        gaps);
   }
 }
