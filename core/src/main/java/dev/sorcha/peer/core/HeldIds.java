@@ -17,9 +17,9 @@ import java.util.Optional;
  * <p>An archive node offers only recent ones, as if it had pruned the others: peers that keep an
  * hour would otherwise fetch years. Nodes that want those ask for them (see {@code core.history}).
  *
- * <p>No node offers the older half of the IDs that it can remember, and each tells its peers when
- * the newest three quarters began. The last quarter is the reserve for what it forgets while it
- * catches up, and for transactions that reached a peer late.
+ * <p>A node offers only the newest two fifths of the IDs that it can remember, and tells its peers
+ * when the newest three quarters began. The last quarter is the reserve for what it forgets while
+ * it catches up, and for transactions that reached a peer late.
  */
 final class HeldIds implements Held {
 

@@ -34,10 +34,10 @@ final class ForgottenIdsTest {
   private final List<Announcement> held = new ArrayList<>();
 
   @Test
-  void olderHalfOfTheMemoryIsNotOffered() {
+  void onlyTheNewestTwoFifthsOfTheMemoryAreOffered() {
     startsWith(CAPACITY, i -> minutesAgo(CAPACITY - i), Optional.empty());
 
-    assertThat(offeredTo(node.peerUp(1))).isEqualTo(held.subList(50, 100));
+    assertThat(offeredTo(node.peerUp(1))).isEqualTo(held.subList(60, 100));
   }
 
   @Test

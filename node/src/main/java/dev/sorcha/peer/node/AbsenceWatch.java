@@ -13,12 +13,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Notices that this node was without peers for longer than they keep transactions, whether it was
- * stopped, asleep or cut off. It assumes that peers keep transactions for as long as this node
- * does.
+ * Notices that this node was out of contact for longer than its peers keep transactions: stopped,
+ * asleep, cut off, or unable to store anything. It assumes that peers keep transactions for as long
+ * as this node does.
  *
  * <p>Used only by the event loop.
  */
@@ -28,25 +29,33 @@ final class AbsenceWatch implements InputObserver {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
   private final Duration retention;
+  private final Duration partitionRetention;
+  private final BooleanSupplier canStore;
   private final InstantSource wallClock;
   private final Consumer<Instant> save;
   private final Runnable report;
   private final Set<PeerId> reachable = new HashSet<>();
   private Optional<Instant> lastContact;
   private Instant savedAt = Instant.EPOCH;
+  private boolean wasStoring = true;
 
   /**
+   * @param partitionRetention how long transactions of a suspected partition are kept
    * @param lastContact the last time at which an earlier run had a peer
    * @param save stores the time of a contact; must not block
    * @param report is called when a long absence ends; must not block
    */
   AbsenceWatch(
       Duration retention,
+      Duration partitionRetention,
+      BooleanSupplier canStore,
       InstantSource wallClock,
       Optional<Instant> lastContact,
       Consumer<Instant> save,
       Runnable report) {
     this.retention = retention;
+    this.partitionRetention = partitionRetention;
+    this.canStore = canStore;
     this.wallClock = wallClock;
     this.lastContact = lastContact;
     this.save = save;
@@ -60,7 +69,7 @@ final class AbsenceWatch implements InputObserver {
             && (timer instanceof Timer.ReconcileDue || timer instanceof Timer.LinksDue);
     if (isTick && !reachable.isEmpty()) {
       // After a sleep of the machine, the links look alive for a moment.
-      onContact(retention.plus(INTERVAL));
+      onContact(wasStoring ? retention.plus(INTERVAL) : retention);
     }
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.PeerUp up)) {
@@ -70,11 +79,18 @@ final class AbsenceWatch implements InputObserver {
         reachable.add(up.peer());
       } else if (effect instanceof Effect.Publish(NodeEvent.PeerDown down)) {
         reachable.remove(down.peer());
+      } else if (effect instanceof Effect.Publish(NodeEvent.PartitionOver over)
+          && over.lasted().compareTo(partitionRetention) > 0) {
+        report.run();
       }
     }
   }
 
   private void onContact(Duration tolerated) {
+    wasStoring = canStore.getAsBoolean();
+    if (!wasStoring) {
+      return;
+    }
     Instant now = wallClock.instant();
     if (lastContact.filter(last -> last.plus(tolerated).isBefore(now)).isPresent()) {
       report.run();

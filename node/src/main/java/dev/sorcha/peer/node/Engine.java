@@ -27,6 +27,7 @@ import dev.sorcha.peer.node.store.Keep;
 import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.StoreStatus;
 import dev.sorcha.peer.node.worker.WorkerRunner;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -171,6 +172,11 @@ final class Engine {
   private AbsenceWatch absenceWatch() {
     return new AbsenceWatch(
         settings.cacheTtl(),
+        recent(),
+        () -> {
+          StoreStatus status = store.status();
+          return !status.diskLow() && !status.failed();
+        },
         () -> host.clock().toWall(host.clock().instant()),
         past.lastContact(),
         at -> host.background().execute(() -> past.saveContact(at)),

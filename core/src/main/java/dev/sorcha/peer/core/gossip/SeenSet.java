@@ -100,11 +100,12 @@ final class SeenSet {
   }
 
   /**
-   * The number of the oldest ID that is offered to peers. The older half of the capacity is never
-   * offered: peers may be about to forget those IDs, and would take them for new.
+   * The number of the oldest ID that is offered to peers. Only the newest two fifths of the
+   * capacity are: a node that fetches the oldest of them offers it for as long again, and others
+   * must still recognise it then. By default they cover an hour of 100 transactions a second.
    */
   long offeredFrom() {
-    return Math.max(offeredFrom, added - Math.ceilDiv(capacity, 2));
+    return Math.max(offeredFrom, added - Math.ceilDiv(2L * capacity, 5));
   }
 
   /** The IDs among the last {@code most} that are offered and can be served, newest first. */

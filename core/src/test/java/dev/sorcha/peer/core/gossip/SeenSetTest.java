@@ -25,7 +25,7 @@ final class SeenSetTest {
   }
 
   @Test
-  void listsServableIdsOfTheNewerHalfNewestFirst() {
+  void listsOfferedAndServableIdsNewestFirst() {
     SeenSet seen = new SeenSet(6);
     for (int i = 1; i <= 4; i++) {
       seen.add(id(i), i);

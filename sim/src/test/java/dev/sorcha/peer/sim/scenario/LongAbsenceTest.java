@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LongAbsenceTest {
 
   private static final int REMEMBERED = 400;
+  private static final int OFFERED = 2 * REMEMBERED / 5;
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration SETTLES = Duration.ofSeconds(60);
 
@@ -62,8 +63,8 @@ final class LongAbsenceTest {
 
     absence(stage, 100, 2 * REMEMBERED);
 
-    // It has its first hundred, and the newest half of what its peers remember.
-    assertThat(delivered(stage, stage.node(3))).isBetween(100 + REMEMBERED / 2, 100 + REMEMBERED);
+    // It has its first hundred, and what its peers offer.
+    assertThat(delivered(stage, stage.node(3))).isBetween(100 + OFFERED, 100 + REMEMBERED);
     assertThat(delivered(stage, stage.node(0))).isEqualTo(100 + 2 * REMEMBERED);
   }
 
@@ -81,7 +82,7 @@ final class LongAbsenceTest {
 
     absence(stage, 100, 2 * REMEMBERED);
 
-    assertThat(delivered(stage, stage.node(4))).isBetween(REMEMBERED / 2, REMEMBERED / 2 + 20);
+    assertThat(delivered(stage, stage.node(4))).isBetween(OFFERED, OFFERED + 20);
   }
 
   /**
