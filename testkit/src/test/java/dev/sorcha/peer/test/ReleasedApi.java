@@ -187,6 +187,11 @@ final class ReleasedApi {
   }
 
   private void addBehavior(Set<String> breaks, String type, String name, JApiBehavior behavior) {
+    AccessModifier released = behavior.getAccessModifier().getOldModifier().orElse(null);
+    if (released == AccessModifier.PRIVATE || released == AccessModifier.PACKAGE_PROTECTED) {
+      // japicmp also lists members that no program could call.
+      return;
+    }
     String member =
         behavior.getParameters().stream()
             .map(JApiParameter::getType)
