@@ -31,8 +31,6 @@ final class LogBackup {
           SqliteStore.QUEUE_FILE + LOG,
           SqliteStore.QUEUE_FILE + LARGE);
 
-  private static final String TABLE_NAME = "[0-9]{19}\\.toc";
-
   private final Path queueFile;
   private final Horizon horizon;
   private final BackupScratch scratch;
@@ -75,7 +73,7 @@ final class LogBackup {
     TreeSet<String> numbers = new TreeSet<>();
     for (List<Path> files :
         List.of(
-            DiskFiles.list(DiskFiles.beside(queueFile, TABLES), TABLE_NAME),
+            DiskFiles.list(DiskFiles.beside(queueFile, TABLES), SegmentToc.NAME),
             DiskFiles.list(TransactionLog.folderOf(queueFile), Segment.NAME))) {
       files.forEach(file -> numbers.add(file.getFileName().toString().split("\\.", 2)[0]));
     }

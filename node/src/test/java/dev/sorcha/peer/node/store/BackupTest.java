@@ -217,6 +217,30 @@ final class BackupTest {
   }
 
   @Test
+  void everySegmentIsRestoredWithItsTableOfContents() throws Exception {
+    List<Transaction> orders = new ArrayList<>();
+    try (OpenStore open = OpenStore.in(data, StoreConfig.DEFAULT.withMaxSegmentBytes(1_000))) {
+      for (int i = 0; i < 30; i++) {
+        orders.add(transaction("order " + i));
+        open.accept(orders.getLast());
+      }
+      assertThat(backUp().transactions()).isEqualTo(32);
+    }
+    restore();
+
+    Path log = TransactionLog.folderOf(restored.resolve(SqliteStore.QUEUE_FILE));
+    assertThat(DiskFiles.list(log, Segment.NAME))
+        .hasSizeGreaterThan(2)
+        .allSatisfy(segment -> assertThat(SegmentToc.of(segment).file()).exists());
+    try (OpenStore open = OpenStore.in(restored)) {
+      assertThat(open.store.deliveriesAfter(0, 100)).hasSize(32);
+      for (Transaction order : orders) {
+        assertThat(open.store.find(order.id())).contains(order);
+      }
+    }
+  }
+
+  @Test
   void queueFileMovesWithItsCompanions() throws Exception {
     backUp();
     Path elsewhere = root.resolve("disk/ledger");
