@@ -7,12 +7,13 @@ import dev.sorcha.peer.wire.link.LinkFrame;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The table of frames in {@code docs/protocol.md} is that of {@code peer_link.proto}. */
 final class ProtocolPageTest {
 
-  private static final Pattern ROW = Pattern.compile("(?m)^\\| `(\\w+)` \\|");
+  private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| `([^|]+)` \\|");
 
   @Test
   void pageHasEveryFrameAndNoOther() throws IOException {
@@ -21,7 +22,11 @@ final class ProtocolPageTest {
             .map(FieldDescriptor::getName)
             .toList();
 
-    assertThat(ROW.matcher(section("Frames")).results().map(row -> row.group(1)))
+    assertThat(
+            FIRST_CELL
+                .matcher(section("Frames"))
+                .results()
+                .flatMap(cell -> Stream.of(cell.group(1).split("`, `"))))
         .containsExactlyInAnyOrderElementsOf(frames);
   }
 

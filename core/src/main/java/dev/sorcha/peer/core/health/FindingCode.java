@@ -106,7 +106,7 @@ public enum FindingCode {
       Severity.INFO,
       Duration.ZERO,
       "Draining",
-      "The node refuses submissions. It stops when its outbox is empty or the time is over.",
+      "The node refuses submissions. It stops when its outbox is empty or the timeout expires.",
       "submit at another node; only a restart ends a drain",
       List.of()),
   NET_CONNECTING(
@@ -132,7 +132,7 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Bootstrap node has another key",
-      "A bootstrap address answers with another key than at the first contact. The node does"
+      "The node at a bootstrap address has a different key than at the first contact. The node does"
           + " not connect to it: another node may have taken its place.",
       "if that node was replaced on purpose, accept its new key: 'sorcha-peer peers rm ID' with"
           + " the old id",
@@ -160,7 +160,7 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Peers refuse this node",
-      "Peers do not accept this node's certificate or key. It stays without them.",
+      "Peers do not accept this node's certificate or key. It cannot connect to them.",
       "follow the reason in the cause; 'sorcha-peer network' shows this node's certificate",
       List.of("network.removed")),
   BOOTSTRAP_FAILING(
@@ -199,8 +199,8 @@ public enum FindingCode {
       Severity.CRITICAL,
       Duration.ZERO,
       "Cut off from a part of the network",
-      "Many peers stopped answering together, or other signs say so. The node removes no peer"
-          + " during a partition, and fetches what it missed afterwards.",
+      "Many peers stopped answering at the same time, or there are other signs of a partition. The"
+          + " node removes no peer during a partition, and fetches what it missed afterwards.",
       "look for what those peers have in common: a router, a provider, a firewall rule",
       List.of("net.offline")),
   NET_SILENT(
@@ -208,7 +208,7 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Many peers are silent",
-      "A third of the connected peers or more has missed a sign of life. Either they have"
+      "At least a third of the connected peers have missed a ping. Either they have"
           + " stopped, or the network between them and this node is broken.",
       "'sorcha-peer peers' shows which peers are silent; check these machines and the network",
       List.of("net.partition-suspected", "net.offline")),
@@ -217,8 +217,8 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ofSeconds(30),
       "Peers are gone",
-      "These peers went without a goodbye: they crashed, or the network to them is broken. The"
-          + " node tries them again by itself. It lists them for 72 hours.",
+      "These peers disappeared without closing their links, so they have crashed or cannot be"
+          + " reached. The node keeps retrying them, and lists them for 72 hours.",
       "start these nodes again; 'sorcha-peer peers rm ID' forgets one that does not come back",
       List.of("net.offline", "net.partition-suspected")),
   NET_DEGRADED(
@@ -245,7 +245,7 @@ public enum FindingCode {
       Severity.INFO,
       Duration.ofMinutes(1),
       "Network is smaller than MinHealthyPeers",
-      "The node counts as online when it reaches all peers that there are.",
+      "In a network this small, the node counts as online when it reaches all its peers.",
       "lower MinHealthyPeers to the number of other nodes, or name more bootstrap nodes",
       List.of("net.offline", "net.degraded", "peer.gone")),
   DISCOVERY_STALE(
@@ -273,7 +273,7 @@ public enum FindingCode {
       Duration.ofMinutes(1),
       "Peers run other versions",
       "All versions understand each other. A new feature is not used with an older peer.",
-      "finish the upgrade, or leave it",
+      "finish the upgrade when it is convenient",
       List.of()),
   ADDR_UNREACHABLE(
       "addr.unreachable",
@@ -324,7 +324,7 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "A submission waits too long",
-      "Peers were there and none took it, or too few have confirmed that their copy is on disk.",
+      "Peers are reachable, but too few have confirmed that their copy is on disk.",
       "'sorcha-peer queue' shows the result of each attempt",
       List.of(
           "net.offline",
@@ -419,17 +419,19 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Certificate expires soon",
-      "Peers that check dates refuse the node from then on. The id comes from the key and stays the"
-          + " same.",
-      "restart the node: it issues a new certificate for the same key. In a private network, start"
-          + " the authority's node and bring its key back: members then renew by themselves",
+      "Once it has expired, peers that check dates refuse the node. A new certificate does not"
+          + " change the node's ID.",
+      "in a network with invitations, make sure that the founder is running and has the authority's"
+          + " key, so that members can renew. If the certificate is from your own authority,"
+          + " replace the file in Security.CertificatePath and restart the node. If it is"
+          + " self-signed, restart the node",
       List.of()),
   API_CERT_EXPIRING(
       "cert.api-expiring",
       Severity.WARNING,
       Duration.ZERO,
       "Certificate of the APIs expires soon",
-      "Applications, commands and browsers refuse the APIs from then on.",
+      "Once it has expired, applications, commands and browsers refuse to connect.",
       "renew the files in Api.CertificatePath and Api.KeyPath: the node reads them again without a"
           + " restart",
       List.of()),
@@ -438,7 +440,7 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Peer keys do not match",
-      "A peer answered with another key than the known one. The node sends nothing there.",
+      "A peer presented a different key from the one expected, so the node sends it nothing.",
       "compare the id with the operator of that node; if it has a new key on purpose, name it"
           + " as ID@HOST:PORT in BootstrapNodes",
       List.of("bootstrap.other-key")),
@@ -466,7 +468,7 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Data folder does not outlive its container",
-      "The container takes the node's key with it, and every accepted transaction that no peer"
+      "Removing the container deletes the node's key, and every accepted transaction that no peer"
           + " has yet.",
       "put the data folder on a volume or a disk: --data-dir, or DataDir",
       List.of()),

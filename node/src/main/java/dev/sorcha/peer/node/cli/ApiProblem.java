@@ -59,7 +59,9 @@ final class ApiProblem extends Exception {
       case "UNAUTHORIZED" ->
           "the token belongs to another node: name the folder with --data-dir, or the token with"
               + " --token-file";
-      case "WRONG_HOST" -> "the API answers only on loopback: use --api http://127.0.0.1:PORT";
+      case "WRONG_HOST" ->
+          "the node does not accept this host name: add it to Api.HostNames, or use --api"
+              + " http://127.0.0.1:PORT on the node's machine";
       case "TOO_LARGE" ->
           "send fewer bytes, or raise TransactionDistribution.MaxTransactionSize on every node";
       case "EMPTY" -> "send at least one byte";

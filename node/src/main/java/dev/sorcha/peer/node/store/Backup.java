@@ -162,7 +162,7 @@ public final class Backup {
     }
     if (Upgrade.isUnfinished(queueFile)) {
       throw new StoreException(
-          "the node is taking over the transactions of an older version; its log says when that is"
+          "the node is migrating the transactions of an older version; its log says when that is"
               + " done: back it up then");
     }
   }

@@ -136,7 +136,7 @@ record Database(Path file, Schema schema, long maxPages) implements QueueFile.So
     String found = Sql.text(on, "PRAGMA " + setting.pragma());
     if (!found.equals(setting.value())) {
       throw new StoreException(
-          "%s runs with %s %s (expected: %s), with which promises cannot be kept; use a local disk and the SQLite of this program"
+          "%s runs with %s %s (expected: %s), which cannot guarantee durability; use a local disk and the SQLite library that comes with this program"
               .formatted(file, setting.pragma(), found, setting.value()));
     }
   }

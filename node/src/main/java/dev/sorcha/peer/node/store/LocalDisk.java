@@ -31,7 +31,7 @@ final class LocalDisk {
       FileStore disk = Files.getFileStore(folder);
       if (isNetwork(disk.type())) {
         throw new StoreException(
-            "%s %s is on %s (%s), a network file system, with which promises cannot be kept; use a local disk"
+            "%s %s is on %s (%s), a network file system, which cannot guarantee durability; use a local disk"
                 .formatted(kind, folder, disk.type(), disk.name()));
       }
     } catch (IOException e) {

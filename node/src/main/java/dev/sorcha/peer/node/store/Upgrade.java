@@ -122,7 +122,7 @@ final class Upgrade {
     } catch (IOException | SQLException e) {
       throw new StoreException(
           queueFile,
-          "of an older version cannot be taken over",
+          "of an older version cannot be migrated",
           e,
           "keep all files, check the disk, and start again");
     }
@@ -139,13 +139,13 @@ final class Upgrade {
   }
 
   private static void moveAside(Path queueFile, Path old) throws IOException, StoreException {
-    log.info("taking over {} of an older version", queueFile);
+    log.info("migrating {} from an older version", queueFile);
     try (Connection queue = Database.connect(queueFile, false)) {
       Sql.execute(queue, "PRAGMA synchronous = FULL");
       chunksToFiles(queue, LargeFiles.of(queueFile));
       Sql.execute(queue, "PRAGMA wal_checkpoint(TRUNCATE)");
     } catch (SQLException damaged) {
-      log.error("{} is damaged: {}; the node takes over what it can read", queueFile, damaged);
+      log.error("{} is damaged: {}; the node migrates what it can read", queueFile, damaged);
     }
     Database.moveWal(queueFile, old);
     DiskFiles.rename(queueFile, old);
@@ -177,7 +177,7 @@ final class Upgrade {
         Sql.execute(queue, copy);
       } catch (SQLException damaged) {
         // Own transactions without a row are announced again.
-        log.error("cannot take over a table of {}: {}", old, damaged.getMessage());
+        log.error("cannot migrate a table of {}: {}", old, damaged.getMessage());
         if (!Database.isDamage(damaged)) {
           throw damaged;
         }
@@ -294,7 +294,7 @@ final class Upgrade {
     part = Optional.empty();
     try {
       Database.delete(old);
-      log.info("all transactions of the older version are taken over");
+      log.info("migration complete");
     } catch (IOException e) {
       log.warn("cannot delete {}: {}; delete it", old, e.toString());
     }

@@ -155,7 +155,10 @@ final class Writer implements AutoCloseable {
     } catch (RuntimeException | Error bug) {
       // The last resort: waiting callers must receive an answer, and the store must promise nothing
       // more.
-      log.error("the store thread stopped by a defect; every save fails: restart the node", bug);
+      log.error(
+          "the store thread stopped after an internal error, so nothing can be saved; restart the"
+              + " node",
+          bug);
       failure.complete(bug);
     }
     saves.close();

@@ -89,8 +89,9 @@ final class ApiPageTest {
     assertThat(rows)
         .allSatisfy(
             row ->
-                assertThat(NeededRights.CALLS.get(codes(row.getFirst()).getFirst()))
-                    .isEqualTo(Right.of(row.get(1)).orElseThrow()));
+                assertThat(codes(row.getFirst()))
+                    .extracting(call -> NeededRights.CALLS.get(call))
+                    .containsOnly(Right.of(row.get(1)).orElseThrow()));
     assertThat(find(CALL, section("gRPC")).map(found -> found.group(1))).isSubsetOf(calls);
   }
 

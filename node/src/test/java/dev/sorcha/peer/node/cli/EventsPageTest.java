@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table of events in docs/operate.md has each event of the log. */
+/** The table of events in docs/monitoring.md has each event of the log. */
 final class EventsPageTest {
 
   private static final Pattern LINE =
@@ -34,7 +34,8 @@ final class EventsPageTest {
   @ParameterizedTest
   @MethodSource("codes")
   void eventHasItsRow(String code) throws IOException {
-    assertThat(Files.readString(at("docs/operate.md"))).containsPattern("(?m)^\\|.*`" + code + "`");
+    assertThat(Files.readString(at("docs/monitoring.md")))
+        .containsPattern("(?m)^\\|.*`" + code + "`");
   }
 
   private static Path at(String file) {

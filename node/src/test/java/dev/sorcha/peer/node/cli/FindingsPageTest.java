@@ -13,16 +13,12 @@ final class FindingsPageTest {
 
   @ParameterizedTest
   @EnumSource
-  void hasARowForEachFinding(FindingCode code) throws Exception {
-    long seconds = code.timeToVisible().toSeconds();
-    assertThat(Files.readString(page()))
-        .contains(
-            "| `%s` | %s | %s | %s |"
-                .formatted(
-                    code.word(),
-                    code.severity().word(),
-                    seconds == 0 ? "at once" : seconds + " s",
-                    code.title()));
+  void listsEachFindingUnderItsSeverity(FindingCode code) throws Exception {
+    assertThat(Files.readAllLines(page()))
+        .filteredOn(line -> line.startsWith("| " + code.severity().word() + " | "))
+        .singleElement()
+        .asString()
+        .contains("`" + code.word() + "`");
   }
 
   private static Path page() {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The table in {@code docs/metrics.md} is the program's. {@code -Dupdate} writes it again. */
+/** The table in {@code docs/monitoring.md} is the program's. {@code -Dupdate} writes it again. */
 final class MetricsPageTest {
 
   private static final String BEGIN = "<!-- made from the program: MetricsPageTest -->\n";
@@ -65,7 +65,7 @@ final class MetricsPageTest {
   }
 
   static Path page() {
-    Path here = Path.of("docs/metrics.md");
-    return Files.exists(here) ? here : Path.of("../docs/metrics.md");
+    Path here = Path.of("docs/monitoring.md");
+    return Files.exists(here) ? here : Path.of("../docs/monitoring.md");
   }
 }
