@@ -64,6 +64,8 @@ final class RefillIT {
           assertThat(origin.submit(sent.get(i).bytes())).isEqualTo(202);
           assertThat(app.next().type()).isEqualTo("transaction");
         }
+        // Without custody the origin would ask again, and the node would store the bytes again.
+        await().atMost(SOON).until(() -> origin.get("/api/v1/queue").contains("\"waiting\":0"));
         node.stop();
       }
       needsTheRoom(birch);
