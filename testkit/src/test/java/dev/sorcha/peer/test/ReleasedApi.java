@@ -11,6 +11,7 @@ import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiHasAccessModifier;
 import japicmp.model.JApiParameter;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -142,11 +143,15 @@ final class ReleasedApi {
       if (type.getChangeStatus() != JApiChangeStatus.REMOVED) {
         add(breaks, name, "", type.getSuperclass());
         type.getInterfaces().forEach(parent -> add(breaks, name, "", parent));
-        type.getFields().forEach(field -> add(breaks, name, "." + field.getName(), field));
+        type.getFields().stream()
+            .filter(field -> !wasHidden(field))
+            .forEach(field -> add(breaks, name, "." + field.getName(), field));
         type.getConstructors().forEach(one -> addBehavior(breaks, name, "", one));
         for (var method : type.getMethods()) {
           addBehavior(breaks, name, "." + method.getName(), method);
-          add(breaks, name, "." + method.getName(), method.getReturnType());
+          if (!wasHidden(method)) {
+            add(breaks, name, "." + method.getName(), method.getReturnType());
+          }
         }
       }
     }
@@ -186,10 +191,14 @@ final class ReleasedApi {
     return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
+  /** japicmp also lists the members that no program could use. */
+  private static boolean wasHidden(JApiHasAccessModifier member) {
+    AccessModifier released = member.getAccessModifier().getOldModifier().orElse(null);
+    return released == AccessModifier.PRIVATE || released == AccessModifier.PACKAGE_PROTECTED;
+  }
+
   private void addBehavior(Set<String> breaks, String type, String name, JApiBehavior behavior) {
-    AccessModifier released = behavior.getAccessModifier().getOldModifier().orElse(null);
-    if (released == AccessModifier.PRIVATE || released == AccessModifier.PACKAGE_PROTECTED) {
-      // japicmp also lists members that no program could call.
+    if (wasHidden(behavior)) {
       return;
     }
     String member =
