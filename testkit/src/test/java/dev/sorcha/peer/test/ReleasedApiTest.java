@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the public Java types with those of the releases, using japicmp. A record that gains a
  * component must keep its earlier constructor.
  */
+@Tag("system")
 final class ReleasedApiTest {
 
   @Test
