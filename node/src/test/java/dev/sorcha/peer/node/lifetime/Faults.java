@@ -1,0 +1,268 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.node.store.Backup;
+import dev.sorcha.peer.node.store.Restore;
+import dev.sorcha.peer.node.store.StoreException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Injects faults and ends them. Between two audits, each node has at most one damaged file. */
+final class Faults {
+  private final World world;
+  private final Workload workload;
+  private final Damage damage;
+  private final Consumer<Node> joined;
+  private final List<Recovery> recoveries = new ArrayList<>();
+  private final Set<Node> damaged = new HashSet<>();
+  private final Map<Node, Saved> backups = new HashMap<>();
+
+  private record Recovery(boolean isLong, BooleanSupplier isDue, Runnable action) {}
+
+  /** A backup, with the deliveries in it. */
+  private record Saved(Path folder, Set<NodeHistory.Entry> entries) {}
+
+  Faults(World world, Workload workload, Consumer<Node> joined) {
+    this.world = world;
+    this.workload = workload;
+    this.damage = new Damage(world);
+    this.joined = joined;
+  }
+
+  void inject(Fault fault) {
+    List<NodeRun> candidates = world.running().stream().filter(it -> it.node.isHealthy()).toList();
+    if (candidates.isEmpty()) {
+      return;
+    }
+    NodeRun run = world.pick(candidates);
+    Node node = run.node;
+    switch (fault) {
+      case RESTART, KILL, POWER_CUT -> restart(run, fault, () -> {});
+      case POWER_CUT_IN_FSYNC -> run.losePowerInNextFsync();
+      case PARTITION -> partition(node);
+      case LONG_ABSENCE -> stayAway(run);
+      case LOW_DISK -> impair(node, "a low disk", isOn -> node.disk.isLow = isOn);
+      case IO_ERROR -> impair(node, "I/O errors", isOn -> node.disk.isFailing = isOn);
+      case SEGMENT_CORRUPTED -> damage(run, true, damage::corruptSegment);
+      case SEGMENT_LOST -> damage(run, false, damage::loseSegment);
+      case LARGE_FILE_DAMAGED -> damage(run, true, damage::damageLargeFile);
+      case DATABASE_DAMAGED -> damage(run, false, damage::damageDatabase);
+      case RESTORE -> backUpOrRestore(run);
+      case IMPORT -> workload.importInto(run);
+      case RESUBMISSION -> workload.resubmit(run);
+      case LATE_JOINER, LATE_RELAY -> join();
+      case OVERRUN -> workload.submit(world.scenario.ids() / 8);
+      case WRONG_CLOCK -> restart(run, Fault.RESTART, () -> setClock(node));
+    }
+  }
+
+  /** Whether a node is in a long absence. */
+  boolean isSomebodyAway() {
+    return world.nodes.stream().anyMatch(it -> it.missesUntil == Long.MAX_VALUE);
+  }
+
+  /** Ends the faults whose time is over. */
+  void recover() {
+    for (Node node : world.nodes) {
+      if (node.run != null && !node.run.isAlive()) {
+        node.run.bury();
+        after(seconds(5), () -> start(node));
+      }
+    }
+    for (Recovery recovery : List.copyOf(recoveries)) {
+      if (recovery.isDue().getAsBoolean()) {
+        recoveries.remove(recovery);
+        recovery.action().run();
+      }
+    }
+  }
+
+  /** Ends all faults. */
+  void recoverAll() {
+    world.running().forEach(NodeRun::keepPower);
+    recover();
+    // The end of a long absence lets time pass, so it comes after all others.
+    recoveries.sort(Comparator.comparing(Recovery::isLong));
+    while (!recoveries.isEmpty()) {
+      recoveries.removeFirst().action().run();
+    }
+    damaged.clear();
+  }
+
+  private Duration seconds(int max) {
+    return Duration.ofMillis(world.random.nextLong(100, max * 1_000L));
+  }
+
+  private void after(Duration time, Runnable action) {
+    long due = world.simulation.nanos() + time.toNanos();
+    recoveries.add(new Recovery(false, () -> world.simulation.nanos() >= due, action));
+  }
+
+  private void start(Node node) {
+    if (node.disk.isFailing) {
+      // A node refuses to start on a failing disk, and its service manager tries again.
+      after(seconds(2), () -> start(node));
+      return;
+    }
+    world.transcript.note("%s starts", node);
+    world.start(node);
+  }
+
+  private void end(NodeRun run, Fault how) {
+    world.transcript.note(
+        "%s ends by %s at sequence %d", run.node, how, run.node.history.lastSequence());
+    if (how == Fault.RESTART) {
+      run.stop();
+    } else {
+      run.kill(how == Fault.POWER_CUT);
+      run.bury();
+    }
+  }
+
+  private Fault anyEnd() {
+    return world.random.nextBoolean() ? Fault.RESTART : Fault.KILL;
+  }
+
+  private void restart(NodeRun run, Fault how, Runnable meanwhile) {
+    end(run, how);
+    meanwhile.run();
+    after(seconds(12), () -> start(run.node));
+  }
+
+  private void stayAway(NodeRun run) {
+    if (isSomebodyAway()) {
+      return;
+    }
+    Node node = run.node;
+    end(run, anyEnd());
+    node.missesUntil = Long.MAX_VALUE;
+    int count =
+        world.ledger.all.size() + (int) (world.scenario.ids() * world.random.nextDouble(0.3, 1.5));
+    long time = world.simulation.nanos() + world.scenario.cacheTtl().plusSeconds(1).toNanos();
+    recoveries.add(
+        new Recovery(
+            true,
+            () -> world.ledger.all.size() >= count && world.simulation.nanos() >= time,
+            () -> {
+              world.simulation.run(Duration.ofNanos(Math.max(0, time - world.simulation.nanos())));
+              node.missesUntil = world.simulation.nanos();
+              start(node);
+            }));
+  }
+
+  private void partition(Node node) {
+    if (world.nodes.stream().allMatch(it -> it.side == 0)) {
+      List<Node> apart =
+          world.random.nextBoolean() ? List.of(node) : List.of(node, world.pick(world.nodes));
+      world.transcript.note("%s are cut off", apart);
+      move(apart, 1);
+      after(
+          seconds(40),
+          () -> {
+            world.transcript.note("the partition ends");
+            move(apart, 0);
+          });
+    }
+  }
+
+  private void move(List<Node> nodes, int side) {
+    for (Node node : nodes) {
+      node.side = side;
+      node.disturbedAt = world.simulation.nanos();
+    }
+    world.network.sidesChanged();
+  }
+
+  private void impair(Node node, String trouble, Consumer<Boolean> setting) {
+    Consumer<Boolean> set =
+        isOn -> {
+          world.transcript.note("%s %s %s", node, isOn ? "has" : "no longer has", trouble);
+          node.disturbedAt = world.simulation.nanos();
+          setting.accept(isOn);
+        };
+    set.accept(true);
+    after(seconds(10), () -> set.accept(false));
+  }
+
+  private void damage(NodeRun run, boolean mayRun, Consumer<Node> change) {
+    if (!damaged.add(run.node)) {
+      return;
+    }
+    if (mayRun && world.random.nextBoolean()) {
+      run.node.disturbedAt = world.simulation.nanos();
+      change.accept(run.node);
+    } else {
+      restart(
+          run,
+          anyEnd(),
+          () -> {
+            change.accept(run.node);
+            run.node.disk.flushAll();
+          });
+    }
+  }
+
+  private void backUpOrRestore(NodeRun run) {
+    Node node = run.node;
+    Saved saved = backups.get(node);
+    if (saved != null && world.random.nextInt(4) > 0) {
+      restart(run, Fault.KILL, () -> restore(node, saved));
+    } else {
+      backUp(node);
+    }
+  }
+
+  /** Backs a running node up, unless one of its files may still be damaged. */
+  void backUp(Node node) {
+    if (damaged.contains(node)
+        || node.running().orElseThrow().store.status().awaitingRepair() > 0) {
+      return;
+    }
+    Path folder = world.root.resolve(node + ".backup");
+    world.transcript.note("%s is backed up at sequence %d", node, node.history.lastSequence());
+    Folders.delete(folder);
+    backups.remove(node);
+    try {
+      Backup.write(node.disk.folder, node.disk.queueFile(), folder);
+      backups.put(node, new Saved(folder, new HashSet<>(node.history.standing())));
+    } catch (StoreException e) {
+      world.transcript.violated(Promise.NODES_WORK, "the backup of %s fails: %s", node, e);
+    }
+  }
+
+  private void restore(Node node, Saved saved) {
+    world.transcript.note("%s is restored", node);
+    Folders.delete(node.disk.folder);
+    try {
+      Restore.into(saved.folder(), node.disk.folder, node.disk.queueFile());
+    } catch (StoreException e) {
+      world.transcript.violated(Promise.NODES_WORK, "the restore of %s fails: %s", node, e);
+    }
+    node.disk.flushAll();
+    node.missesUntil = world.simulation.nanos();
+    world.ledger.restored(node, saved.entries());
+  }
+
+  private void join() {
+    if (world.nodes.size() < Scenario.MAX_NODES) {
+      Node node = world.add(world.random.nextInt(3) == 0);
+      start(node);
+      joined.accept(node);
+    }
+  }
+
+  private void setClock(Node node) {
+    long limit = world.random.nextBoolean() ? 60 : Duration.ofDays(1).toSeconds();
+    node.clockError = Duration.ofSeconds(world.random.nextLong(-limit, limit));
+    world.transcript.note("the clock of %s is wrong by %s", node, node.clockError);
+    world.ledger.clockIsWrong();
+  }
+}

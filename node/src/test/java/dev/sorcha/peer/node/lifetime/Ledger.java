@@ -1,0 +1,329 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record outside the nodes. It hears of every submission, answer, acknowledgement and delivery,
+ * and checks each against the promises as it happens. {@link Audit} checks what takes time.
+ */
+final class Ledger {
+  /** The time within which linked and healthy nodes must get a transaction. */
+  private static final Duration SPREAD_TIME = Duration.ofSeconds(5);
+
+  /** A node may acknowledge bytes for this long after it has stored or checked them. */
+  private static final Duration ACKNOWLEDGEMENT_DELAY = Duration.ofSeconds(2);
+
+  private static final Set<Report.Refusal> UNKNOWN_OUTCOMES =
+      EnumSet.of(Report.Refusal.STORAGE_ERROR, Report.Refusal.SHUTTING_DOWN);
+
+  final List<Tracked> all = new ArrayList<>();
+
+  private final Map<TxId, Tracked> byId = new HashMap<>();
+  private final Simulation simulation;
+  private final Transcript transcript;
+  private final Scenario scenario;
+  private final List<Node> nodes;
+  private final Network network;
+  private boolean hadWrongClock;
+
+  Ledger(
+      Simulation simulation,
+      Transcript transcript,
+      Scenario scenario,
+      List<Node> nodes,
+      Network network) {
+    this.simulation = simulation;
+    this.transcript = transcript;
+    this.scenario = scenario;
+    this.nodes = nodes;
+    this.network = network;
+  }
+
+  Tracked track(Transaction transaction) {
+    Tracked tracked = new Tracked(all.size(), transaction);
+    all.add(tracked);
+    byId.put(tracked.id(), tracked);
+    return tracked;
+  }
+
+  private Tracked tracked(TxId id) {
+    return Objects.requireNonNull(byId.get(id), () -> "nobody has submitted " + id);
+  }
+
+  void submitted(Node node, Tracked tracked) {
+    tracked.submissions++;
+    tracked.isRefused = false;
+    tracked.lastPendingAt = all.size();
+    node.history.given.add(tracked.id());
+  }
+
+  void answered(Node node, Tracked tracked, Report.OfSubmission answer) {
+    switch (answer) {
+      case Report.Refused refused ->
+          tracked.isRefused =
+              tracked.submissions == 1 && !UNKNOWN_OUTCOMES.contains(refused.code());
+      case Report.Accepted accepted -> accepted(node, tracked, accepted.sequence());
+    }
+  }
+
+  private void accepted(Node node, Tracked tracked, long sequence) {
+    requireStored(Promise.ACCEPTED_IS_STORED, node, tracked, "accepts");
+    NodeHistory.Entry entry = node.history.bySequence.get(sequence);
+    if (entry == null || entry.tracked != tracked) {
+      transcript.violated(
+          Promise.SEQUENCES_RISE,
+          "%s accepts %s as %d, which is not its sequence",
+          node,
+          tracked,
+          sequence);
+    }
+    tracked.pending.putIfAbsent(node, simulation.nanos());
+    if (tracked.acceptedAt < 0) {
+      tracked.acceptedAt = simulation.nanos();
+      if (tracked.submissions == 1) {
+        nodes.forEach(peer -> expectSoon(node, peer, tracked));
+      }
+    }
+  }
+
+  private void expectSoon(Node origin, Node peer, Tracked tracked) {
+    long calmSince = simulation.nanos() - SPREAD_TIME.toNanos();
+    BooleanSupplier isCalm =
+        () ->
+            network.areLinked(origin, peer, simulation.since(calmSince))
+                && Stream.of(origin, peer)
+                    .allMatch(it -> it.isHealthy() && it.disturbedAt < calmSince);
+    if (isCalm.getAsBoolean()) {
+      simulation.after(
+          SPREAD_TIME,
+          () -> {
+            if (!peer.history.latest.containsKey(tracked.id()) && isCalm.getAsBoolean()) {
+              transcript.violated(
+                  Promise.SPREADS_AT_ONCE,
+                  "%s lacks %s, which %s accepted %s ago",
+                  peer,
+                  tracked,
+                  origin,
+                  SPREAD_TIME);
+            }
+          });
+    }
+  }
+
+  void imported(Node node, Tracked tracked) {
+    requireStored(Promise.ACCEPTED_IS_STORED, node, tracked, "imports");
+  }
+
+  private void requireStored(Promise promise, Node node, Tracked tracked, String claim) {
+    Long destroyedAt = node.history.destroyedAt.get(tracked.id());
+    if (!node.holds(tracked.id()) && !isRecent(destroyedAt)) {
+      transcript.violated(promise, "%s %s %s without having its bytes", node, claim, tracked);
+    }
+    requireFlushed(promise, node, tracked, claim);
+  }
+
+  private void requireFlushed(Promise promise, Node node, Tracked tracked, String claim) {
+    if (tracked.transaction.size() <= Scenario.MAX_BODY_BYTES
+        && node.disk.unflushed().contains(Folders.text(tracked.transaction.bytes()))) {
+      transcript.violated(promise, "%s %s %s before the fsync", node, claim, tracked);
+    }
+  }
+
+  private boolean isRecent(@Nullable Long nanos) {
+    return nanos != null && simulation.since(nanos).compareTo(ACKNOWLEDGEMENT_DELAY) < 0;
+  }
+
+  /** A node tells a peer that it has a copy on its disk. */
+  void acknowledged(Node node, Node to, TxId id) {
+    Tracked tracked = tracked(id);
+    tracked.acknowledgementsTo(to).put(node.id, simulation.nanos());
+    if (isRecent(node.history.savedAt.get(id))) {
+      requireFlushed(Promise.ACKNOWLEDGED_IS_STORED, node, tracked, "acknowledges");
+    } else {
+      requireStored(Promise.ACKNOWLEDGED_IS_STORED, node, tracked, "acknowledges");
+    }
+  }
+
+  /** A submitter that has waited for copies gets its answer. */
+  void copiesReported(Node node, Tracked tracked, Report.Copies copies) {
+    if ((copies.reached() && copies.peers().isEmpty())
+        || !tracked.acknowledgementsTo(node).keySet().containsAll(copies.peers())) {
+      transcript.violated(
+          Promise.CUSTODY_IS_REAL,
+          "%s reports reached=%s for %s with %d peers, of which %d have acknowledged it",
+          node,
+          copies.reached(),
+          tracked,
+          copies.peers().size(),
+          tracked.acknowledgementsTo(node).size());
+    }
+  }
+
+  /** Observes a step of a node's core. */
+  void stepped(Node node, Input input, List<Effect> effects) {
+    if (input instanceof Input.Kept kept) {
+      node.history.savedAt.put(kept.id(), simulation.nanos());
+    }
+    if (input instanceof Input.Started started && node.history.rollbacks > 0) {
+      // An old or rebuilt database cannot know which entries had left the outbox.
+      started.stored().outbox().forEach(row -> tracked(row.id()).lastPendingAt = all.size());
+    }
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.CheckStored check) {
+        check.ids().stream()
+            .filter(node::holds)
+            .forEach(id -> node.history.savedAt.put(id, simulation.nanos()));
+      } else if (effect instanceof Effect.Save(Change.Release release)) {
+        released(node, tracked(release.id()));
+      } else if (effect instanceof Effect.Publish(NodeEvent.Offended offence)) {
+        transcript.violated(Promise.NODES_WORK, "%s blames an honest peer: %s", node, offence);
+      }
+    }
+  }
+
+  private void released(Node node, Tracked tracked) {
+    tracked.lastPendingAt = all.size();
+    Long acceptedAt = tracked.pending.remove(node);
+    if (acceptedAt != null
+        && tracked.acknowledgementsTo(node).values().stream()
+            .noneMatch(at -> at >= acceptedAt - ACKNOWLEDGEMENT_DELAY.toNanos())) {
+      transcript.violated(
+          Promise.OUTBOX_KEEPS, "%s releases %s without an acknowledgement", node, tracked);
+    }
+  }
+
+  /** Catches up with deliveries that a crash has kept the last process from reporting. */
+  void started(NodeRun run) throws StoreException {
+    for (Delivery each : run.store.deliveriesAfter(run.node.history.lastSequence(), 1_000)) {
+      delivered(run.node, each);
+    }
+  }
+
+  void delivered(Node node, Delivery delivery) {
+    NodeHistory history = node.history;
+    Tracked tracked = tracked(delivery.id());
+    NodeHistory.Entry same = history.bySequence.get(delivery.sequence());
+    if (same != null && same.tracked == tracked) {
+      return;
+    }
+    if (delivery.sequence() <= history.lastSequence()) {
+      transcript.violated(
+          Promise.SEQUENCES_RISE,
+          "%s delivers %s as %d after %d",
+          node,
+          tracked,
+          delivery.sequence(),
+          history.lastSequence());
+    }
+    if (tracked.isRefused) {
+      transcript.violated(Promise.REFUSED_IS_GONE, "%s delivers the refused %s", node, tracked);
+    }
+    NodeHistory.Entry earlier = history.latest.get(tracked.id());
+    if (earlier != null && !mayRepeat(node, earlier)) {
+      transcript.violated(
+          Promise.OLD_IS_NEVER_NEW,
+          "%s delivers %s as %d and again as %d, from %s",
+          node,
+          tracked,
+          earlier.sequence,
+          delivery.sequence(),
+          nodes.stream().filter(it -> delivery.from().equals(Optional.of(it.id))).toList());
+    }
+    history.add(delivery.sequence(), tracked, all.size());
+  }
+
+  /**
+   * A delivery may be repeated if a fault has destroyed its record. After the node has forgotten
+   * the ID, it may also be repeated if somebody insists on it, or because of a wrong clock.
+   */
+  private boolean mayRepeat(Node node, NodeHistory.Entry earlier) {
+    Tracked tracked = earlier.tracked;
+    if (earlier.isUndone || node.history.destroyedAt.containsKey(tracked.id())) {
+      return true;
+    }
+    boolean isForgotten =
+        !node.isArchive
+            && node.history.bySequence.size() - earlier.position > scenario.remembered() * 0.9;
+    boolean isInsistedOn =
+        !tracked.pending.isEmpty()
+            || tracked.lastPendingAt - earlier.ledgerSize > scenario.ids() / 4
+            || node.history.given.contains(tracked.id());
+    return isForgotten && (isInsistedOn || hadWrongClock);
+  }
+
+  /**
+   * Whether a node lacks a recent transaction that a quarter as many have followed as nodes
+   * remember. With much more traffic, its peers would stop offering that transaction.
+   */
+  boolean isSomebodyFarBehind() {
+    for (Tracked tracked :
+        all.subList(0, Math.max(0, all.size() - scenario.ids() / 4)).reversed()) {
+      if (tracked.acceptedAt < 0) {
+        continue;
+      }
+      if (simulation.since(tracked.acceptedAt).compareTo(scenario.cacheTtl()) > 0) {
+        return false;
+      }
+      if (nodes.stream()
+          .anyMatch(
+              it -> it.missesUntil < tracked.acceptedAt && !it.history.hasStanding(tracked))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void clockIsWrong() {
+    hadWrongClock = true;
+  }
+
+  /** A power cut takes this many bytes from the end of the unflushed part of a node's log. */
+  void lostTail(Node node, String unflushed, int lostBytes) {
+    if (lostBytes == 0) {
+      return;
+    }
+    String kept = unflushed.substring(0, unflushed.length() - lostBytes);
+    for (NodeHistory.Entry entry : node.history.bySequence.values()) {
+      Transaction transaction = entry.tracked.transaction;
+      if (transaction.size() <= Scenario.MAX_BODY_BYTES
+          && unflushed.contains(Folders.text(transaction.bytes()))
+          && !kept.contains(Folders.text(transaction.bytes()))) {
+        entry.isUndone = true;
+      }
+    }
+  }
+
+  /** A node has gone back to a backup that holds these deliveries. */
+  void restored(Node node, Set<NodeHistory.Entry> saved) {
+    node.history.rollbacks++;
+    for (NodeHistory.Entry entry : node.history.bySequence.values()) {
+      entry.isUndone = !saved.contains(entry);
+    }
+    all.forEach(it -> it.pending.remove(node));
+  }
+
+  /** A fault has damaged or removed a node's copy of a transaction. */
+  void destroyed(Node node, Tracked tracked) {
+    node.history.destroyedAt.put(tracked.id(), simulation.nanos());
+  }
+}

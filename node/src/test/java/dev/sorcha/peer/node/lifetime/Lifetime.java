@@ -1,0 +1,148 @@
+package dev.sorcha.peer.node.lifetime;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The life of a small network, drawn from a seed. Rounds of traffic and faults alternate with calm
+ * periods, each of which ends with an {@link Audit}. The same seed gives the same run.
+ */
+final class Lifetime {
+  private static final int ROUNDS = 2;
+  private static final Duration TICK = Duration.ofMillis(500);
+  private static final int TICKS_PER_ROUND = 140;
+  private static final int MAX_TICKS_PER_ROUND = 2 * TICKS_PER_ROUND;
+  private static final int TICKS_PER_FAULT = 14;
+  private static final Duration CALM = Duration.ofSeconds(48);
+  private static final int MAX_CATCH_UP_READS = 40;
+
+  /** A large body that nobody can fetch needs this many calm periods to become a dead letter. */
+  private static final int MAX_DRAIN_WAITS = 3;
+
+  private final World world;
+  private final Workload workload;
+  private final Faults faults;
+  private final List<Fault> mix;
+  private final List<Application> applications = new ArrayList<>();
+
+  private Lifetime(long seed, Path root, Optional<Set<Fault>> chosen) {
+    this.world = new World(seed, root, chosen);
+    this.workload = new Workload(world);
+    this.faults = new Faults(world, workload, this::connectApplications);
+    this.mix = List.copyOf(world.scenario.faults());
+  }
+
+  /**
+   * Runs a seed in an empty folder.
+   *
+   * @param chosen kinds of faults in place of those that the seed draws
+   */
+  static Transcript run(long seed, Path root, Optional<Set<Fault>> chosen) {
+    Lifetime lifetime = new Lifetime(seed, root, chosen);
+    try {
+      lifetime.live();
+    } catch (RuntimeException defect) {
+      lifetime.world.transcript.violated(
+          Promise.NODES_WORK,
+          "the run breaks off: %s at %s",
+          defect,
+          Arrays.stream(defect.getStackTrace()).limit(8).toList());
+    } finally {
+      lifetime.world.running().forEach(NodeRun::stop);
+    }
+    return lifetime.world.transcript;
+  }
+
+  private void live() {
+    Scenario scenario = world.scenario;
+    world.transcript.note("%s", scenario);
+    for (int i = 0; i < scenario.nodes(); i++) {
+      world.add(i < scenario.archives());
+    }
+    world.nodes.forEach(world::start);
+    world.nodes.forEach(this::connectApplications);
+    world.simulation.run(Duration.ofSeconds(2));
+    for (int round = 0; round < ROUNDS && world.transcript.broken().isEmpty(); round++) {
+      storm();
+      settle();
+      if (world.running().size() == world.nodes.size()) {
+        new Audit(world, applications).run();
+      }
+    }
+    world.transcript.note(
+        "%d transactions, %s deliveries",
+        world.ledger.all.size(),
+        world.nodes.stream().map(it -> it.history.bySequence.size()).toList());
+  }
+
+  private void connectApplications(Node node) {
+    for (boolean isNamed : List.of(true, false)) {
+      Application application = new Application(world, node, isNamed);
+      applications.add(application);
+      application.read();
+    }
+  }
+
+  /** Submits about one and a half times as many transactions as a node remembers, under faults. */
+  private void storm() {
+    int largeAt = world.scenario.hasLargeBodies() ? world.random.nextInt(TICKS_PER_ROUND / 2) : -1;
+    int backupAt = mix.contains(Fault.RESTORE) ? world.random.nextInt(TICKS_PER_ROUND / 2) : -1;
+    int wanted = world.ledger.all.size() + world.scenario.ids() * 3 / 2;
+    for (int tick = 0;
+        tick < MAX_TICKS_PER_ROUND && (world.ledger.all.size() < wanted || faults.isSomebodyAway());
+        tick++) {
+      faults.recover();
+      if (tick == largeAt && !world.running().isEmpty()) {
+        workload.submitLarge(world.pick(world.running()));
+      }
+      if (tick == backupAt) {
+        world.running().stream().limit(2).forEach(it -> faults.backUp(it.node));
+      }
+      if (world.random.nextBoolean()
+          && (mix.contains(Fault.OVERRUN) || !world.ledger.isSomebodyFarBehind())) {
+        workload.submit(world.random.nextInt(1, 6 * world.scenario.ids() / TICKS_PER_ROUND + 2));
+      }
+      // Faults often strike while the submissions are still on their way.
+      Duration early =
+          Duration.ofNanos(
+              world.random.nextLong(TICK.toNanos() / (world.random.nextBoolean() ? 1 : 20)));
+      world.simulation.run(early);
+      if (!mix.isEmpty() && world.random.nextInt(TICKS_PER_FAULT) == 0) {
+        faults.inject(world.pick(mix));
+      }
+      world.simulation.run(TICK.minus(early));
+      applications.forEach(Application::readSometimes);
+    }
+  }
+
+  private boolean isAnyOutboxWaiting() {
+    return world.running().stream()
+        .anyMatch(it -> !it.await(it.api.waiting(0, 1)).join().rows().isEmpty());
+  }
+
+  private void settle() {
+    faults.recoverAll();
+    world.transcript.note("all faults have ended");
+    for (int i = 0; i < 4; i++) {
+      world.simulation.run(CALM.dividedBy(4));
+      applications.forEach(Application::readSometimes);
+    }
+    for (int i = 0; i < MAX_DRAIN_WAITS && isAnyOutboxWaiting(); i++) {
+      world.simulation.run(CALM);
+    }
+    // The notice of a gap travels with the next delivery.
+    workload.submit(1);
+    world.simulation.run(Duration.ofSeconds(8));
+    for (int i = 0;
+        i < MAX_CATCH_UP_READS && !applications.stream().allMatch(Application::isUpToDate);
+        i++) {
+      applications.forEach(Application::read);
+      world.simulation.run(TICK);
+    }
+  }
+}

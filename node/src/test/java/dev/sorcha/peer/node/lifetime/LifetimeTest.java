@@ -1,0 +1,126 @@
+package dev.sorcha.peer.node.lifetime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import dev.sorcha.peer.node.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs whole lives of small networks in virtual time. These properties change a run:
+ *
+ * <ul>
+ *   <li>{@code -Dseed=N} sets the first seed, and {@code -Dseeds=N} the number of seeds.
+ *   <li>{@code -Dfaults=KILL,RESTORE} replaces the kinds of {@link Fault} that the seed draws.
+ *   <li>{@code -Dlog=INFO} prints the log of the nodes.
+ * </ul>
+ */
+final class LifetimeTest {
+
+  private static final Logger NODE_LOG = (Logger) LoggerFactory.getLogger("dev.sorcha.peer");
+  private static final Logger EVENT_LOG =
+      (Logger) LoggerFactory.getLogger("dev.sorcha.peer.node.metrics.EventLog");
+
+  private final @Nullable Level nodeLevel = NODE_LOG.getLevel();
+  private final @Nullable Level eventLevel = EVENT_LOG.getLevel();
+
+  @BeforeEach
+  void silenceTheExpectedErrors() {
+    NODE_LOG.setLevel(Level.toLevel(System.getProperty("log"), Level.OFF));
+    EVENT_LOG.setLevel(NODE_LOG.getLevel());
+  }
+
+  @AfterEach
+  void restoreTheLog() {
+    NODE_LOG.setLevel(nodeLevel);
+    EVENT_LOG.setLevel(eventLevel);
+  }
+
+  @Test
+  void aFewLivesKeepEveryPromise() throws IOException {
+    long count = Long.getLong("seeds", System.getProperty("seed") == null ? 5 : 1);
+    requireEveryPromiseKept(Seeds.next(1), count);
+  }
+
+  @Test
+  @Tag("long")
+  void aThousandLivesKeepEveryPromise() throws IOException {
+    requireEveryPromiseKept(Seeds.next(1), 1_000);
+  }
+
+  @Test
+  void aSeedRepeatsItsRun() throws IOException {
+    // A restore takes its first sequence from the real clock, which shows in the transcript.
+    Optional<Set<Fault>> faults =
+        Optional.of(
+            EnumSet.complementOf(EnumSet.of(Fault.RESTORE, Fault.OVERRUN, Fault.LATE_RELAY)));
+    assertThat(run(2, faults).toString()).isEqualTo(run(2, faults).toString());
+  }
+
+  private static void requireEveryPromiseKept(long first, long count) throws IOException {
+    List<String> failures = new ArrayList<>();
+    for (long seed = first; seed < first + count; seed++) {
+      Transcript transcript = run(seed, chosenFaults());
+      if (!transcript.broken().isEmpty()) {
+        failures.add("seed " + seed + " breaks " + transcript.broken().keySet());
+        for (var broken : transcript.broken().entrySet()) {
+          System.out.println(
+              "Seed " + seed + " breaks " + broken.getKey() + " at " + broken.getValue());
+        }
+        System.out.println(transcript);
+        System.out.println("Repeat it with: " + command(seed));
+      }
+    }
+    assertThat(failures)
+        .as("failures among %d seeds; the output has their histories", count)
+        .isEmpty();
+  }
+
+  private static String command(long seed) {
+    String faults = System.getProperty("faults");
+    return "mvn -pl node -am test -Dsurefire.failIfNoSpecifiedTests=false"
+        + " -Dtest='LifetimeTest#aFew*' -Dseed="
+        + seed
+        + (faults == null ? "" : " -Dfaults=" + faults);
+  }
+
+  private static Transcript run(long seed, Optional<Set<Fault>> faults) throws IOException {
+    // The simulation decides what a power cut takes, so real fsyncs would only cost time.
+    Path memory = Path.of("/dev/shm");
+    Path root =
+        Files.isWritable(memory) && Files.getFileStore(memory).getUsableSpace() > 1L << 30
+            ? Files.createTempDirectory(memory, "lifetime")
+            : Files.createTempDirectory("lifetime");
+    try {
+      return Lifetime.run(seed, root, faults);
+    } finally {
+      Folders.delete(root);
+    }
+  }
+
+  private static Optional<Set<Fault>> chosenFaults() {
+    return Optional.ofNullable(System.getProperty("faults"))
+        .map(
+            names ->
+                Arrays.stream(names.split(","))
+                    .filter(name -> !name.isEmpty())
+                    .map(Fault::valueOf)
+                    .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.class))));
+  }
+}

@@ -1,0 +1,260 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.core.boundary.Caller;
+import dev.sorcha.peer.core.boundary.DialStage;
+import dev.sorcha.peer.core.boundary.Dialect;
+import dev.sorcha.peer.core.boundary.Direction;
+import dev.sorcha.peer.core.boundary.Failure;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.Request;
+import dev.sorcha.peer.core.boundary.Response;
+import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.node.peerport.PeerTransport;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Links and calls between the cores, in memory. A link is ordered, and a partition stalls it. */
+final class Network {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+  /** A link breaks when a partition has stalled it for this long. */
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(8);
+
+  private final World world;
+  private final Map<LinkId, End> ends = new LinkedHashMap<>();
+  private long numbers;
+
+  /** One end of a link, with the inputs that are on their way to it. */
+  private static final class End {
+    final LinkId id;
+    final LinkId other;
+    final NodeRun run;
+    final NodeRun peer;
+    final long openedAt;
+    final Queue<Input> incoming = new ArrayDeque<>();
+
+    End(LinkId id, LinkId other, NodeRun run, NodeRun peer) {
+      this.id = id;
+      this.other = other;
+      this.run = run;
+      this.peer = peer;
+      this.openedAt = run.nanos();
+    }
+
+    boolean isStalled() {
+      return run.node.side != peer.node.side;
+    }
+  }
+
+  Network(World world) {
+    this.world = world;
+  }
+
+  /** Whether two nodes have a working link that has been open for at least this time. */
+  boolean areLinked(Node one, Node other, Duration time) {
+    return ends.values().stream()
+        .anyMatch(
+            end ->
+                end.run.node == one
+                    && end.peer.node == other
+                    && end.peer.isAlive()
+                    && !end.isStalled()
+                    && world.simulation.since(end.openedAt).compareTo(time) >= 0);
+  }
+
+  /** Must be called after nodes have changed their side. */
+  void sidesChanged() {
+    for (End end : List.copyOf(ends.values())) {
+      if (end.isStalled()) {
+        world.simulation.after(
+            STALL_TIMEOUT,
+            () -> {
+              if (end.isStalled() && ends.remove(end.id) != null) {
+                end.run.mailbox.put(new Input.LinkDown(end.id, "connection timed out"));
+                tell(end.other, new Input.LinkDown(end.other, "connection reset"));
+              }
+            });
+      } else {
+        int waiting = end.incoming.size();
+        world.simulation.after(
+            latency(), () -> IntStream.range(0, waiting).forEach(_ -> arrive(end)));
+      }
+    }
+  }
+
+  /** Resets the links of a process that has ended. */
+  void died(NodeRun run) {
+    for (End end : List.copyOf(ends.values())) {
+      if (end.run == run) {
+        ends.remove(end.id);
+        tell(end.other, new Input.LinkDown(end.other, "connection reset"));
+      }
+    }
+  }
+
+  private void tell(LinkId link, Input input) {
+    End end = ends.get(link);
+    if (end != null) {
+      end.incoming.add(input);
+      world.simulation.after(latency(), () -> arrive(end));
+    }
+  }
+
+  private void arrive(End end) {
+    if (!end.isStalled() && !end.incoming.isEmpty() && ends.containsKey(end.id)) {
+      Input input = end.incoming.remove();
+      if (input instanceof Input.LinkDown) {
+        ends.remove(end.id);
+      }
+      end.run.mailbox.put(input);
+    }
+  }
+
+  private Duration latency() {
+    return Duration.ofNanos(world.random.nextLong(1_000_000, 10_000_000));
+  }
+
+  PeerTransport transportOf(NodeRun run) {
+    return new Transport(run);
+  }
+
+  private final class Transport implements PeerTransport {
+    private final NodeRun run;
+
+    Transport(NodeRun run) {
+      this.run = run;
+    }
+
+    /** Reaches the process at an address after a delay, or reports why that is not possible. */
+    private void connect(
+        PeerAddress address, Consumer<NodeRun> reached, Function<Failure, Input> failed) {
+      run.after(
+          latency(),
+          () -> {
+            Optional<Node> there =
+                world.nodes.stream()
+                    .filter(it -> it.address.equals(address) && it.side == run.node.side)
+                    .findFirst();
+            if (there.isEmpty()) {
+              run.after(
+                  CONNECT_TIMEOUT,
+                  () ->
+                      run.mailbox.put(
+                          failed.apply(new Failure(Failure.Kind.TIMED_OUT, "no answer"))));
+            } else {
+              there
+                  .get()
+                  .running()
+                  .ifPresentOrElse(
+                      reached,
+                      () ->
+                          run.mailbox.put(
+                              failed.apply(
+                                  new Failure(Failure.Kind.NOT_LISTENING, "connection refused"))));
+            }
+          });
+    }
+
+    @Override
+    public void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung) {
+      connect(
+          address,
+          peer -> {
+            if (rung == Protocol.GRPC_STREAM) {
+              open(peer);
+            } else {
+              run.mailbox.put(new Input.DialAnswered(address, rung, peer.node.id));
+            }
+          },
+          failure ->
+              new Input.DialFailed(address, rung, DialStage.CONNECT, Optional.empty(), failure));
+    }
+
+    private void open(NodeRun peer) {
+      LinkId near = new LinkId(++numbers);
+      LinkId far = new LinkId(++numbers);
+      ends.put(near, new End(near, far, run, peer));
+      ends.put(far, new End(far, near, peer, run));
+      run.mailbox.put(
+          new Input.LinkUp(
+              near,
+              peer.node.id,
+              peer.node.address.host(),
+              Direction.OUTBOUND,
+              Optional.of(peer.node.address)));
+      peer.mailbox.put(
+          new Input.LinkUp(
+              far, run.node.id, run.node.address.host(), Direction.INBOUND, Optional.empty()));
+    }
+
+    @Override
+    public void send(LinkId link, Dialect dialect, Frame frame) {
+      End end = ends.get(link);
+      if (end == null) {
+        return;
+      }
+      if (frame instanceof Frame.Stored stored) {
+        stored.ids().forEach(id -> world.ledger.acknowledged(run.node, end.peer.node, id));
+      } else if (frame instanceof Frame.Large.Piece) {
+        run.mailbox.put(new Input.ChunkLeft(end.peer.node.id));
+      } else if (frame instanceof Frame.History.Bodies) {
+        run.mailbox.put(new Input.HistoryLeft(end.peer.node.id));
+      }
+      tell(end.other, new Input.FrameArrived(end.other, frame, true));
+    }
+
+    @Override
+    public void close(LinkId link) {
+      End end = ends.remove(link);
+      if (end != null) {
+        tell(end.other, new Input.LinkDown(end.other, "closed by the peer"));
+        run.mailbox.put(new Input.LinkDown(link, "closed"));
+      }
+    }
+
+    @Override
+    public void call(PeerId to, PeerAddress at, Protocol rung, Request request) {
+      Function<Failure, Input> failed = failure -> new Input.CallFailed(to, request, failure);
+      connect(
+          at,
+          peer -> {
+            Caller caller = new Caller(run.node.id, run.node.address.host());
+            CompletableFuture<Response> answer =
+                peer.mailbox.ask(reply -> new Input.Received(caller, request, reply));
+            run.after(CONNECT_TIMEOUT, () -> answer.cancel(false));
+            var _ =
+                answer.whenComplete(
+                    (response, problem) ->
+                        run.mailbox.put(
+                            problem == null
+                                ? new Input.Answered(to, response)
+                                : failed.apply(new Failure(Failure.Kind.TIMED_OUT, "no answer"))));
+          },
+          failed);
+    }
+
+    @Override
+    public void stopReading(PeerId peer, Duration time) {
+      throw new IllegalStateException(
+          "these links report no bytes, so no peer can be over its limit");
+    }
+
+    @Override
+    public void hangUp(PeerId to, PeerAddress at) {
+      // Calls share no connection here.
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.core.model.TxId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Everything that one node has ever delivered, and what faults have done to it since. */
+final class NodeHistory {
+  final long joinedAt;
+  final NavigableMap<Long, Entry> bySequence = new TreeMap<>();
+
+  /** The latest delivery of each transaction. */
+  final Map<TxId, Entry> latest = new HashMap<>();
+
+  /** When each transaction was last stored, or was present when the core asked for it. */
+  final Map<TxId, Long> savedAt = new HashMap<>();
+
+  /** When a fault last destroyed or damaged this node's copy of each transaction. */
+  final Map<TxId, Long> destroyedAt = new HashMap<>();
+
+  /** Transactions that an application or an operator has given to this node. */
+  final Set<TxId> given = new HashSet<>();
+
+  /** How often a restore or a damaged database may have moved cursors back. */
+  int rollbacks;
+
+  /** One delivery. */
+  static final class Entry {
+    final long sequence;
+    final Tracked tracked;
+
+    /** The number of earlier deliveries of this node. */
+    final int position;
+
+    /** The number of transactions in the ledger at the time of the delivery. */
+    final int ledgerSize;
+
+    /** Whether a power cut or a restore has taken it out of the log. */
+    boolean isUndone;
+
+    Entry(long sequence, Tracked tracked, int position, int ledgerSize) {
+      this.sequence = sequence;
+      this.tracked = tracked;
+      this.position = position;
+      this.ledgerSize = ledgerSize;
+    }
+  }
+
+  NodeHistory(long joinedAt) {
+    this.joinedAt = joinedAt;
+  }
+
+  long lastSequence() {
+    return bySequence.isEmpty() ? 0 : bySequence.lastKey();
+  }
+
+  void add(long sequence, Tracked tracked, int ledgerSize) {
+    Entry entry = new Entry(sequence, tracked, bySequence.size(), ledgerSize);
+    bySequence.put(sequence, entry);
+    latest.put(tracked.id(), entry);
+  }
+
+  boolean hasStanding(Tracked tracked) {
+    Entry entry = latest.get(tracked.id());
+    return entry != null && !entry.isUndone;
+  }
+
+  /** The deliveries that should be in the log unless they were pruned. */
+  List<Entry> standing() {
+    return bySequence.values().stream().filter(it -> !it.isUndone).toList();
+  }
+}

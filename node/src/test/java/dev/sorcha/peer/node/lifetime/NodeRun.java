@@ -1,0 +1,264 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.SteppedNode;
+import dev.sorcha.peer.node.api.LocalNode;
+import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.loop.Mailbox;
+import dev.sorcha.peer.node.loop.NodeClock;
+import dev.sorcha.peer.node.store.DataDirectory;
+import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.SimulatedStore;
+import dev.sorcha.peer.node.store.SqliteStore;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.worker.SteppedWorker;
+import dev.sorcha.peer.node.worker.Worker;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** One process of a node, from its start to its end: the real core on the real store. */
+final class NodeRun implements SimulatedStore.Hardware {
+  /** An application gives a request up after this time. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+  final Node node;
+  final Mailbox mailbox = new Mailbox();
+  final SqliteStore store;
+
+  /** The node as the local API sees it. */
+  final LocalNode api;
+
+  private final World world;
+  private final DataDirectory directory;
+  private final SteppedWorker loop = new SteppedWorker();
+  private final SteppedWorker writer = new SteppedWorker();
+  private boolean isAlive = true;
+  private boolean losesPowerInFsync;
+
+  /** The bytes at the end of the log that a power cut has taken. */
+  private String lostTail = "";
+
+  /** Ends an application's call because the process has died. */
+  static final class DiedException extends RuntimeException {}
+
+  NodeRun(Node node, World world) throws StoreException {
+    this.node = node;
+    this.world = world;
+    Scenario scenario = world.scenario;
+    NodeSettings settings = scenario.settings(node, world.bootstrapOf(node));
+    directory = DataDirectory.open(node.disk.folder);
+    try {
+      store =
+          SimulatedStore.open(
+              node.disk.folder,
+              scenario.scale(SteppedNode.storeConfig(settings), node.isArchive),
+              mailbox::put,
+              this::committed,
+              this,
+              writer);
+      var _ = store.failure().thenAccept(this::crashed);
+      var around =
+          new SteppedNode.Surroundings(
+              new NodeClock(this::wallTime, this::nanos),
+              loop,
+              this::later,
+              world.random.split(),
+              world.network.transportOf(this),
+              (input, effects) -> world.ledger.stepped(node, input, effects),
+              this::crashed);
+      api = new SteppedNode(node.id, settings, scenario::scale, store, mailbox, around).view();
+    } catch (StoreException e) {
+      directory.close();
+      throw e;
+    }
+    world.simulation.add(loop, Duration.ofMillis(1));
+    world.simulation.add(writer, Duration.ofMillis(5));
+  }
+
+  boolean isAlive() {
+    return isAlive;
+  }
+
+  boolean holds(TxId id) {
+    try {
+      return store.find(id).isPresent();
+    } catch (StoreException unreadable) {
+      return false;
+    }
+  }
+
+  /** Runs the simulation until the node has answered. A request that takes too long fails. */
+  <T> CompletableFuture<T> await(CompletableFuture<T> answer) {
+    world.simulation.runUntil(() -> answer.isDone() || !isAlive, REQUEST_TIMEOUT);
+    if (!isAlive) {
+      throw new DiedException();
+    }
+    answer.completeExceptionally(new IllegalStateException("no answer within " + REQUEST_TIMEOUT));
+    return answer;
+  }
+
+  /** A view for code that blocks on futures: each is complete when it is returned. */
+  LocalNode blockingApi() {
+    return (LocalNode)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {LocalNode.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("repaired")) {
+                return awaitRepair((TxId) arguments[0]);
+              }
+              try {
+                Object result = method.invoke(api, arguments);
+                return result instanceof CompletableFuture<?> answer ? await(answer) : result;
+              } catch (InvocationTargetException thrown) {
+                throw thrown.getCause();
+              }
+            });
+  }
+
+  /** Replaces {@link LocalNode#repaired}, which would block the only thread. */
+  private Optional<Transaction> awaitRepair(TxId id) {
+    world.simulation.runUntil(
+        () -> !isAlive || store.status().awaitingRepair() == 0, Scenario.READER_WAIT);
+    if (!isAlive) {
+      throw new DiedException();
+    }
+    return api.find(id);
+  }
+
+  private void committed(List<Delivery> deliveries) {
+    if (isAlive) {
+      deliveries.forEach(it -> world.ledger.delivered(node, it));
+    }
+  }
+
+  private void crashed(Throwable defect) {
+    if (isAlive) {
+      world.transcript.violated(
+          Promise.NODES_WORK,
+          "%s has a defect: %s at %s",
+          node,
+          defect,
+          Arrays.stream(defect.getStackTrace()).limit(8).toList());
+    }
+  }
+
+  /** Stops in order, like SIGTERM. */
+  void stop() {
+    mailbox.put(new Input.Stopping());
+    world.simulation.run(Duration.ofMillis(50));
+    if (isAlive) {
+      losesPowerInFsync = false;
+      world.simulation.remove(loop);
+      closeStore();
+      die();
+    }
+    bury();
+  }
+
+  /** Ends the process at once. Its files stay as they are at this moment. */
+  void kill(boolean losesPower) {
+    if (isAlive) {
+      die();
+      Folders.copy(node.disk.folder, snapshot());
+      String unflushed = losesPower ? node.disk.unflushed() : "";
+      lostTail = unflushed.substring(world.random.nextInt(unflushed.length() / 2 + 1));
+      world.ledger.lostTail(node, unflushed, lostTail.length());
+    }
+  }
+
+  void losePowerInNextFsync() {
+    losesPowerInFsync = true;
+  }
+
+  void keepPower() {
+    losesPowerInFsync = false;
+  }
+
+  private void die() {
+    isAlive = false;
+    node.disturbedAt = nanos();
+    world.simulation.remove(loop);
+    world.simulation.remove(writer);
+    world.network.died(this);
+  }
+
+  /** Frees the files of the dead process, and undoes what its store wrote after a kill. */
+  void bury() {
+    closeStore();
+    directory.close();
+    node.run = null;
+    if (Files.exists(snapshot())) {
+      Folders.delete(node.disk.folder);
+      if (!snapshot().toFile().renameTo(node.disk.folder.toFile())) {
+        throw new IllegalStateException("cannot rename " + snapshot());
+      }
+      node.disk.loseTail(lostTail.length());
+    }
+  }
+
+  private void closeStore() {
+    store.close();
+    while (writer.step() != Worker.OVER) {
+      // The store commits the changes that wait.
+    }
+  }
+
+  private Path snapshot() {
+    return node.disk.folder.resolveSibling(node.name + ".killed");
+  }
+
+  @Override
+  public long nanos() {
+    return world.simulation.nanos();
+  }
+
+  @Override
+  public Instant wallTime() {
+    return Simulation.EPOCH.plusNanos(nanos()).plus(node.clockError);
+  }
+
+  @Override
+  public void force(FileChannel segment) throws IOException {
+    if (losesPowerInFsync && isAlive) {
+      world.transcript.note("%s loses power in an fsync", node);
+      kill(true);
+    }
+    if (isAlive) {
+      node.disk.force(segment);
+    }
+  }
+
+  @Override
+  public long usableBytes() {
+    return node.disk.usableBytes();
+  }
+
+  @Override
+  public void later(Runnable task) {
+    after(Duration.ofMillis(2), task);
+  }
+
+  /** Runs a task after a delay, unless this process has died by then. */
+  void after(Duration delay, Runnable task) {
+    world.simulation.after(
+        delay,
+        () -> {
+          if (isAlive) {
+            task.run();
+          }
+        });
+  }
+}

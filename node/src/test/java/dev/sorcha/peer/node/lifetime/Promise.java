@@ -1,0 +1,37 @@
+package dev.sorcha.peer.node.lifetime;
+
+/** What the ledger checks. The keys in the comments are those of docs/guarantees.md. */
+enum Promise {
+  /** D1, D3: an accepted or imported transaction is on this disk, intact and flushed. */
+  ACCEPTED_IS_STORED,
+  /** D2: nothing remains of a refused submission. */
+  REFUSED_IS_GONE,
+  /** D4: an accepted transaction stays in the outbox until a peer has acknowledged it. */
+  OUTBOX_KEEPS,
+  /** D4: a submitter hears of custody only with the peers that have acknowledged a copy. */
+  CUSTODY_IS_REAL,
+  /** D5: the outbox drains when all nodes are healthy. */
+  OUTBOX_DRAINS,
+  /** D7: a node acknowledges only bytes that are on its disk, intact and flushed. */
+  ACKNOWLEDGED_IS_STORED,
+  /** Linked and healthy nodes get a transaction within seconds, whatever happens to the others. */
+  SPREADS_AT_ONCE,
+  /** D4, D8: every application gets every transaction, or is told that it may have missed some. */
+  REACHES_EVERYONE,
+  /** D6: sequences rise and are never used twice. */
+  SEQUENCES_RISE,
+  /** D3: a node does not deliver a transaction under a second sequence. */
+  OLD_IS_NEVER_NEW,
+  /** D6, D9: a reader continues from its cursor, in order. */
+  CURSOR_CONTINUES,
+  /** D6: a reader skips no delivery unless it is told of the gap. */
+  GAPS_ARE_REPORTED,
+  /** D10: no reader gets wrong bytes. */
+  BYTES_ARE_VERIFIED,
+  /** D10: damaged bytes come back if a peer has them, and are reported otherwise. */
+  DAMAGE_IS_REPAIRED,
+  /** An archive node deletes nothing. */
+  ARCHIVE_KEEPS,
+  /** Nodes start, back up, restore and run without a defect, and blame no honest peer. */
+  NODES_WORK
+}

@@ -1,0 +1,148 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.core.NodeConfig;
+import dev.sorcha.peer.core.model.BootstrapNode;
+import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.store.RepairConfig;
+import dev.sorcha.peer.node.store.StoreConfig;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * The network, limits and faults that a seed draws. The limits keep the proportions of the real
+ * ones where that matters: a million IDs become hundreds, 64 MiB a few kilobytes, days minutes.
+ *
+ * @param nodes nodes at the beginning; the first {@code archives} of them are archive nodes
+ * @param ids takes the place of the million in all limits on numbers of transactions
+ * @param hasLargeBodies whether a few transactions exceed 1 MiB
+ */
+record Scenario(
+    int nodes,
+    int archives,
+    int ids,
+    int segmentBytes,
+    Duration cacheTtl,
+    Duration ownAge,
+    long maxBytes,
+    boolean hasLargeBodies,
+    Set<Fault> faults) {
+
+  private static final Set<Fault> YOUNG_NODES = Set.of(Fault.LATE_JOINER, Fault.RESTORE);
+
+  static final int MAX_NODES = 5;
+  static final int MAX_BODY_BYTES = 200;
+
+  /** How long readers wait for a repair. */
+  static final Duration READER_WAIT = Duration.ofSeconds(10);
+
+  /** Draws a scenario; {@code chosen} replaces the kinds of faults that are drawn. */
+  static Scenario draw(RandomGenerator random, Optional<Set<Fault>> chosen) {
+    Set<Fault> faults = EnumSet.noneOf(Fault.class);
+    for (Fault fault : Fault.values()) {
+      if (!Fault.NOT_SURVIVED.contains(fault) && random.nextBoolean()) {
+        faults.add(fault);
+      }
+    }
+    if (random.nextBoolean()) {
+      faults.removeAll(YOUNG_NODES);
+    }
+    int ids = random.nextInt(160, 320);
+    boolean hasLargeBodies =
+        random.nextInt(faults.contains(Fault.LARGE_FILE_DAMAGED) ? 2 : 10) == 0;
+    Duration cacheTtl = Duration.ofSeconds(random.nextInt(60, 120));
+    return new Scenario(
+        random.nextInt(2, MAX_NODES),
+        random.nextInt(3),
+        ids,
+        random.nextInt(2_000, 16_000),
+        cacheTtl,
+        cacheTtl.multipliedBy(random.nextInt(2, 6)),
+        hasLargeBodies
+            ? 16 << 20
+            : (long) ids * random.nextInt(MAX_BODY_BYTES / 2, 2 * MAX_BODY_BYTES),
+        hasLargeBodies,
+        chosen.orElse(faults));
+  }
+
+  /** The number of IDs that a node remembers. See {@link Fault#LATE_RELAY}. */
+  int remembered() {
+    return Collections.disjoint(faults, YOUNG_NODES) || faults.contains(Fault.LATE_RELAY)
+        ? ids
+        : 8 * ids;
+  }
+
+  /** The settings of a node, as far as an operator could give them. */
+  NodeSettings settings(Node node, List<BootstrapNode> bootstrap) {
+    return NodeSettings.defaults(node.name, node.disk.folder)
+        .with(
+            it -> {
+              it.externalHost = node.address.host();
+              it.port = node.address.port();
+              it.localListeners = false;
+              it.bootstrap = bootstrap;
+              it.cacheTtl = cacheTtl;
+              it.retention =
+                  it.retention
+                      .withArchive(node.isArchive)
+                      .withOwnAge(ownAge)
+                      .withOwnCount(ids / 2)
+                      .withOthersCount(ids / 2);
+              it.gossip =
+                  it.gossip
+                      .withSeenCapacity(remembered())
+                      .withRecentOnLinkUp(ids / 40)
+                      .withPoolBytes(2_000);
+              it.outbox =
+                  it.outbox
+                      .withMaxEntries(ids / 4)
+                      .withReceipts(ids / 10)
+                      .withAttemptTime(Duration.ofSeconds(6))
+                      .withNudges(List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)))
+                      .withPauses(List.of(Duration.ofSeconds(1), Duration.ofSeconds(5)))
+                      .withEchoPatience(Duration.ofSeconds(10));
+              it.reconcile =
+                  it.reconcile
+                      .withWindow(ids / 8)
+                      .withInterval(Duration.ofSeconds(2))
+                      .withQuietInterval(Duration.ofSeconds(6));
+              it.membership =
+                  it.membership
+                      .withBackoffMax(Duration.ofSeconds(4))
+                      .withBootstrapRetryMax(Duration.ofSeconds(4))
+                      .withTurnedAwayPause(Duration.ofSeconds(4));
+              it.link =
+                  it.link.withLadder(
+                      it.link
+                          .ladder()
+                          .withBreakerReset(Duration.ofSeconds(4))
+                          .withClimbInterval(Duration.ofSeconds(8)));
+            });
+  }
+
+  /** Scales down the limits of the core that have no setting. */
+  NodeConfig scale(NodeConfig config) {
+    return config.withHistory(
+        config
+            .history()
+            .withSilence(Duration.ofSeconds(5))
+            .withPatience(Duration.ofSeconds(10))
+            .withRest(Duration.ofSeconds(3))
+            .withAgain(Duration.ofSeconds(10)));
+  }
+
+  /** Scales down the limits of the store. */
+  StoreConfig scale(StoreConfig config, boolean isArchive) {
+    StoreConfig scaled =
+        config
+            .withHeldIds(remembered())
+            .withMaxSegmentBytes(segmentBytes)
+            .withRecentBytes(500)
+            .withRepair(new RepairConfig(100_000, Duration.ofSeconds(25), READER_WAIT));
+    return isArchive ? scaled : scaled.withMaxRows(remembered()).withMaxBytes(maxBytes);
+  }
+}

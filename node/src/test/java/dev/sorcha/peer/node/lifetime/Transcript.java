@@ -1,0 +1,47 @@
+package dev.sorcha.peer.node.lifetime;
+
+import com.google.errorprone.annotations.FormatMethod;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** The history of a run for its reader: what was done to the nodes, and which promises broke. */
+final class Transcript {
+  private final Simulation simulation;
+  private final List<String> lines = new ArrayList<>();
+  private final Map<Promise, String> broken = new EnumMap<>(Promise.class);
+
+  Transcript(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  @FormatMethod
+  void note(String format, Object... values) {
+    lines.add(stamped(format, values));
+  }
+
+  /** Records a broken promise. Only its first violation is kept, because the others follow. */
+  @FormatMethod
+  void violated(Promise promise, String format, Object... values) {
+    if (broken.putIfAbsent(promise, stamped(format, values).strip()) == null) {
+      note("BROKEN %s: %s", promise, format.formatted(values));
+    }
+  }
+
+  @FormatMethod
+  private String stamped(String format, Object... values) {
+    return String.format(Locale.ROOT, "%8.3f s  ", simulation.nanos() / 1e9)
+        + format.formatted(values);
+  }
+
+  Map<Promise, String> broken() {
+    return broken;
+  }
+
+  @Override
+  public String toString() {
+    return String.join("\n", lines);
+  }
+}

@@ -1,0 +1,160 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.Chunk;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.api.ChunkedBodies;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** The applications that submit transactions, and the operator who imports them. */
+final class Workload {
+  private static final Duration COPY_WAIT = Duration.ofSeconds(3);
+  private static final int MAX_IMPORTED = 20;
+
+  private final World world;
+  private final Ledger ledger;
+
+  Workload(World world) {
+    this.world = world;
+    this.ledger = world.ledger;
+  }
+
+  /** Submits new transactions to one running node. */
+  void submit(int count) {
+    List<NodeRun> running = world.running();
+    if (!running.isEmpty()) {
+      NodeRun run = world.pick(running);
+      for (int i = 0; i < count; i++) {
+        submit(
+            run,
+            create(world.random.nextInt(20, Scenario.MAX_BODY_BYTES)),
+            world.random.nextInt(8) == 0);
+      }
+    }
+  }
+
+  void submitLarge(NodeRun run) {
+    Tracked tracked = create(Frame.MAX_WHOLE + world.random.nextInt(1, 10_000));
+    world.transcript.note("%s is given the large %s", run.node, tracked);
+    submit(run, tracked, false);
+  }
+
+  private Tracked create(int size) {
+    byte[] bytes = new byte[size];
+    world.random.nextBytes(bytes);
+    return ledger.track(Transaction.owning(bytes));
+  }
+
+  /** Submits some earlier transactions again: recent ones, damaged ones and any others. */
+  void resubmit(NodeRun run) {
+    List<Tracked> chosen = new ArrayList<>(damagedOn(run.node));
+    for (int i = 0; i < 4 && !ledger.all.isEmpty(); i++) {
+      int reach =
+          world.random.nextBoolean()
+              ? Math.min(ledger.all.size(), world.scenario.ids())
+              : ledger.all.size();
+      chosen.add(ledger.all.get(ledger.all.size() - 1 - world.random.nextInt(reach)));
+    }
+    world.transcript.note("%s is given %s again", run.node, chosen);
+    chosen.forEach(it -> submit(run, it, true));
+  }
+
+  private List<Tracked> damagedOn(Node node) {
+    return ledger.all.reversed().stream()
+        .filter(it -> node.history.destroyedAt.containsKey(it.id()))
+        .limit(2)
+        .toList();
+  }
+
+  private void submit(NodeRun run, Tracked tracked, boolean waitsForCopies) {
+    Transaction transaction = tracked.transaction;
+    ledger.submitted(run.node, tracked);
+    CompletableFuture<Report.OfSubmission> answer;
+    if (transaction.size() > Frame.MAX_WHOLE) {
+      answer = submitInChunks(run.api.large(), transaction);
+    } else if (waitsForCopies) {
+      answer = run.api.submitUrgently(transaction, "");
+      when(
+          run.api.copies(tracked.id(), world.random.nextInt(2, 4), COPY_WAIT),
+          copies -> ledger.copiesReported(run.node, tracked, copies));
+    } else {
+      answer = run.api.submit(transaction, "");
+    }
+    when(answer, it -> ledger.answered(run.node, tracked, it));
+  }
+
+  private static CompletableFuture<Report.OfSubmission> submitInChunks(
+      ChunkedBodies large, Transaction transaction) {
+    long stage = large.newStage();
+    List<Chunk> chunks = Chunk.allOf(transaction);
+    return CompletableFuture.allOf(
+            IntStream.range(0, chunks.size())
+                .mapToObj(place -> large.stage(stage, place, chunks.get(place)))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenCompose(_ -> large.submit(transaction.id(), transaction.size(), stage, ""))
+        .whenComplete((_, _) -> large.dropStage(stage));
+  }
+
+  /** Imports a run of small transactions that another node holds. */
+  void importInto(NodeRun run) {
+    Node source = world.pick(world.nodes);
+    List<NodeHistory.Entry> log = source.history.standing();
+    if (source == run.node || log.isEmpty()) {
+      return;
+    }
+    List<Tracked> file =
+        log.stream()
+            .skip(world.random.nextInt(log.size()))
+            .map(it -> it.tracked)
+            .distinct()
+            .filter(
+                it ->
+                    it.acceptedAt >= 0
+                        && it.transaction.size() <= Frame.MAX_WHOLE
+                        && source.holds(it.id()))
+            .limit(MAX_IMPORTED)
+            .toList();
+    if (file.isEmpty()) {
+      return;
+    }
+    boolean isOffered =
+        world.simulation.since(file.getFirst().acceptedAt).compareTo(world.scenario.ownAge()) < 0
+            && (world.scenario.faults().contains(Fault.LATE_RELAY)
+                || file.stream()
+                    .allMatch(
+                        it -> ledger.all.size() - it.number < world.scenario.remembered() / 4));
+    world.transcript.note(
+        "%s imports %d of %s from %s on, offered: %s",
+        run.node, file.size(), source, file.getFirst(), isOffered);
+    file.forEach(it -> run.node.history.given.add(it.id()));
+    // Those that are here already keep their place in the log, so the others may push them out.
+    List<Tracked> lacking = file.stream().filter(it -> !run.node.holds(it.id())).toList();
+    when(
+        run.api.store(file.stream().map(it -> it.transaction).toList(), source.id, isOffered),
+        report -> {
+          if (report.problem().isEmpty()) {
+            lacking.forEach(it -> ledger.imported(run.node, it));
+          }
+        });
+  }
+
+  /** Checks an answer when it comes. The future would swallow a failure of the check itself. */
+  private <T> void when(CompletableFuture<T> answer, Consumer<T> check) {
+    var _ =
+        answer.thenAccept(
+            value -> {
+              try {
+                check.accept(value);
+              } catch (RuntimeException defect) {
+                world.transcript.violated(
+                    Promise.NODES_WORK, "checking %s fails: %s", value, defect);
+              }
+            });
+  }
+}

@@ -1,0 +1,64 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.core.model.BootstrapNode;
+import dev.sorcha.peer.node.store.StoreException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** The nodes of one run, and the parts of the simulation that all of them share. */
+final class World {
+  final SplittableRandom random;
+  final Scenario scenario;
+  final Simulation simulation;
+  final Transcript transcript;
+  final Path root;
+  final List<Node> nodes = new ArrayList<>();
+  final Network network = new Network(this);
+  final Ledger ledger;
+
+  World(long seed, Path root, Optional<Set<Fault>> faults) {
+    this.random = new SplittableRandom(seed);
+    this.scenario = Scenario.draw(random, faults);
+    this.simulation = new Simulation(random.split());
+    this.transcript = new Transcript(simulation);
+    this.root = root;
+    this.ledger = new Ledger(simulation, transcript, scenario, nodes, network);
+  }
+
+  List<BootstrapNode> bootstrapOf(Node node) {
+    return nodes.stream()
+        .filter(it -> it != node)
+        .limit(2)
+        .map(it -> new BootstrapNode(it.address, Optional.of(it.id)))
+        .toList();
+  }
+
+  Node add(boolean isArchive) {
+    Node node = new Node(nodes.size(), isArchive, root, simulation.nanos());
+    nodes.add(node);
+    return node;
+  }
+
+  void start(Node node) {
+    try {
+      NodeRun run = new NodeRun(node, this);
+      node.run = run;
+      node.disturbedAt = simulation.nanos();
+      ledger.started(run);
+    } catch (StoreException | RuntimeException e) {
+      transcript.violated(Promise.NODES_WORK, "%s does not start: %s", node, e);
+    }
+  }
+
+  List<NodeRun> running() {
+    return nodes.stream().flatMap(it -> it.running().stream()).toList();
+  }
+
+  <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}
