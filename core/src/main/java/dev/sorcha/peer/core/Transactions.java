@@ -122,7 +122,7 @@ final class Transactions {
   void onSaveFailed(Change.OfBody change, String detail, Instant now, Effects out) {
     switch (change) {
       case Change.Accept(var transaction) -> outbox.onSaveFailed(transaction.id(), detail, out);
-      case Change.Keep(var transaction, var from, _) -> {
+      case Change.Keep(var transaction, var from, _, _) -> {
         gossip.onSaveFailed(transaction.id(), detail, out);
         backfill.onSaveFailed(transaction.id(), detail, now, out);
       }

@@ -56,7 +56,7 @@ final class RepairingTest {
     node.happens(new Input.BatchEnded());
 
     List<Effect> written = node.written();
-    assertThat(saved(written)).containsExactly(new Change.Keep(ONE, peer));
+    assertThat(saved(written)).containsExactly(Change.Keep.repair(ONE, peer));
     assertThat(node.framesTo(other, written)).isEmpty();
     assertThat(Samples.events(NodeEvent.Learned.class, written)).isEmpty();
   }

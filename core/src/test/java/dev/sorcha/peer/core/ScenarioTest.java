@@ -357,7 +357,7 @@ final class ScenarioTest {
             outbox.put(body.id(), new StoredState.OutboxRow(body.id(), body.size(), 1, now));
             step(new Input.Accepted(body.id(), bodies.size(), fresh));
           }
-          case Change.Keep(var body, var from, _) -> {
+          case Change.Keep(var body, var from, _, _) -> {
             bodies.put(body.id(), body);
             step(new Input.Kept(body.id()));
           }

@@ -29,8 +29,20 @@ public sealed interface Change {
    *
    * @param urgent whether a submitter waits for the acknowledgement: the store then flushes the
    *     group of this change at once, and many changes together
+   * @param isRepair whether it was fetched for a damaged record. If the store has forgotten the ID
+   *     since, it drops the body without a reply, so that it does not become a new delivery
    */
-  record Keep(Transaction transaction, PeerId from, boolean urgent) implements OfBody {
+  record Keep(Transaction transaction, PeerId from, boolean urgent, boolean isRepair)
+      implements OfBody {
+    /** A body that is no repair. */
+    public Keep(Transaction transaction, PeerId from, boolean urgent) {
+      this(transaction, from, urgent, false);
+    }
+
+    /** A body that replaces a damaged copy. */
+    public static Keep repair(Transaction transaction, PeerId from) {
+      return new Keep(transaction, from, false, true);
+    }
 
     /** A body that may wait for the next regular fsync. */
     public Keep(Transaction transaction, PeerId from) {

@@ -130,7 +130,7 @@ public final class Refills {
             .reader()
             .ifPresentOrElse(
                 reader -> out.tell(reader, new Report.Refilled(claimed, Optional.of(body))),
-                () -> out.save(new Change.Keep(body, from)));
+                () -> out.save(Change.Keep.repair(body, from)));
         wanted = true;
       } else {
         next(number, out);

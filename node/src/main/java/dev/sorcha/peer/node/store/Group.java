@@ -65,7 +65,7 @@ final class Group {
     for (Change.OfBody change : changes) {
       switch (change) {
         case Change.Accept(var body) -> addSmall(change, body, Optional.empty());
-        case Change.Keep(var body, var from, _) -> addSmall(change, body, Optional.of(from));
+        case Change.Keep(var body, var from, _, _) -> addSmall(change, body, Optional.of(from));
         case Change.Large.Accept(var id, var size, var stage) ->
             addLarge(change, id, size, stage, Optional.empty());
         case Change.Large.Keep(var id, var size, var from) ->
@@ -135,6 +135,9 @@ final class Group {
         here == null
             ? store.log.reads().known(id).map(LogReads.Known::sequence)
             : Optional.of(here.sequence());
+    if (sequence.isEmpty() && change instanceof Change.Keep keep && keep.isRepair()) {
+      return;
+    }
     RecordRepair.Copy copy =
         here == null && sequence.isPresent()
             ? store.repair.offer(record)

@@ -77,6 +77,9 @@ final class LifetimeTest {
     List<String> failures = new ArrayList<>();
     for (long seed = first; seed < first + count; seed++) {
       Transcript transcript = run(seed, chosenFaults());
+      if (seed % 25 == 0) {
+        System.out.println("The lifetime test has run seed " + seed + ".");
+      }
       if (!transcript.broken().isEmpty()) {
         failures.add("seed " + seed + " breaks " + transcript.broken().keySet());
         for (var broken : transcript.broken().entrySet()) {

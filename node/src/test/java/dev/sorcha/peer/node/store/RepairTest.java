@@ -107,6 +107,18 @@ final class RepairTest {
   }
 
   @Test
+  void aRepairOfAForgottenIdIsNoNewDelivery() throws Exception {
+    try (OpenStore open = OpenStore.in(folder)) {
+      Transaction fresh = OpenStore.transaction("fresh");
+
+      open.store.save(Change.Keep.repair(OpenStore.transaction("forgotten"), OpenStore.ALICE));
+      open.keep(fresh, OpenStore.ALICE);
+
+      assertThat(open.store.deliveriesAfter(0, 10)).map(Delivery::id).containsExactly(fresh.id());
+    }
+  }
+
+  @Test
   void scrubFindsDamageThatNobodyReadsAndAsksForTheBytes() throws Exception {
     fill(25);
     try (OpenStore open = OpenStore.in(folder, CONFIG)) {

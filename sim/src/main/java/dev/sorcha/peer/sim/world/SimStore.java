@@ -128,7 +128,7 @@ final class SimStore {
   }
 
   void save(Change change) {
-    if (change instanceof Change.Keep(var transaction, var from, _)
+    if (change instanceof Change.Keep(var transaction, var from, _, _)
         && !kept.add(transaction.id())) {
       throw trace.failure("node " + node.index() + " keeps twice: " + transaction);
     }
@@ -220,7 +220,7 @@ final class SimStore {
         }
         tell(new Input.Accepted(id, sequence, fresh, queued));
       }
-      case Change.Keep(var transaction, var from, var urgent) -> {
+      case Change.Keep(var transaction, var from, var urgent, _) -> {
         boolean already = !put(transaction);
         learned.add(new Learned(transaction.id(), agenda.nowNanos()));
         tell(new Input.Kept(transaction.id(), false, already));
