@@ -71,7 +71,8 @@ final class NothingSkippedTest {
       client.close();
 
       assertThat(first).succeedsWithin(WAIT);
-      assertThat(last.toCompletableFuture()).isCompleted();
+      // It would have been cancelled if close had not waited for the response.
+      assertThat(last).succeedsWithin(WAIT);
       assertThat(orders.acknowledge(201))
           .failsWithin(WAIT)
           .withThrowableThat()
