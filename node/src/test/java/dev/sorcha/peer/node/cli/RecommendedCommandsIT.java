@@ -106,6 +106,7 @@ final class RecommendedCommandsIT {
 
     CommandRun run =
         Set.of("explain", "completion", "hash", "version").contains(words[0])
+                || command.equals("config schema")
             ? CommandRun.of(words)
             : nodes.run("alder", words);
 

@@ -34,7 +34,7 @@ final class ApiTest {
 
     String here = EmbeddedNode.class.getPackageName();
     Set<String> expected = new TreeSet<>(Set.of(StartException.class.getName()));
-    Stream.of("Delivery", "EmbeddedNode", "EmbeddedNode$Builder", "Receipt")
+    Stream.of("Delivery", "EmbeddedNode", "EmbeddedNode$Builder", "Gap", "Receipt")
         .forEach(name -> expected.add(here + "." + name));
     assertThat(ours).isEqualTo(expected);
     assertThat(Arrays.stream(NodeException.class.getPermittedSubclasses()))
