@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * on the Internet. No peer of the test gives a port, so the node never dials such an address.
  */
 @Tag("promise")
+@Tag("system")
 final class BannedNetworkIT {
 
   private static final PeerId OTHER = new PeerId("e".repeat(64));

@@ -60,6 +60,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * whether both ends learn the reason. Each refusal has a control in which the rules are off.
  */
 @Tag("promise")
+@Tag("system")
 final class CertificateCasesIT {
 
   private static final Duration SOON = Duration.ofSeconds(10);

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * PlantedAttackTest} and {@code EclipseTest} do.
  */
 @Tag("promise")
+@Tag("system")
 final class HostileAddressesIT {
 
   private static final PeerId INVENTED = new PeerId("e".repeat(64));

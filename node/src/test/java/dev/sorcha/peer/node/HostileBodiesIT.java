@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The nodes push nothing, because a pushed body needs no request.
  */
 @Tag("promise")
+@Tag("system")
 final class HostileBodiesIT {
 
   private static final PushConfig NO_PUSHES =

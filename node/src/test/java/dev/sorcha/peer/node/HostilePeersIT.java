@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * arrives, and the events of a node name the peers with provable faults.
  */
 @Tag("promise")
+@Tag("system")
 final class HostilePeersIT {
 
   @TempDir static Path root;

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import sorcha.peer.transaction.OriginalTransactionDistribution.TransactionRespon
  * Tests that a peer with only the original services is a full member, and that its invalid messages
  * get clear errors.
  */
+@Tag("system")
 class LegacyPeerIT {
 
   @TempDir Path root;

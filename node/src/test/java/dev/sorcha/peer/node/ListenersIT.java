@@ -36,6 +36,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests listeners beyond loopback, with TLS. They are bound to all addresses and called on one. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class ListenersIT {
 
   @TempDir private Path root = Path.of("");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills two of five nodes at once. Their machine still refuses connections, so the others remove
  * them although they are more than 30 % of the network.
  */
+@Tag("system")
 final class MassKillIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Loopback has no net groups. {@code EclipseTest} shows an eclipse by addresses in many of them.
  */
 @Tag("promise")
+@Tag("system")
 final class SybilsIT {
 
   private static final int PLACES = 4;

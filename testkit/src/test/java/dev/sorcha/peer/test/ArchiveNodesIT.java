@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that archive nodes give late nodes the whole history, and no other node any of it. */
 @Tag("promise")
+@Tag("system")
 final class ArchiveNodesIT {
 
   /** Age up to which all nodes offer transactions: after it they are history. */

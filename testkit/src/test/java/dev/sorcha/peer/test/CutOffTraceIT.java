@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.trace.TraceConfig;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The output of {@code trace} at one of five nodes: every hop with its delay. During a partition,
  * it also names the missing nodes with the reason.
  */
+@Tag("system")
 final class CutOffTraceIT {
 
   /** Finds a silent link within 2 s in place of 20 s. */

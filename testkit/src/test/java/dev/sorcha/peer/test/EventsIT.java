@@ -3,10 +3,12 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the event logs of real nodes. */
+@Tag("system")
 final class EventsIT {
 
   @RegisterExtension final TestNetwork network = TestNetwork.of(2).withApi();

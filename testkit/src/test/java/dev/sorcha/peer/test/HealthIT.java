@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.assertj.core.api.AbstractStringAssert;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that findings of real nodes appear and disappear, equally in all commands and probes. */
+@Tag("system")
 final class HealthIT {
 
   private static void awaitHealth(TestNode node, Consumer<AbstractStringAssert<?>> says) {

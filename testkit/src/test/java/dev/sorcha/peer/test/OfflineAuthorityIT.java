@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Certificates that end or have ended while the authority's key or node is offline. */
 @Timeout(180)
 @Tag("promise")
+@Tag("system")
 final class OfflineAuthorityIT {
 
   /** Short enough that a failed renewal is repeated after seconds. */

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("promise")
+@Tag("system")
 final class PrivateNetworkIT {
 
   private static final int MEMBERS = 20;

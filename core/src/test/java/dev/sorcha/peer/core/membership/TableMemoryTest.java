@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Memory of a peer table of 1,000 rows at all its limits: less than 20 MB. */
+@Tag("system")
 final class TableMemoryTest {
 
   private static final int TABLES = 4;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Routers that forward a port, forget it, or refuse it. */
+@Tag("system")
 final class PortMappingIT {
 
   private static final byte[] SECRET = "a node's own".getBytes(StandardCharsets.US_ASCII);

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests nodes without any link that exchange transactions by files. */
 @Timeout(120)
 @Tag("promise")
+@Tag("system")
 final class ExchangeIT {
 
   @TempDir Path root;

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Latency, partitions, firewalls and killed nodes in a demo, on real sockets. */
+@Tag("system")
 final class WeatherIT {
 
   private static final int NODES = 6;

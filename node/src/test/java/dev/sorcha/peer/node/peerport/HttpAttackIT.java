@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * connection must end within a second of crossing a limit, a slow one at its deadline. Controls
  * repeat the attack on a port without that limit.
  */
+@Tag("system")
 final class HttpAttackIT {
 
   /** One second, and a margin for a busy machine. Without a limit it would take at least 27 s. */

@@ -17,10 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every dial and every call has an outcome within ten seconds, whatever the peer does. */
+@Tag("system")
 final class TimeBoundsIT {
 
   /** Ten seconds, and a margin for a busy machine. */

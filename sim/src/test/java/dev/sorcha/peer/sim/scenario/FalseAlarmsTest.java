@@ -10,10 +10,12 @@ import dev.sorcha.peer.sim.world.Sabotage;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** In a network without faults, no peer is reported as gone, and every node stays online. */
+@Tag("system")
 final class FalseAlarmsTest {
 
   private static final Duration LINKED = Duration.ofMinutes(1);

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sim.scenario;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FaultsTest {
@@ -37,6 +38,7 @@ class FaultsTest {
 
   /** When the partition ends, each side has long filled its links with its own peers. */
   @Test
+  @Tag("system")
   void longPartitionHeals() {
     Runs.complete(Scenario.calm(150, 7).withTransactions(10).withPartition(Duration.ofMinutes(5)));
   }

@@ -9,10 +9,12 @@ import dev.sorcha.peer.sim.world.Progress;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimulationFailure;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("system")
 class HostileTest {
 
   /** Grants no credit, because pushed bodies need no request. */

@@ -6,12 +6,14 @@ import dev.sorcha.peer.sim.world.Progress;
 import java.time.Duration;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two seeds of each membership scenario, with 200 nodes, or with 50 if every node checks every
  * other one often. {@link LongMembershipTest} has more.
  */
+@Tag("system")
 class MembershipTest {
 
   private static final int NODES = 200;

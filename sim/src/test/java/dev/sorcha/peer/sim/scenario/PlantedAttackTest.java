@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Proves that the checks of membership scenarios work: without a defence, the same attack breaks a
  * promise.
  */
+@Tag("system")
 class PlantedAttackTest {
 
   /** If every address is its own net group, many IDs are as good as many networks. */

@@ -7,9 +7,11 @@ import dev.sorcha.peer.sim.world.Progress;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimulationFailure;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Some honest nodes are linked only to nodes that withhold everything. */
+@Tag("system")
 final class WithheldTest {
 
   private static final Script WITHHELD = new Withheld(120, 6, 90, 3, Duration.ofMinutes(5));

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a small bench, and the real one. */
+@Tag("system")
 final class BenchIT {
 
   /** The target of 500 ms depends on the machine, and is left to the long test. */
