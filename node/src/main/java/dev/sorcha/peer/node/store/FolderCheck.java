@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store;
 
+import java.util.Map;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -182,7 +183,9 @@ public final class FolderCheck {
         "SELECT unhex(tx_hash) FROM transaction_queue UNION SELECT hash FROM dead_letters";
     try (Connection on = Database.connect(database, true)) {
       List<TxId> ids = Sql.list(on, pending, row -> TxId.ofDigest(row.getBytes(1)));
-      return Optional.of(new LogCheck.Kept(LogState.read(on).marks(), Set.copyOf(ids)));
+      boolean hasEnds = Sql.number(on, "SELECT count(*) FROM pragma_table_info('segments')") > 0;
+      Map<Long, Long> ends = hasEnds ? SegmentEnds.read(on) : Map.of();
+      return Optional.of(new LogCheck.Kept(LogState.read(on).marks(), Set.copyOf(ids), ends));
     } catch (SQLException | IllegalArgumentException damagedOrOld) {
       return Optional.empty();
     }

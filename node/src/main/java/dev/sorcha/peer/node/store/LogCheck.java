@@ -31,8 +31,9 @@ final class LogCheck {
    * Which bodies the log must still have.
    *
    * @param pending transactions of the outbox and dead letters, which outlive the marks
+   * @param ends what {@link SegmentEnds} has saved
    */
-  record Kept(Horizon.Marks marks, Set<TxId> pending) {}
+  record Kept(Horizon.Marks marks, Set<TxId> pending, Map<Long, Long> ends) {}
 
   private final Path folder;
   private final LargeFiles large;
@@ -78,7 +79,23 @@ final class LogCheck {
         examine(file.getValue(), places, file.getKey().equals(files.lastKey()));
       }
     }
+    ends()
+        .forEach(
+            (first, end) -> {
+              if (!files.containsKey(first)) {
+                reportUnidentified(folder.resolve(Segment.name(first)), "is missing", first, end);
+              }
+            });
     return transactions;
+  }
+
+  private Map<Long, Long> ends() {
+    return kept.map(Kept::ends).orElse(Map.of());
+  }
+
+  private void reportUnidentified(Path file, String problem, long first, long last) {
+    String remedy = "put the file back from a backup; otherwise subscribers are told of a gap";
+    problems.accept(new Problem(file, problem, remedy, 0, first, last));
   }
 
   private boolean isNeeded(SegmentEntry entry) {
@@ -109,10 +126,15 @@ final class LogCheck {
       } else if (!segment.isSealed() && (sealed.isPresent() || !isLast)) {
         problems.accept(new Problem(file, "has a damaged index", REWRITE));
       }
-      for (Horizon.Range lost : damage.takeUnidentified()) {
-        String remedy = "put the file back from a backup; otherwise subscribers are told of a gap";
+      List<Horizon.Range> unidentified = damage.takeUnidentified();
+      long last = Math.max(segment.last(), places.after());
+      long end = ends().getOrDefault(segment.first(), 0L);
+      if (unidentified.isEmpty() && last < end) {
+        unidentified = List.of(new Horizon.Range(last, end));
+      }
+      for (Horizon.Range lost : unidentified) {
         String problem = "has lost records whose IDs are unknown";
-        problems.accept(new Problem(file, problem, remedy, 0, lost.after() + 1, lost.through()));
+        reportUnidentified(file, problem, lost.after() + 1, lost.through());
       }
       if (!isIntact(toc)) {
         problems.accept(new Problem(toc.file(), "is damaged", REWRITE));

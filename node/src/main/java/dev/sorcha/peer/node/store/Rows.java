@@ -141,6 +141,7 @@ final class Rows {
     if (isUntidy
         || store.outbox.isAhead()
         || store.gaps.isAhead()
+        || store.log.ends().isAhead()
         || !saved.equals(store.horizon.marks())) {
       rows.plan(Duration.ZERO);
     }
@@ -176,6 +177,7 @@ final class Rows {
             store.cursors.verify(on);
             store.outbox.write(on);
             store.gaps.write(on);
+            store.log.ends().write(on, marks);
             state.write(on);
             for (Edit<?> edit : taken) {
               answers.add(edit.apply(on));
@@ -189,6 +191,7 @@ final class Rows {
     }
     store.outbox.written();
     store.gaps.written();
+    store.log.ends().written();
     // A flush without edits is rare: at a start, at a stop, or for a dead letter.
     store.cursors.written(isFlushed, flushes && taken.isEmpty());
     saved = marks;

@@ -146,6 +146,13 @@ record Schema(String content, int applicationId, int before, List<String> steps)
               BEGIN UPDATE seal SET checksum = NULL; END;
               CREATE TRIGGER retention_updated AFTER UPDATE ON retention
               BEGIN UPDATE seal SET checksum = NULL; END;
+              """,
+              """
+              -- The segments that the log should have, and a record near the end of each.
+              CREATE TABLE segments (
+                first_place INTEGER PRIMARY KEY,
+                last_delivery INTEGER NOT NULL
+              ) STRICT;
               """));
 
   /** Known peers. */

@@ -121,6 +121,7 @@ final class StoreParts implements AutoCloseable {
               TransactionLog.open(
                   logFolder, config.segmentBytes(disk.getTotalSpace()), horizon, machine.disk()));
       upgrade.join(log);
+      log.ends().load(database, log.reads(), saved);
       repair = new RecordRepair(log, horizon, stages, large);
       mark = opened(SequenceMark.open(dataDir));
       peers = opened(PeersFile.open(peersFile));

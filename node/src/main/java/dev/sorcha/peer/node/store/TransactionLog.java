@@ -28,6 +28,7 @@ final class TransactionLog implements AutoCloseable {
   private final Segment.Disk disk;
   private final LogReads reads;
   private final SetAside setAside;
+  private final SegmentEnds ends = new SegmentEnds();
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
 
   /** The last segment while records can be appended to it. */
@@ -120,6 +121,10 @@ final class TransactionLog implements AutoCloseable {
     return reads;
   }
 
+  SegmentEnds ends() {
+    return ends;
+  }
+
   SetAside setAside() {
     return setAside;
   }
@@ -164,7 +169,10 @@ final class TransactionLog implements AutoCloseable {
     if (!records.isEmpty()) {
       Segment segment = room(records.getFirst().place(), records.getLast().place());
       segment.append(records, flushes, buffer);
-      flushed = flushes ? segment.bytes() : flushed;
+      ends.onAppend(segment, records);
+      if (flushes) {
+        onFlush(segment);
+      }
       last = records.getLast().place();
     } else if (flushes) {
       flush();
@@ -175,8 +183,13 @@ final class TransactionLog implements AutoCloseable {
   void flush() throws IOException {
     if (open != null && isUnflushed()) {
       open.force();
-      flushed = open.bytes();
+      onFlush(open);
     }
+  }
+
+  private void onFlush(Segment segment) {
+    flushed = segment.bytes();
+    ends.onFlush();
   }
 
   private Segment room(long from, long through) throws IOException {
@@ -202,6 +215,7 @@ final class TransactionLog implements AutoCloseable {
     Segment segment = open;
     if (segment != null) {
       segment.force();
+      ends.onFlush();
       segment.seal();
       open = null;
       // A start trusts the index of every segment but the last.

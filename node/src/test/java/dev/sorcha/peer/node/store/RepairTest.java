@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.store;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.sorcha.peer.node.store.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.OpenStore.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -230,6 +232,63 @@ final class RepairTest {
     Files.write(segment(11), Arrays.copyOf(Files.readAllBytes(segment(11)), 4 * RECORD + 9));
     try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
       assertThat(gaps(open)).containsExactly(new Gap(14, 20, Gap.Cause.LOST));
+    }
+  }
+
+  private List<String> problems() throws StoreException {
+    return FolderCheck.examine(folder, folder.resolve(SqliteStore.QUEUE_FILE), (_, _) -> {})
+        .problems()
+        .stream()
+        .map(it -> it.file().getFileName() + " " + it.firstSequence() + "-" + it.lastSequence())
+        .toList();
+  }
+
+  private void acceptThrough(int count) throws Exception {
+    try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
+      for (int i = 1; i <= count; i++) {
+        open.accept(body(i));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 10", "11, 20", "21, 25"})
+  void segmentLostTogetherWithItsTableIsAGap(long first, long last) throws Exception {
+    acceptThrough(25);
+    Files.delete(segment(first));
+    SegmentToc.of(segment(first)).delete();
+
+    assertThat(problems()).containsExactly(Segment.name(first) + " " + first + "-" + last);
+    for (int start = 0; start < 2; start++) {
+      try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
+        assertThat(gaps(open)).containsExactly(new Gap(first - 1, last, Gap.Cause.LOST));
+      }
+    }
+  }
+
+  @Test
+  void newestSegmentCutWithoutATableIsAGap() throws Exception {
+    acceptThrough(25);
+    deleteTables();
+    Files.write(segment(21), Arrays.copyOf(Files.readAllBytes(segment(21)), 2 * RECORD));
+
+    assertThat(problems()).containsExactly(Segment.name(21) + " 23-25");
+    try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
+      assertThat(gaps(open)).containsExactly(new Gap(22, 25, Gap.Cause.LOST));
+      assertThat(open.accept(body(26))).isEqualTo(26);
+    }
+  }
+
+  @Test
+  void segmentsThatPruningDeletedAreNoGap() throws Exception {
+    fill(25);
+    try (OpenStore _ = OpenStore.in(folder, NO_SCRUB.withHeldIds(4).withMaxRows(4))) {
+      soon(() -> Files.notExists(segment(1)) && Files.notExists(segment(11)));
+    }
+
+    assertThat(problems()).isEmpty();
+    try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
+      assertThat(gaps(open)).isEmpty();
     }
   }
 
