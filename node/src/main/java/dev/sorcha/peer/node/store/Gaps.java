@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  */
 final class Gaps {
 
-  /** The maximum number of ranges. Beyond it, the two oldest are merged. */
+  /** The maximum number of ranges. Beyond it, the oldest are merged. */
   static final int MAX_RANGES = 256;
 
   /**
@@ -117,10 +117,11 @@ final class Gaps {
   private void replace(List<Range> next) {
     next.sort(Comparator.comparingLong(range -> range.gap().after()));
     while (next.size() > MAX_RANGES) {
-      Range oldest = next.removeFirst();
       // A reader before a pruned gap is refused anyway.
-      if (oldest.gap().through() >= arrivals.first() - 1) {
-        next.set(0, next.getFirst().with(oldest.gap().span(next.getFirst().gap())));
+      if (next.getFirst().gap().through() < arrivals.first() - 1) {
+        next.removeFirst();
+      } else {
+        mergeOldest(next);
       }
     }
     ranges = List.copyOf(next);
@@ -128,6 +129,17 @@ final class Gaps {
     next.stream()
         .filter(range -> range.gap().cause().isCertain())
         .forEach(range -> arrivals.advanceTo(range.gap().through()));
+  }
+
+  /** Merges damage only with damage, because its repair removes the merged range. */
+  private static void mergeOldest(List<Range> all) {
+    List<Range> damaged = all.stream().filter(it -> it.gap().cause() == Gap.Cause.DAMAGED).toList();
+    List<Range> alike =
+        damaged.size() > 1 ? damaged : all.stream().filter(it -> !damaged.contains(it)).toList();
+    Range oldest = alike.get(0);
+    Range second = alike.get(1);
+    all.set(all.indexOf(oldest), second.with(oldest.gap().span(second.gap())));
+    all.remove(second);
   }
 
   /** Returns the gaps as they are now. */

@@ -108,6 +108,20 @@ final class GapsTest {
   }
 
   @Test
+  void repairOfManyRangesLeavesTheOtherGapsBetweenThem() {
+    gaps.add(12, 15, LOST);
+    gaps.add(25, 25, ABSENT);
+    for (int i = 0; i < 2 * Gaps.MAX_RANGES; i++) {
+      gaps.add(10L * i, 10L * i + 1, DAMAGED);
+    }
+    gaps.remove(0, Long.MAX_VALUE);
+
+    assertThat(gaps.known().all())
+        .extracting(KnownGaps.Entry::gap)
+        .containsExactly(new Gap(12, 15, LOST), new Gap(25, 25, ABSENT));
+  }
+
+  @Test
   void laterRestoreOfOneBackupBeginsBeyondWhatTheEarlierOneCanHaveAssigned() {
     Instant now = Instant.parse("2030-01-01T00:00:00Z");
     long first = RestoredHistory.after(100, now, new Random(1));
