@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.store;
 
-import java.util.Map;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +9,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -116,7 +116,7 @@ public final class FolderCheck {
     List<BackupManifest.Entry> entries = manifest.map(BackupManifest::files).orElse(List.of());
     LogCheck log = new LogCheck(queueFile, this::add, this::onRead);
     totalBytes = log.bytes() + entries.stream().mapToLong(BackupManifest.Entry::bytes).sum();
-    long transactions = log.examine(examineDatabase());
+    long transactions = log.examine(examineDatabase(log));
     for (BackupManifest.Entry entry : entries) {
       examine(entry);
     }
@@ -154,7 +154,7 @@ public final class FolderCheck {
    *
    * @return what is pruned and what the outbox keeps; empty if the database does not tell
    */
-  private Optional<LogCheck.Kept> examineDatabase() throws IOException, StoreException {
+  private Optional<LogCheck.Kept> examineDatabase(LogCheck log) throws IOException, StoreException {
     Path scratch = Files.createTempDirectory("sorcha-peer-check");
     Path copy = scratch.resolve(SqliteStore.QUEUE_FILE);
     try {
@@ -169,12 +169,24 @@ public final class FolderCheck {
         String words = found.problem().replace(copy.toString(), queueFile.toString());
         add(new Problem(file, words, found.remedy()));
       }
+      if (Upgrade.isOldFile(copy)) {
+        examineOld(copy, log);
+      }
       return Files.exists(copy) ? kept(copy) : Optional.empty();
     } finally {
       for (Path file : DiskFiles.list(scratch, ".*")) {
         Files.delete(file);
       }
       Files.delete(scratch);
+    }
+  }
+
+  private void examineOld(Path copy, LogCheck log) {
+    try {
+      log.examineOld(copy, queueFile);
+    } catch (IOException | SQLException e) {
+      String remedy = "put it back from a backup, or start the node: it migrates what it can read";
+      add(new Problem(queueFile, "has unreadable transactions: " + e.getMessage(), remedy));
     }
   }
 

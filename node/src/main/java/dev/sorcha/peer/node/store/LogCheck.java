@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -87,6 +88,33 @@ final class LogCheck {
               }
             });
     return transactions;
+  }
+
+  /**
+   * Examines a database of the version that kept all transactions in rows.
+   *
+   * @param file the name of the database in reports
+   */
+  void examineOld(Path copy, Path file) throws IOException, SQLException {
+    kept = Optional.of(new Kept(Horizon.Marks.NONE, Set.of(), Map.of()));
+    LongSummaryStatistics damaged = new LongSummaryStatistics();
+    try (OldPart rows = new OldPart(copy, new Damage())) {
+      for (LogCursor at = new LogCursor(rows, 0); at.next(); ) {
+        if (isNeeded(at.entry())) {
+          transactions++;
+          Optional<LogRecord> record = at.read();
+          if (at.entry().is(LogRecord.LARGE)) {
+            // A backup of that version has the chunks in rows, and no record names a file.
+            record.ifPresent(this::examineFile);
+          } else if (record.isEmpty()) {
+            damaged.accept(at.entry().place());
+          }
+        }
+      }
+    }
+    if (damaged.getCount() > 0) {
+      report(file, "has damaged transactions", damaged);
+    }
   }
 
   private Map<Long, Long> ends() {

@@ -26,9 +26,12 @@ final class OldPart implements LogPart {
           + " ON l.sequence = t.sequence WHERE ";
 
   private final Connection connection;
+  private final Damage damage;
   private final long last;
 
-  OldPart(Path file) throws SQLException {
+  /** Opens a database, and reports the rows of its damaged pages to {@code damage}. */
+  OldPart(Path file, Damage damage) throws SQLException {
+    this.damage = damage;
     this.connection = Database.connect(file, true);
     try {
       this.last = Sql.number(connection, "SELECT max(sequence) FROM transactions");
@@ -83,7 +86,9 @@ final class OldPart implements LogPart {
     String next = "t.sequence > ? AND t.sequence <= ? ORDER BY t.sequence LIMIT " + BLOCK;
     for (long from = place; from < last; from++) {
       try {
-        return entries(next, from, last);
+        List<SegmentEntry> found = entries(next, from, last);
+        reportLost(place, from);
+        return found;
       } catch (SQLException damaged) {
         if (!Database.isDamage(damaged) || from - place > Salvage.MOST_PROBES) {
           throw new IOException(damaged);
@@ -91,7 +96,14 @@ final class OldPart implements LogPart {
         // The next row is on a damaged page; one behind it may be intact.
       }
     }
+    reportLost(place, last);
     return List.of();
+  }
+
+  private void reportLost(long after, long through) {
+    if (through > after) {
+      damage.addUnidentified(after, through);
+    }
   }
 
   @Override

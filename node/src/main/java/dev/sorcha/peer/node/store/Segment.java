@@ -298,6 +298,14 @@ final class Segment implements LogPart {
     }
   }
 
+  /** Appends a record whose content is lost. It fails its checksum until it is repaired. */
+  void appendDamaged(LogRecord head, ByteBuffer buffer) throws IOException {
+    long contentAt = end + LogRecord.HEAD;
+    byte[] zeros = new byte[LogRecord.contentBytes(head.sizeBytes(), head.flags())];
+    append(List.of(head.with(zeros)), false, buffer);
+    DiskFiles.write(channel, ByteBuffer.wrap(new byte[] {1}), contentAt);
+  }
+
   /** Writes a damaged record again. It survives a power cut after {@link #force}. */
   void overwrite(SegmentEntry entry, LogRecord record) throws IOException {
     if (!SegmentEntry.of(record, entry.offset()).equals(entry)

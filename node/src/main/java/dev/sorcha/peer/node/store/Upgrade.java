@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -64,8 +65,8 @@ final class Upgrade {
           "UPDATE retention SET queued_through = (SELECT coalesce(max(sequence), 0)"
               + " FROM old.transactions)");
 
-  /** A copied segment, and the place after it. */
-  private record Copied(Segment segment, long next) {}
+  /** A copied segment, the place after it, and the places whose bodies were damaged. */
+  private record Copied(Segment segment, long next, List<Long> damaged) {}
 
   private final Path old;
   private final Path tail;
@@ -128,7 +129,8 @@ final class Upgrade {
     }
   }
 
-  private static boolean isOldFile(Path queueFile) {
+  /** Whether a file is the database of an older version; false if it cannot be read. */
+  static boolean isOldFile(Path queueFile) {
     try (Connection queue = Database.connect(queueFile, true)) {
       return Sql.number(queue, "PRAGMA application_id") == Schema.QUEUE.applicationId()
           && isOld(queue);
@@ -190,7 +192,7 @@ final class Upgrade {
     damage = transactions.reads().damage();
     if (Files.exists(old)) {
       try {
-        part = Optional.of(new OldPart(old));
+        part = Optional.of(new OldPart(old, damage));
       } catch (SQLException e) {
         throw StoreException.unreadable(old, e);
       }
@@ -246,26 +248,33 @@ final class Upgrade {
       throw new IOException("only " + (free >> 20) + " MB are free on the disk");
     }
     long[] next = {first};
+    List<Long> damaged = new ArrayList<>();
     Segment segment =
         Segment.write(
             folder.resolve(Segment.name(first)),
             first,
             damage,
-            draft -> next[0] = copy(from, first, horizon, draft));
-    return new Copied(segment, next[0]);
+            draft -> next[0] = copy(from, first, horizon, draft, damaged));
+    return new Copied(segment, next[0], damaged);
   }
 
   /** Fills a segment; returns the place after it. */
-  private long copy(OldPart from, long first, Horizon horizon, Segment draft) throws IOException {
+  private long copy(OldPart from, long first, Horizon horizon, Segment draft, List<Long> damaged)
+      throws IOException {
     ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 18);
     for (LogCursor at = new LogCursor(from, first - 1); at.next(); ) {
       if (isStopped || draft.bytes() >= SEGMENT_BYTES) {
         return at.entry().place();
       }
-      // Without its body a damaged transaction is known, and can come again.
-      Optional<LogRecord> whole = horizon.hasBody(at.entry()) ? at.read() : Optional.empty();
-      Optional<LogRecord> record = whole.isPresent() ? whole : at.head().map(LogRecord::gone);
-      draft.append(record.stream().toList(), false, buffer);
+      boolean hasBody = horizon.hasBody(at.entry());
+      Optional<LogRecord> record = hasBody ? at.read() : at.head().map(LogRecord::gone);
+      if (record.isPresent()) {
+        draft.append(List.of(record.get()), false, buffer);
+      } else if (hasBody) {
+        draft.appendDamaged(
+            at.head().orElse(SegmentToc.Item.guessedFrom(at.entry()).head()), buffer);
+        damaged.add(at.entry().place());
+      }
     }
     return from.last() + 1;
   }
@@ -285,6 +294,7 @@ final class Upgrade {
             parts.put(next.next(), rest);
           }
         });
+    next.damaged().forEach(damage::suspect);
     if (isOver) {
       finish();
     }

@@ -1,7 +1,5 @@
 package dev.sorcha.peer.node.store;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static dev.sorcha.peer.node.store.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.OpenStore.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +24,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the store notices damage and repairs it, without a core or peers. */
 final class RepairTest {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.ReleasedData;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.KnownGaps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -121,7 +123,7 @@ final class UpgradeTest {
   private void stopAfter(int copied) throws Exception {
     Upgrade.of(queue);
     Path log = Files.createDirectory(TransactionLog.folderOf(queue));
-    try (OldPart from = new OldPart(old)) {
+    try (OldPart from = new OldPart(old, new Damage())) {
       Segment.Source first =
           draft -> {
             for (SegmentEntry entry : from.after(0).subList(0, copied)) {
@@ -178,5 +180,82 @@ final class UpgradeTest {
       assertThat(Files.size(TransactionLog.folderOf(queue).resolve(Segment.name(1))))
           .isBetween(64L << 20, 65L << 20);
     }
+  }
+
+  /** Changes one byte of a body in the old database, and returns its transaction. */
+  private Transaction damageBody(long sequence) throws Exception {
+    try (Connection shell = OpenStore.shell(queue)) {
+      String select = "SELECT body FROM bodies WHERE sequence = ?";
+      byte[] body = Sql.first(shell, select, row -> row.getBytes(1), sequence).orElseThrow();
+      Transaction intact = Transaction.of(body.clone());
+      body[0] ^= 1;
+      Sql.update(shell, "UPDATE bodies SET body = ? WHERE sequence = ?", body, sequence);
+      return intact;
+    }
+  }
+
+  private static List<Gap> gaps(OpenStore open) {
+    return open.store.gaps().all().stream().map(KnownGaps.Entry::gap).toList();
+  }
+
+  @Test
+  void damagedBodyIsAGapUntilItIsRepairedUnderItsSequence() throws Exception {
+    Transaction lost = damageBody(7);
+
+    try (OpenStore open = OpenStore.in(folder)) {
+      Awaitility.await()
+          .atMost(OpenStore.SOON)
+          .until(() -> gaps(open).contains(new Gap(6, 7, Gap.Cause.DAMAGED)));
+      open.keep(lost, OpenStore.ALICE);
+
+      assertThat(gaps(open)).isEmpty();
+      assertDeliveries(open);
+    }
+  }
+
+  @Test
+  void rowsOfADamagedPageAreAGap() throws Exception {
+    long page;
+    try (Connection shell = OpenStore.shell(queue)) {
+      // More rows than one page holds, and a page from the middle of them.
+      Sql.execute(
+          shell,
+          "WITH RECURSIVE n(i) AS (SELECT 101 UNION ALL SELECT i + 1 FROM n WHERE i < 400) INSERT"
+              + " INTO transactions (sequence, hash, size, received_at, from_peer, body_gone)"
+              + " SELECT i, unhex(printf('%064x', i)), 1, 0, zeroblob(32), 1 FROM n");
+      page =
+          Sql.number(
+              shell,
+              "SELECT pageno FROM dbstat WHERE name = 'transactions' AND pagetype = 'leaf'"
+                  + " ORDER BY path LIMIT 1 OFFSET 2");
+    }
+    byte[] bytes = Files.readAllBytes(queue);
+    bytes[(int) (page - 1) * 4_096] = 0;
+    Files.write(queue, bytes);
+
+    try (OpenStore open = OpenStore.in(folder)) {
+      Awaitility.await()
+          .atMost(OpenStore.SOON)
+          .until(() -> Files.notExists(old) && !gaps(open).isEmpty());
+
+      assertThat(gaps(open)).singleElement().matches(gap -> gap.cause() == Gap.Cause.LOST);
+      Gap gap = gaps(open).getFirst();
+      assertThat(open.store.isKnown(new TxId(0, 0, 0, gap.after()))).isTrue();
+      assertThat(open.store.isKnown(new TxId(0, 0, 0, gap.after() + 1))).isFalse();
+      assertThat(open.store.isKnown(new TxId(0, 0, 0, gap.through() + 1))).isTrue();
+    }
+  }
+
+  @Test
+  void checkReadsTheTransactionsOfAnOldDatabase() throws Exception {
+    FolderCheck.Result intact = FolderCheck.examine(folder, queue, (_, _) -> {});
+    assertThat(intact.transactions()).isEqualTo(ReleasedData.deliveries().size());
+    assertThat(intact.problems()).isEmpty();
+
+    damageBody(7);
+
+    assertThat(FolderCheck.examine(folder, queue, (_, _) -> {}).problems())
+        .extracting(FolderCheck.Problem::firstSequence)
+        .containsExactly(7L);
   }
 }
