@@ -64,8 +64,13 @@ final class Continuation {
           case MISSING, DAMAGED -> known > accounted || isAllLost;
           case RESTORED -> false;
         };
-    if (!database.hasMarks()) {
-      recoverPruned();
+    // A running node may prune and compact after a backup has copied its database.
+    if (!database.hasMarks() || state == SequenceMark.State.RESTORED) {
+      recoverPruned(!database.hasMarks());
+    }
+    if (isFork) {
+      // The next start would no longer see that the mark was missing.
+      mark.beginHistory(before);
     }
     long lastDelivery = log.reads().lastDelivery();
     if (isFork || (state == SequenceMark.State.RESTORED && lastDelivery < mark.last())) {
@@ -88,14 +93,18 @@ final class Continuation {
     return RestoredHistory.after(known, now, new SecureRandom());
   }
 
-  /** Finds out from the log how far it was pruned, for a database that has lost its marks. */
-  private void recoverPruned() throws IOException {
+  /**
+   * Finds out from the log how far it was pruned, for a database whose marks are lost or older.
+   *
+   * @param isStartUnknown whether everything before the first record counts as pruned
+   */
+  private void recoverPruned(boolean isStartUnknown) throws IOException {
     LogCursor at = log.reads().after(0);
     for (boolean isFirst = true; at.next(); isFirst = false) {
       SegmentEntry entry = at.entry();
       if (entry.is(LogRecord.GONE)) {
         arrivals.prunedThrough(entry.place());
-      } else if (isFirst) {
+      } else if (isFirst && isStartUnknown) {
         arrivals.prunedThrough(entry.place() - 1);
       }
     }

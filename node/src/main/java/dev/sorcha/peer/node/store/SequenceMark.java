@@ -159,6 +159,11 @@ final class SequenceMark implements AutoCloseable {
     }
   }
 
+  /** Writes at once that a new history begins after this sequence. */
+  void beginHistory(long after) {
+    write(new Content(after, State.RESTORED));
+  }
+
   /** Sets the mark to the last assigned sequence when the node stops. */
   void settle(long given) {
     Content stopped = new Content(given, State.STOPPED);

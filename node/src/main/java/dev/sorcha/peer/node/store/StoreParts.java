@@ -123,8 +123,8 @@ final class StoreParts implements AutoCloseable {
       upgrade.join(log);
       log.ends().load(database, log.reads(), saved);
       repair = new RecordRepair(log, horizon, stages, large);
-      mark = opened(SequenceMark.open(dataDir));
       peers = opened(PeersFile.open(peersFile));
+      mark = opened(SequenceMark.open(dataDir));
       lostThrough =
           new Continuation(log, mark, gaps, arrivals)
               .skipGiven(found, saved.given(), isWithoutDatabase, wallClock.instant());

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.store;
 
+import org.awaitility.Awaitility;
+import java.time.Duration;
 import static dev.sorcha.peer.node.store.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -436,5 +438,44 @@ final class BackupTest {
         .isThrownBy(this::backUp)
         .withMessageContaining("100001 files (expected: at most 100000)");
     assertThat(backup).doesNotExist();
+  }
+
+  @Test
+  void bodiesPrunedDuringABackupCountAsPrunedAfterTheRestore() throws Exception {
+    StoreConfig small = StoreConfig.DEFAULT.withMaxSegmentBytes(1);
+    try (OpenStore open = OpenStore.in(data, small)) {
+      open.keep(transaction("old ".repeat(500)), ALICE);
+      open.keep(transaction("new"), ALICE);
+    }
+    // The backup gets the database from before the pruning, and the log from after it.
+    Path queue = data.resolve(SqliteStore.QUEUE_FILE);
+    byte[] database = Files.readAllBytes(queue);
+    Path segment = TransactionLog.folderOf(queue).resolve(Segment.name(3));
+    Keep one = new Keep(Duration.ofHours(1), Long.MAX_VALUE, 1);
+    try (OpenStore _ = OpenStore.in(data, small.withPeers(one))) {
+      Awaitility.await().atMost(OpenStore.SOON).until(() -> Files.size(segment) < 2_000);
+      Awaitility.await().atMost(OpenStore.SOON).until(() -> SegmentToc.of(segment).count() == 1);
+    }
+    Files.write(queue, database);
+    backUp();
+    restore();
+
+    try (OpenStore open = OpenStore.in(restored)) {
+      assertThat(open.store.firstSequence()).isEqualTo(4);
+    }
+  }
+
+  @Test
+  void copyWithoutItsMarkBeginsANewHistoryEvenIfItsFirstStartBreaksOff() throws Exception {
+    Path queue = data.resolve(SqliteStore.QUEUE_FILE);
+    Files.delete(data.resolve(SequenceMark.FILE));
+    var machine =
+        new StoreParts.Machine(OpenStore.database(queue), Segment.Disk.REAL, System::nanoTime);
+    new StoreParts(data, queue, StoreConfig.DEFAULT, _ -> {}, machine).close();
+
+    try (OpenStore open = OpenStore.in(data)) {
+      assertThat(open.accept(transaction("next"))).isGreaterThan(RestoredHistory.MIN_JUMP);
+      assertThat(open.store.gaps().all()).hasSize(1);
+    }
   }
 }
