@@ -67,6 +67,7 @@ final class CursorGuard {
 
   private final Path file;
   private final LongSupplier nanos;
+  private final boolean wasCopyDamaged;
   private Optional<CursorTables> copy;
   private long copiedNanos;
   private boolean isCopyFailing;
@@ -82,7 +83,8 @@ final class CursorGuard {
     this.nanos = nanos;
     this.copy = CursorTables.readFrom(file);
     this.copiedNanos = nanos.getAsLong();
-    if (copy.isEmpty() && Files.exists(file)) {
+    this.wasCopyDamaged = copy.isEmpty() && Files.exists(file);
+    if (wasCopyDamaged) {
       log.warn("{} is damaged; the node writes it again from the database: check the disk", file);
     }
   }
@@ -152,6 +154,11 @@ final class CursorGuard {
   private void report(String state, String outcome) {
     problem = "the database " + state + "; " + outcome;
     log.error("CURSORS_RECOVERED: {}. Check the disk", problem);
+  }
+
+  /** Whether the start found the copy unusable. */
+  boolean wasCopyDamaged() {
+    return wasCopyDamaged;
   }
 
   /** Describes what was wrong with the rows since the start; empty if nothing was. */

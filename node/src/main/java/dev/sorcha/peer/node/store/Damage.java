@@ -112,7 +112,7 @@ final class Damage {
     return found.get();
   }
 
-  /** Counts a segment, index or table that had to be written again from what was left. */
+  /** Counts a file or an index that had to be written again from what was left. */
   void onFileRebuilt() {
     rebuiltFiles.incrementAndGet();
   }

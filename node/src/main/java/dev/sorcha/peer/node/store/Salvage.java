@@ -43,8 +43,7 @@ final class Salvage {
    */
   static Connection open(Path file, QueueFile.Source source) throws StoreException {
     try {
-      String corrupt = Pattern.quote(file.getFileName() + ".corrupt-") + "[0-9]+";
-      List<Path> earlier = DiskFiles.list(DiskFiles.folderOf(file), corrupt);
+      List<Path> earlier = kept(file);
       if (Files.notExists(file) && !earlier.isEmpty()) {
         salvage(earlier.getLast(), file);
       }
@@ -88,6 +87,12 @@ final class Salvage {
       DiskFiles.close(opened);
       throw StoreException.unreadable(file, e);
     }
+  }
+
+  /** The damaged versions of a file that were kept, oldest first. */
+  static List<Path> kept(Path file) throws IOException {
+    String corrupt = Pattern.quote(file.getFileName() + ".corrupt-") + "[0-9]+";
+    return DiskFiles.list(DiskFiles.folderOf(file), corrupt);
   }
 
   /** The name under which a damaged file is kept. */

@@ -105,6 +105,7 @@ final class StoreParts implements AutoCloseable {
       upgrade = Upgrade.of(queueFile);
       boolean hadLife = Files.exists(peersFile) || Files.exists(dataDir.resolve(SequenceMark.FILE));
       boolean isWithoutDatabase = hadLife && Files.notExists(queueFile);
+      int keptBefore = Salvage.kept(queueFile).size();
       Connection database = opened(Salvage.open(queueFile, machine.source()));
       cursors = new CursorGuard(dataDir, nanos);
       CursorGuard.Found found = cursors.recover(database);
@@ -125,6 +126,15 @@ final class StoreParts implements AutoCloseable {
       repair = new RecordRepair(log, horizon, stages, large);
       peers = opened(PeersFile.open(peersFile));
       mark = opened(SequenceMark.open(dataDir));
+      if (Salvage.kept(queueFile).size() > keptBefore) {
+        log.reads().damage().onFileRebuilt();
+      }
+      if (cursors.wasCopyDamaged()) {
+        log.reads().damage().onFileRebuilt();
+      }
+      if (mark.state() == SequenceMark.State.DAMAGED) {
+        log.reads().damage().onFileRebuilt();
+      }
       lostThrough =
           new Continuation(log, mark, gaps, arrivals)
               .skipGiven(found, saved.given(), isWithoutDatabase, wallClock.instant());

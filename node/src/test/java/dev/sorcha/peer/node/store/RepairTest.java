@@ -372,4 +372,15 @@ final class RepairTest {
       assertThat(open.store.newStage()).isEqualTo(2);
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({"tx_queue.db, 4096", "sequence.mark, 3", "cursors.mark, 30"})
+  void damagedDatabaseOrMarkCountsAsARepairedFile(String name, int offset) throws Exception {
+    fill(3);
+    flip(folder.resolve(name), offset);
+
+    try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
+      assertThat(open.store.rebuiltFiles()).isEqualTo(1);
+    }
+  }
 }
