@@ -1,7 +1,5 @@
 package dev.sorcha.peer.node.store;
 
-import org.awaitility.Awaitility;
-import java.time.Duration;
 import static dev.sorcha.peer.node.store.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
