@@ -83,6 +83,10 @@ export class Subscriber {
       if (!(failure instanceof PeerError) || failure.isTemporary) {
         throw failure;
       }
+      if (failure.gap?.cause === "damaged") {
+        // The node found the damage after it sent the event. A new stream reports the gap.
+        throw PeerError.silence("the next transaction is damaged", failure);
+      }
     }
     // In a gap after a suspension, the log may lack some of the rows.
     const other = page.findIndex((each, place) => each.sequence !== rows[place]?.sequence);

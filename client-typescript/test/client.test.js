@@ -234,3 +234,25 @@ test("a subscriber gets the gap of an event", async (t) => {
   assert.deepEqual((await deliveries.next()).value.gap, gap);
   await deliveries.return();
 });
+
+test("damage that is found after its event reaches a subscriber as a gap, not as missing bytes", async (t) => {
+  const gap = { after: 1, through: 2, cause: "damaged" };
+  let streams = 0;
+  const node = await fakeNode(t, (request, response) => {
+    if (request.includes("/stream")) {
+      const event = streams++ === 0 ? { sequence: 2 } : { sequence: 3, gap };
+      response.writeHead(200).write(`event: transaction\ndata: ${JSON.stringify(event)}\n\n`);
+    } else if (request.includes("after=1&")) {
+      say(response, 410, { status: 410, code: "CURSOR_TOO_OLD", gap });
+    } else if (request.includes("after=2&")) {
+      say(response, 200, row(3, "a"));
+    } else {
+      say(response, 404, { status: 404, code: "NOT_FOUND" });
+    }
+  });
+  const deliveries = new PeerClient(node).subscriber("orders").deliveries();
+
+  const { value } = await deliveries.next();
+  assert.deepEqual([value.sequence, value.gap], [3, gap]);
+  await deliveries.return();
+});

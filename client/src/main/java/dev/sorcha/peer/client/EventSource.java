@@ -111,8 +111,14 @@ final class EventSource implements Source {
   private List<Delivery> page(long most) {
     List<Delivery> found;
     try {
-      found = api.page(PageSource.path(rows.getFirst().sequence() - 1, most, 0)).join();
+      String path = PageSource.path(rows.getFirst().sequence() - 1, most, 0);
+      found = api.retried(() -> api.page(path)).join();
     } catch (CompletionException refused) {
+      PeerException refusal = Api.refusal(refused);
+      if (refusal.gap().filter(gap -> gap.cause().equals("damaged")).isPresent()) {
+        // The node found the damage after it sent the event. A new stream reports the gap.
+        throw Refusal.silence(String.valueOf(refusal.getMessage()), refusal);
+      }
       return List.of();
     }
     List<Delivery> next = new ArrayList<>();

@@ -91,6 +91,33 @@ final class GapTest {
   }
 
   @Test
+  void damageFoundAfterItsEventIsAGapAndNotADeliveryWithoutBytes() throws Exception {
+    AtomicBoolean found = new AtomicBoolean();
+    FakeNode.Answer answer =
+        (exchange, request) -> {
+          if (request.contains("/batch?after=1&")) {
+            found.set(true);
+            FakeNode.say(exchange, 410, problem(410, "CURSOR_TOO_OLD"));
+          } else if (request.contains("/batch")) {
+            page(exchange, 5);
+          } else if (request.contains("/stream")) {
+            String events = found.get() ? event(5, ",\"gap\":" + JSON) : event(2, "");
+            String removed = "event: removed\ndata: " + problem(404, "NO_SUCH_SUBSCRIBER");
+            FakeNode.say(exchange, 200, events + removed + "\n\n");
+          } else {
+            FakeNode.say(exchange, 404, "{\"status\":404,\"code\":\"NOT_FOUND\"}");
+          }
+        };
+    try (FakeNode node = new FakeNode(answer);
+        PeerClient client = node.client().build()) {
+      read(client.subscriber("orders").deliveries());
+
+      assertThat(received).extracting(Delivery::sequence).containsExactly(5L);
+      assertThat(received.getFirst().gap()).contains(GAP);
+    }
+  }
+
+  @Test
   void resumedSubscriberGetsTheRowsBeforeTheGapAndThenTheGap() throws Exception {
     AtomicBoolean resumed = new AtomicBoolean();
     FakeNode.Answer answer =

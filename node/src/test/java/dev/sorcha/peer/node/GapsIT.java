@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.Backup;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.RepairConfig;
 import dev.sorcha.peer.node.store.Restore;
 import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
+import dev.sorcha.peer.wire.node.v1.Sharing;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
 import io.grpc.Grpc;
@@ -25,10 +28,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -49,8 +56,10 @@ final class GapsIT {
 
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String LOST = "{\"after\":2,\"through\":5000,\"cause\":\"lost\"}";
+  private static final String DAMAGED = "{\"after\":1,\"through\":2,\"cause\":\"damaged\"}";
 
   @TempDir Path root;
+  private final List<ManagedChannel> channels = new ArrayList<>();
   private Nodes nodes;
   private PeerNode node;
   private Path folder;
@@ -66,6 +75,8 @@ final class GapsIT {
 
   @AfterEach
   void close() {
+    channels.forEach(ManagedChannel::shutdownNow);
+    node.close();
     nodes.close();
   }
 
@@ -124,6 +135,17 @@ final class GapsIT {
     }
   }
 
+  private NodeServiceGrpc.NodeServiceBlockingStub grpc() throws IOException {
+    Metadata token = new Metadata();
+    token.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization());
+    channels.add(
+        Grpc.newChannelBuilderForAddress(
+                "127.0.0.1", node.apiGrpcPort().orElseThrow(), InsecureChannelCredentials.create())
+            .build());
+    return NodeServiceGrpc.newBlockingStub(channels.getLast())
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token));
+  }
+
   private static List<Long> sequences(List<JsonNode> events) {
     return events.stream().map(event -> event.path("sequence").asLong(0)).toList();
   }
@@ -174,32 +196,82 @@ final class GapsIT {
                 assertThat(get("/health").body()).contains("delivery.gap", "sequences 3 to 5000"));
   }
 
+  /** Adds sequence 3, and damages the bytes of 2 so that only a read of them reveals it. */
+  private void damageUnnoticed() throws Exception {
+    submit("three");
+    node.close();
+    // The restart empties the caches.
+    List<SqliteStore> opened = new ArrayList<>();
+    Assembly.StoreOpening recording =
+        (dataDir, queueFile, config, sink, committed) -> {
+          RepairConfig quick = new RepairConfig(1L << 30, Duration.ofHours(1), Duration.ZERO);
+          opened.add(
+              SqliteStore.open(dataDir, queueFile, config.withRepair(quick), sink, committed));
+          return opened.getFirst();
+        };
+    NodeSettings settings = nodes.settings("alder").with(changes -> changes.localListeners = true);
+    node = new Assembly(settings, StartupLog.SILENT, recording).start();
+    await().atMost(Nodes.SOON).until(() -> opened.getFirst().scrubPasses() > 0);
+    Path segment = folder.resolve("tx_queue.db.log/0000000000000000001.log");
+    int place = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("two");
+    try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      file.write(ByteBuffer.wrap(new byte[] {'T'}), place);
+    }
+  }
+
+  @Test
+  void damageFoundWhileAGrpcStreamReadsTheBytesSuspendsItsWorkers() throws Exception {
+    damageUnnoticed();
+    SubscribeRequest request =
+        SubscribeRequest.newBuilder()
+            .setSubscriber("billing")
+            .setAfter(1)
+            .setShared(Sharing.getDefaultInstance())
+            .build();
+
+    assertThatExceptionOfType(StatusRuntimeException.class)
+        .isThrownBy(grpc().subscribe(request)::next)
+        .withMessageContaining("SUBSCRIBER_SUSPENDED")
+        .satisfies(e -> assertThat(String.valueOf(e.getTrailers())).contains(DAMAGED));
+
+    post("/subscribers/billing/resume", "");
+    SubscribeResponse next = grpc().subscribe(request).next();
+    assertThat(next.getSequence()).isEqualTo(3);
+    assertThat(next.getGap().getCause()).isEqualTo("damaged");
+  }
+
+  @Test
+  void damagedRecordStopsReadersUntilAResubmissionRepairsIt() throws Exception {
+    damageUnnoticed();
+
+    assertThat(get("/transactions/batch?after=0").body()).endsWith("one");
+    assertThat(get("/transactions/batch?after=1").body()).contains("CURSOR_TOO_OLD", DAMAGED);
+    assertThat(events("after=0", 2).getLast().toString()).contains(DAMAGED, "\"resumeAfter\":2");
+    assertThat(sequences(events("after=2", 1))).containsExactly(3L);
+    assertThat(events("subscriber=billing&after=0", 2).getLast().toString())
+        .contains("SUBSCRIBER_SUSPENDED", DAMAGED);
+
+    assertThat(submit("two")).isEqualTo(2);
+
+    post("/subscribers/billing/resume", "");
+    assertThat(sequences(events("subscriber=billing", 3))).containsExactly(1L, 2L, 3L);
+    assertThat(get("/transactions/batch?after=0").body()).contains("one", "two", "three");
+  }
+
   @Test
   void grpcStreamEndsWithTheGapInATrailer() throws Exception {
     loseSequences();
-    Metadata token = new Metadata();
-    token.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization());
-    ManagedChannel channel =
-        Grpc.newChannelBuilderForAddress(
-                "127.0.0.1", node.apiGrpcPort().orElseThrow(), InsecureChannelCredentials.create())
-            .build();
-    try {
-      var client =
-          NodeServiceGrpc.newBlockingStub(channel)
-              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token));
-      SubscribeRequest request =
-          SubscribeRequest.newBuilder().setSubscriber("billing").setAfter(2).build();
-      Iterator<SubscribeResponse> stopped = client.subscribe(request);
-      assertThatExceptionOfType(StatusRuntimeException.class)
-          .isThrownBy(stopped::next)
-          .satisfies(e -> assertThat(String.valueOf(e.getTrailers())).contains(LOST));
+    var client = grpc();
+    SubscribeRequest request =
+        SubscribeRequest.newBuilder().setSubscriber("billing").setAfter(2).build();
+    Iterator<SubscribeResponse> stopped = client.subscribe(request);
+    assertThatExceptionOfType(StatusRuntimeException.class)
+        .isThrownBy(stopped::next)
+        .satisfies(e -> assertThat(String.valueOf(e.getTrailers())).contains(LOST));
 
-      post("/subscribers/billing/resume", "");
+    post("/subscribers/billing/resume", "");
 
-      assertThat(client.subscribe(request).next().getGap().getCause()).isEqualTo("lost");
-    } finally {
-      channel.shutdownNow();
-    }
+    assertThat(client.subscribe(request).next().getGap().getCause()).isEqualTo("lost");
   }
 
   @Test

@@ -145,7 +145,7 @@ final class BatchRoutes {
         throw new ApiException(ErrorCode.SHUTTING_DOWN, "the node is shutting down");
       }
     }
-    write(ctx, fitting(rows));
+    write(ctx, feed, fitting(rows));
   }
 
   private static List<Delivered> next(DeliveryFeed feed, Duration time, int most) {
@@ -171,47 +171,56 @@ final class BatchRoutes {
     return rows;
   }
 
-  private void write(Context ctx, List<Delivered> rows) throws IOException {
+  private void write(Context ctx, DeliveryFeed feed, List<Delivered> rows) throws IOException {
     ctx.contentType("application/octet-stream");
     if (!rows.isEmpty()) {
       rows.getFirst().gap().ifPresent(gap -> ctx.header(GapJson.HEADER, GapJson.of(gap).text()));
     }
+    int written = rows.size();
     if (rows.size() == 1 && rows.getFirst().sizeBytes() > Frame.MAX_WHOLE) {
-      writeLarge(ctx, rows.getFirst());
+      writeLarge(ctx, feed, rows.getFirst());
     } else {
       long most = rows.stream().mapToLong(Delivered::sizeBytes).sum();
       try (BodyRoom.Held _ = answers.bodies().take(most)) {
-        writeSmall(ctx, rows);
+        written = writeSmall(ctx, feed, rows);
       }
     }
-    rows.forEach(row -> node.witness().handedOver(row.id(), ""));
+    rows.subList(0, written).forEach(row -> node.witness().handedOver(row.id(), ""));
   }
 
-  private void writeSmall(Context ctx, List<Delivered> rows) throws IOException {
+  /** Returns how many rows it wrote: it stops before one whose bytes turn out to be damaged. */
+  private int writeSmall(Context ctx, DeliveryFeed feed, List<Delivered> rows) throws IOException {
     List<Optional<Transaction>> bodies = new ArrayList<>(rows.size());
     int size = 0;
     BodiesAhead ahead = new BodiesAhead(node, rows);
     for (int i = 0; i < rows.size(); i++) {
       Optional<Transaction> body = ahead.of(i);
+      if (body.isEmpty() && i == 0) {
+        feed.requireUndamaged(rows.getFirst());
+      } else if (body.isEmpty() && feed.damageOf(rows.get(i)).isPresent()) {
+        break;
+      }
       size += HEAD_BYTES + body.map(Transaction::size).orElse(0);
       bodies.add(body);
     }
     ctx.res().setContentLength(size);
     OutputStream out = ctx.res().getOutputStream();
-    for (int i = 0; i < rows.size(); i++) {
+    for (int i = 0; i < bodies.size(); i++) {
       Optional<Transaction> body = bodies.get(i);
       out.write(head(rows.get(i), body.map(Transaction::size).orElse(PRUNED)));
       if (body.isPresent()) {
         out.write(body.get().bytes());
       }
     }
+    return bodies.size();
   }
 
-  private void writeLarge(Context ctx, Delivered row) throws IOException {
+  private void writeLarge(Context ctx, DeliveryFeed feed, Delivered row) throws IOException {
     Answers.Parts parts;
     try {
       parts = answers.parts(row.id());
     } catch (ApiException pruned) {
+      feed.requireUndamaged(row);
       ctx.result(head(row, PRUNED));
       return;
     }

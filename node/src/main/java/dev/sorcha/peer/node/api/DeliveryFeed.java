@@ -162,7 +162,7 @@ final class DeliveryFeed implements Feed {
         gaps.step(before, Math.max(cursor, knownGap), rows, Delivered::sequence, last);
     isAwaitingRepair = step.mustWait();
     if (step.gap().isPresent()) {
-      throw refusal(step.gap().get(), step.gap().get().describe());
+      throw refusal(cursor, step.gap().get(), step.gap().get().describe());
     }
     if (step.readable() == 0) {
       // All rows up to there are pruned: moving the cursor avoids a busy loop.
@@ -186,6 +186,23 @@ final class DeliveryFeed implements Feed {
   @Override
   public boolean sending(Delivered row) {
     return true;
+  }
+
+  /** Returns the damage that was found in a row after it was read. Any thread may call it. */
+  Optional<Gap> damageOf(Delivered row) {
+    return node.gaps()
+        .blocking(row.sequence() - 1, row.sequence() + 1)
+        .filter(_ -> row.sequence() >= node.firstSequence());
+  }
+
+  /** Any thread may call it. */
+  @Override
+  public void requireUndamaged(Delivered row) {
+    Optional<Gap> damage = damageOf(row);
+    if (damage.isPresent()) {
+      Gap gap = row.gap().map(damage.get()::span).orElse(damage.get());
+      throw refusal(gap.after(), gap, gap.describe());
+    }
   }
 
   @Override
@@ -222,14 +239,16 @@ final class DeliveryFeed implements Feed {
     if (Math.max(cursor, knownGap) + 1 < first) {
       Gap gap = node.gaps().before(cursor, first);
       throw refusal(
-          gap, gap.cause() == Gap.Cause.PRUNED ? "older transactions were pruned" : gap.describe());
+          cursor,
+          gap,
+          gap.cause() == Gap.Cause.PRUNED ? "older transactions were pruned" : gap.describe());
     }
   }
 
-  private ApiException refusal(Gap gap, String reason) {
+  private ApiException refusal(long at, Gap gap, String reason) {
     String detail =
         "cursor: %d (expected: >= %d); %s, %safter=%d"
-            .formatted(cursor, gap.through(), reason, remedy, gap.through());
+            .formatted(at, gap.through(), reason, remedy, gap.through());
     return onGap.apply(new ApiException(ErrorCode.CURSOR_TOO_OLD, detail, gap));
   }
 }

@@ -29,6 +29,13 @@ interface Feed extends AutoCloseable {
     return 0;
   }
 
+  /**
+   * Called before a row is written without its bytes, which is right only if they were pruned.
+   *
+   * @throws ApiException with the gap if reading them has revealed damage
+   */
+  default void requireUndamaged(Delivered row) {}
+
   /** Called after a row of the last batch was written. */
   void written(Delivered row);
 

@@ -80,18 +80,6 @@ final class GrpcDeliveries {
   private void writeAll(
       ServerCallStreamObserver<SubscribeResponse> caller, Feed feed, SubscribeRequest request)
       throws InterruptedException {
-    DeliveredMessages.Out out =
-        new DeliveredMessages.Out() {
-          @Override
-          public void write(SubscribeResponse message) {
-            caller.onNext(message);
-          }
-
-          @Override
-          public void await() throws InterruptedException {
-            GrpcStream.awaitReady(caller);
-          }
-        };
     while (true) {
       List<Delivered> rows = feed.next(NAP);
       BodiesAhead bodies = new BodiesAhead(node, rows);
@@ -100,11 +88,30 @@ final class GrpcDeliveries {
         Delivered row = rows.get(i);
         if (feed.sending(row)) {
           int index = i;
-          messages.write(row, feed.deliveries(row), () -> bodies.of(index), request, out);
+          messages.write(
+              row, feed.deliveries(row), () -> bodies.of(index), request, out(caller, feed, row));
           feed.written(row);
         }
       }
     }
+  }
+
+  private static DeliveredMessages.Out out(
+      ServerCallStreamObserver<SubscribeResponse> caller, Feed feed, Delivered row) {
+    return new DeliveredMessages.Out() {
+      @Override
+      public void write(SubscribeResponse message) {
+        if (message.getPruned()) {
+          feed.requireUndamaged(row);
+        }
+        caller.onNext(message);
+      }
+
+      @Override
+      public void await() throws InterruptedException {
+        GrpcStream.awaitReady(caller);
+      }
+    };
   }
 
   /** Sends the bytes of a transaction in parts, at the caller's pace. */

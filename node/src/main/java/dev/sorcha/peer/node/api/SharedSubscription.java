@@ -399,6 +399,17 @@ final class SharedSubscription {
       }
     }
 
+    /** Ends all workers, because each of them would get the row in turn. */
+    @Override
+    public void requireUndamaged(Delivered row) {
+      try {
+        rows.requireUndamaged(row);
+      } catch (ApiException damaged) {
+        end(damaged);
+        throw damaged;
+      }
+    }
+
     @Override
     public void written(Delivered row) {
       node.witness().handedOver(row.id(), name);

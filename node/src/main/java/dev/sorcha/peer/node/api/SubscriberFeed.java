@@ -67,6 +67,11 @@ final class SubscriberFeed implements Feed {
   }
 
   @Override
+  public void requireUndamaged(Delivered row) {
+    rows.requireUndamaged(row);
+  }
+
+  @Override
   public void written(Delivered row) {
     rows.written(row, name);
   }
