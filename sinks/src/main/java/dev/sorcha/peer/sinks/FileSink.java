@@ -2,7 +2,6 @@ package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.sorcha.peer.client.Delivery;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -129,7 +128,7 @@ final class FileSink implements Sink {
   }
 
   @Override
-  public void write(List<Delivery> transactions, Written after) throws IOException {
+  public void write(List<Item> transactions, Written after) throws IOException {
     if (file.size() >= fileSizeBytes) {
       file.close();
       file = open(path(++number));
@@ -138,8 +137,8 @@ final class FileSink implements Sink {
       }
     }
     List<ByteBuffer> lines = new ArrayList<>();
-    for (Delivery each : transactions) {
-      String gap = Sink.gapBefore(each).map(json -> "\"gap\":" + json + ",").orElse("");
+    for (Item each : transactions) {
+      String gap = each.gapJson().map(json -> "\"gap\":" + json + ",").orElse("");
       String head =
           "{\"sequence\":"
               + each.sequence()

@@ -2,7 +2,6 @@ package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.sorcha.peer.client.Delivery;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -86,14 +85,14 @@ final class KafkaSink implements Sink {
   }
 
   @Override
-  public void write(List<Delivery> transactions, Written after) {
+  public void write(List<Item> transactions, Written after) {
     producer.beginTransaction();
-    for (Delivery each : transactions) {
+    for (Item each : transactions) {
       ProducerRecord<String, byte[]> entry = new ProducerRecord<>(topic, each.hash(), each.bytes());
       entry
           .headers()
           .add(new RecordHeader(SEQUENCE, Long.toString(each.sequence()).getBytes(US_ASCII)));
-      Sink.gapBefore(each).ifPresent(gap -> entry.headers().add(GAP, gap.getBytes(US_ASCII)));
+      each.gapJson().ifPresent(gap -> entry.headers().add(GAP, gap.getBytes(US_ASCII)));
       var _ = producer.send(entry);
     }
     OffsetAndMetadata cursor =

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.sinks;
 
-import dev.sorcha.peer.client.Delivery;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.JetStream;
@@ -146,10 +145,10 @@ final class NatsSink implements Sink {
   }
 
   @Override
-  public void write(List<Delivery> transactions, Written after)
+  public void write(List<Item> transactions, Written after)
       throws IOException, JetStreamApiException, InterruptedException {
     int stored = transactions.size() > 1 && hasOneReplica() ? publishChain(transactions) : 0;
-    for (Delivery each : transactions.subList(stored, transactions.size())) {
+    for (Item each : transactions.subList(stored, transactions.size())) {
       publish(each);
     }
   }
@@ -170,10 +169,10 @@ final class NatsSink implements Sink {
   }
 
   /** Sends all messages without waiting, and returns how many of the first ones were stored. */
-  private int publishChain(List<Delivery> transactions) throws IOException, InterruptedException {
+  private int publishChain(List<Item> transactions) throws IOException, InterruptedException {
     List<CompletableFuture<PublishAck>> answers = new ArrayList<>();
-    Optional<Delivery> before = Optional.empty();
-    for (Delivery each : transactions) {
+    Optional<Item> before = Optional.empty();
+    for (Item each : transactions) {
       Headers headers = headers(each);
       before.ifPresent(
           it -> headers.add(NatsJetStreamConstants.EXPECTED_LAST_MSG_ID_HDR, it.hash()));
@@ -191,7 +190,7 @@ final class NatsSink implements Sink {
    * Returns when the stream has stored the message. Another node may be writing the same
    * transaction at this moment, and the server cannot confirm it until that copy is replicated.
    */
-  private void publish(Delivery transaction)
+  private void publish(Item transaction)
       throws IOException, JetStreamApiException, InterruptedException {
     for (int attempt = 1; !tryPublish(transaction); attempt++) {
       if (attempt == MAX_ATTEMPTS) {
@@ -204,7 +203,7 @@ final class NatsSink implements Sink {
     }
   }
 
-  private boolean tryPublish(Delivery transaction) throws IOException, JetStreamApiException {
+  private boolean tryPublish(Item transaction) throws IOException, JetStreamApiException {
     try {
       return isStored(stream.publish(subject, headers(transaction), transaction.bytes()));
     } catch (JetStreamApiException refusal) {
@@ -220,9 +219,9 @@ final class NatsSink implements Sink {
     return acknowledgement.getSeqno() > 0;
   }
 
-  private static Headers headers(Delivery transaction) {
+  private static Headers headers(Item transaction) {
     Headers headers = new Headers();
-    Sink.gapBefore(transaction).ifPresent(gap -> headers.add(GAP, gap));
+    transaction.gapJson().ifPresent(gap -> headers.add(GAP, gap));
     return headers
         .add(NatsJetStreamConstants.MSG_ID_HDR, transaction.hash())
         .add(SEQUENCE, Long.toString(transaction.sequence()));

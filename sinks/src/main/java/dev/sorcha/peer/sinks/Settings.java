@@ -1,14 +1,18 @@
 package dev.sorcha.peer.sinks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.sorcha.peer.client.PeerClient;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +77,49 @@ record Settings(
     public Sink.Opener opener(String subscriber) throws ConfigException {
       URI target = require(url, "webhook.url", "a URL");
       Optional<byte[]> key = key();
-      Map<String, String> all = headers == null ? Map.of() : headers;
+      Map<String, String> all = allHeaders(target);
+      requireSendable(target, all);
       return () -> new WebhookSink(target, all, key, WebhookSink.TIMEOUT);
+    }
+
+    /** The HTTP client ignores a user and password in the URL, so they become a header. */
+    private Map<String, String> allHeaders(URI target) {
+      Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+      if (headers != null) {
+        all.putAll(headers);
+      }
+      String user = target.getUserInfo();
+      if (user != null) {
+        byte[] credentials = (user.contains(":") ? user : user + ":").getBytes(UTF_8);
+        all.putIfAbsent(
+            "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+      }
+      return all;
+    }
+
+    /** The client's own messages are left out, because they quote secrets. */
+    private static void requireSendable(URI target, Map<String, String> all)
+        throws ConfigException {
+      HttpRequest.Builder request;
+      try {
+        request = HttpRequest.newBuilder(target);
+      } catch (IllegalArgumentException unsupported) {
+        throw new ConfigException(
+            "webhook.url: not valid (expected: http:// or https://, and a host without"
+                + " underscores)");
+      }
+      for (Map.Entry<String, String> header : all.entrySet()) {
+        String value = require(header.getValue(), "webhook.headers." + header.getKey(), "a text");
+        try {
+          request.setHeader(header.getKey(), value);
+        } catch (IllegalArgumentException refused) {
+          throw new ConfigException(
+              "webhook.headers."
+                  + header.getKey()
+                  + ": not valid (expected: one line of text, and a header that the HTTP client"
+                  + " does not set itself)");
+        }
+      }
     }
 
     private Optional<byte[]> key() throws ConfigException {

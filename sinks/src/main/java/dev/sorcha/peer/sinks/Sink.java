@@ -1,6 +1,5 @@
 package dev.sorcha.peer.sinks;
 
-import dev.sorcha.peer.client.Delivery;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,23 +12,8 @@ interface Sink extends AutoCloseable {
   /** Header with a transaction's place in the node's order. */
   String SEQUENCE = "sorcha-sequence";
 
-  /** Header of the first transaction after a gap; its value is {@link #gapBefore}. */
+  /** Header of the first transaction after a gap; its value is {@link Item#gapJson}. */
   String GAP = "sorcha-gap";
-
-  /** Returns the gap before a transaction as JSON; empty if there is none. */
-  static Optional<String> gapBefore(Delivery transaction) {
-    return transaction
-        .gap()
-        .map(
-            gap ->
-                "{\"after\":"
-                    + gap.after()
-                    + ",\"through\":"
-                    + gap.through()
-                    + ",\"cause\":\""
-                    + gap.cause()
-                    + "\"}");
-  }
 
   /** Opens a sink. Any exception is a failure of the destination. */
   @FunctionalInterface
@@ -51,7 +35,7 @@ interface Sink extends AutoCloseable {
    *
    * @param after what the destination knows afterwards
    */
-  void write(List<Delivery> transactions, Written after) throws Exception;
+  void write(List<Item> transactions, Written after) throws Exception;
 
   @Override
   void close();

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import dev.sorcha.peer.client.Delivery;
+import dev.sorcha.peer.client.Gap;
 import dev.sorcha.peer.client.NamedSubscriber;
 import dev.sorcha.peer.client.PeerException;
 import java.time.Duration;
@@ -32,6 +33,7 @@ final class Transfer {
   private volatile boolean stopping;
   private volatile long acknowledged;
   private Written written = Written.NONE;
+  private Optional<Gap> openGap = Optional.empty();
   private int failures;
   private long failingSince;
   private long count;
@@ -95,20 +97,23 @@ final class Transfer {
 
   private void writeNew(Sink sink, List<Delivery> next) throws Exception {
     for (Delivery each : next) {
-      Sink.gapBefore(each)
+      each.gap()
+          .map(Item::json)
           .ifPresent(
               gap ->
                   LOG.warn(
                       "transactions may be missing before sequence {}: {}", each.sequence(), gap));
     }
-    List<Delivery> unknown = next.stream().filter(each -> !written.has(each)).toList();
-    if (unknown.isEmpty()) {
+    Batch batch = Batch.of(next, written, openGap);
+    if (batch.items().isEmpty()) {
+      openGap = batch.openGap();
       return;
     }
-    Written extended = written.and(unknown, acknowledged);
-    sink.write(unknown, extended);
+    Written extended = written.and(batch.deliveries(), acknowledged);
+    sink.write(batch.items(), extended);
     written = extended;
-    count += unknown.size();
+    openGap = batch.openGap();
+    count += batch.items().size();
     if (failures > 0) {
       LOG.info("writing again after {} s", secondsSince(failingSince));
       failures = 0;

@@ -2,7 +2,6 @@ package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.sorcha.peer.client.Delivery;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,9 +70,9 @@ final class WebhookSink implements Sink {
   }
 
   @Override
-  public void write(List<Delivery> transactions, Written after)
+  public void write(List<Item> transactions, Written after)
       throws IOException, InterruptedException {
-    for (Delivery each : transactions) {
+    for (Item each : transactions) {
       int status = post(each);
       if (status / 100 != 2) {
         throw new IOException(
@@ -83,7 +82,7 @@ final class WebhookSink implements Sink {
   }
 
   /** The timeout of a request would end with the response's headers, so this waits by itself. */
-  private int post(Delivery transaction) throws IOException, InterruptedException {
+  private int post(Item transaction) throws IOException, InterruptedException {
     CompletableFuture<HttpResponse<Void>> response =
         client.sendAsync(request(transaction), BodyHandlers.discarding());
     try {
@@ -106,7 +105,7 @@ final class WebhookSink implements Sink {
     return url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
   }
 
-  private HttpRequest request(Delivery transaction) {
+  private HttpRequest request(Item transaction) {
     String time = Long.toString(System.currentTimeMillis() / 1_000);
     HttpRequest.Builder request =
         HttpRequest.newBuilder(url)
@@ -115,7 +114,7 @@ final class WebhookSink implements Sink {
             .header("webhook-timestamp", time)
             .header(SEQUENCE, Long.toString(transaction.sequence()))
             .POST(BodyPublishers.ofByteArray(transaction.bytes()));
-    Sink.gapBefore(transaction).ifPresent(gap -> request.header(GAP, gap));
+    transaction.gapJson().ifPresent(gap -> request.header(GAP, gap));
     headers.forEach(request::setHeader);
     signer.ifPresent(
         mac -> {

@@ -32,6 +32,14 @@ record Written(List<Mark> marks) {
     return marks.stream().anyMatch(mark -> delivery.hash().startsWith(mark.hash));
   }
 
+  /** Whether it was written under this sequence, and not under a lower one before a restore. */
+  boolean hasUnderItsSequence(Delivery delivery) {
+    // The marks of a parsed text all have the last sequence.
+    return marks.stream()
+        .anyMatch(
+            mark -> delivery.hash().startsWith(mark.hash) && mark.sequence >= delivery.sequence());
+  }
+
   /**
    * Adds transactions.
    *

@@ -10,8 +10,16 @@ import java.util.Optional;
 /** The destination of a sink of {@code docs/sinks.md} in a test. */
 interface Destination extends AutoCloseable {
 
-  /** A transaction there. */
-  record Entry(long sequence, String hash) {}
+  /**
+   * A transaction there.
+   *
+   * @param gap the gap before it as JSON; empty if there is none
+   */
+  record Entry(long sequence, String hash, String gap) {
+    Entry(long sequence, String hash) {
+      this(sequence, hash, "");
+    }
+  }
 
   /** Returns the name of the sink's section, by which the example on the page is found. */
   String section();

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,7 +15,9 @@ import java.util.stream.Stream;
 record FileDestination(Path folder) implements Destination {
 
   private static final Pattern LINE =
-      Pattern.compile("\\{\"sequence\":(\\d+),\"hash\":\"([0-9a-f]{64})\",\"data\":\"([^\"]+)\"}");
+      Pattern.compile(
+          "\\{\"sequence\":(\\d+),\"hash\":\"([0-9a-f]{64})\","
+              + "(?:\"gap\":(\\{[^}]*}),)?\"data\":\"([^\"]+)\"}");
 
   @Override
   public String section() {
@@ -29,12 +32,19 @@ record FileDestination(Path folder) implements Destination {
 
   @Override
   public List<Entry> entries() throws IOException {
-    return complete().map(line -> new Entry(Long.parseLong(line.group(1)), line.group(2))).toList();
+    return complete()
+        .map(
+            line ->
+                new Entry(
+                    Long.parseLong(line.group(1)),
+                    line.group(2),
+                    Objects.toString(line.group(3), "")))
+        .toList();
   }
 
   /** Returns the bytes in Base64. */
   List<String> data() throws IOException {
-    return complete().map(line -> line.group(3)).toList();
+    return complete().map(line -> line.group(4)).toList();
   }
 
   /** The sink may be writing the last line. */

@@ -16,6 +16,7 @@ import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Time;
@@ -111,7 +112,12 @@ final class KafkaDestination implements Destination {
             .forEach(
                 found -> {
                   byte[] sequence = found.headers().lastHeader("sorcha-sequence").value();
-                  entries.add(new Entry(Long.parseLong(new String(sequence, UTF_8)), found.key()));
+                  Header gap = found.headers().lastHeader("sorcha-gap");
+                  entries.add(
+                      new Entry(
+                          Long.parseLong(new String(sequence, UTF_8)),
+                          found.key(),
+                          gap == null ? "" : new String(gap.value(), UTF_8)));
                 });
       }
     }

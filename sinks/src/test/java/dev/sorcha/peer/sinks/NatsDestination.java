@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A stream of a NATS server on loopback. */
@@ -94,7 +95,8 @@ final class NatsDestination implements Destination {
       entries.add(
           new Entry(
               Long.parseLong(message.getHeaders().getFirst("sorcha-sequence")),
-              message.getHeaders().getFirst("Nats-Msg-Id")));
+              message.getHeaders().getFirst("Nats-Msg-Id"),
+              Objects.toString(message.getHeaders().getFirst("sorcha-gap"), "")));
     }
     return entries;
   }

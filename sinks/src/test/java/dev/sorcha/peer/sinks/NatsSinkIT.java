@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.client.Delivery;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
@@ -78,7 +77,7 @@ final class NatsSinkIT {
     return await().ignoreExceptions().until(() -> Nats.connect(url), any -> true);
   }
 
-  private static Void write(String url, List<Delivery> orders) throws Exception {
+  private static Void write(String url, List<Item> orders) throws Exception {
     try (Sink sink = new NatsSink(SUBJECT, Map.of("servers", url))) {
       for (int from = 0; from < orders.size(); from += 100) {
         sink.write(orders.subList(from, Math.min(orders.size(), from + 100)), Written.NONE);
@@ -90,7 +89,7 @@ final class NatsSinkIT {
   @Test
   void threeReplicasWithOtherWritersHoldEachTransactionOnceAndInOrder() throws Exception {
     String url = startCluster();
-    List<Delivery> orders = Deliveries.orders(300);
+    List<Item> orders = Deliveries.orders(300);
     try (Connection other = connect(url);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       JetStreamManagement streams = other.jetStreamManagement();
@@ -119,7 +118,7 @@ final class NatsSinkIT {
           assertThat(message.getHeaders().keySet()).noneMatch(key -> key.contains("Expected"));
         }
       }
-      assertThat(stored).isEqualTo(orders.stream().map(Delivery::hash).toList());
+      assertThat(stored).isEqualTo(orders.stream().map(Item::hash).toList());
     }
   }
 

@@ -63,4 +63,37 @@ final class SettingsFileTest {
     Settings settings = read(text);
     assertThatThrownBy(settings::opener).hasMessageContaining(message);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "url: 'http://my_service/?key=hunter2' | webhook.url: not valid",
+        "url: 'b/?key=hunter2' | webhook.url: not valid",
+        "url: 'http://b', headers: {Host: hunter2} | webhook.headers.Host: not valid",
+        "url: 'http://b', headers: {Key: \"hunter2\\nx\"} | webhook.headers.Key: not valid",
+      })
+  void webhookThatCannotBeSentIsRefusedWithoutItsSecrets(String keys, String message)
+      throws Exception {
+    Settings settings = read("subscriber: a\nwebhook: {" + keys + "}");
+
+    assertThatThrownBy(settings::opener)
+        .isInstanceOf(Settings.ConfigException.class)
+        .hasMessageContaining(message)
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @Test
+  void passwordInTheUrlOfAWebhookIsSentAsBasicAuthentication() throws Exception {
+    try (WebhookDestination receiver = new WebhookDestination(() -> 200)) {
+      String url = receiver.url().replace("//", "//user:p%40ss@");
+
+      try (Sink sink = read("subscriber: a\nwebhook: {url: '" + url + "'}").opener().open()) {
+        sink.write(Deliveries.orders(1), Written.NONE);
+      }
+
+      assertThat(receiver.accepted.getFirst().token()).isEqualTo("Basic dXNlcjpwQHNz");
+    }
+  }
 }

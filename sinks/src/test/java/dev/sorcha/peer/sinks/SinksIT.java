@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,8 +81,21 @@ final class SinksIT {
     assertThat(destination.entries()).isEqualTo(accepted);
   }
 
+  /** Restarts the node as if it had lost the end of its log, and submits two transactions. */
+  private List<Entry> submitAfterALoss(List<Entry> accepted) throws Exception {
+    long last = accepted.getLast().sequence();
+    network.node(0).peer().close();
+    Files.writeString(
+        network.node(0).dataFolder().resolve("sequence.mark"),
+        String.format(Locale.ROOT, "%019d\n", 50_000));
+    network.restart(0);
+    List<Entry> next = submit(-2, 0);
+    String gap = "{\"after\":" + last + ",\"through\":50000,\"cause\":\"lost\"}";
+    return List.of(new Entry(50_001, next.getFirst().hash(), gap), next.getLast());
+  }
+
   @Test
-  void filesHaveEachTransactionOnceAfterKills() throws Exception {
+  void filesHaveEachTransactionAndGapOnceAfterKills() throws Exception {
     FileDestination folder = new FileDestination(root.resolve("orders"));
     Program sink = sink(folder);
     List<Entry> accepted = new ArrayList<>(submit(0, 500));
@@ -93,6 +107,9 @@ final class SinksIT {
 
     awaitAll(accepted, folder);
     assertThat(Base64.getDecoder().decode(folder.data().getFirst())).asString().startsWith("order");
+
+    accepted.addAll(submitAfterALoss(accepted));
+    awaitAll(accepted, folder);
 
     sink(new FileDestination(root.resolve("others")));
     assertThat(sink.exitCode()).as("exit code after another sink took its name").isEqualTo(6);
@@ -124,7 +141,7 @@ final class SinksIT {
   }
 
   @Test
-  void natsHasEachTransactionOnceAfterKills() throws Exception {
+  void natsHasEachTransactionAndGapOnceAfterKills() throws Exception {
     assumeTrue(NatsDestination.isInstalled(), "nats-server is not installed");
     try (NatsDestination nats = NatsDestination.start(root.resolve("nats"))) {
       Program sink = sink(nats);
@@ -140,11 +157,14 @@ final class SinksIT {
       accepted.addAll(submit(600, 2_000));
       nats.disturb();
       awaitAll(accepted, nats);
+
+      accepted.addAll(submitAfterALoss(accepted));
+      awaitAll(accepted, nats);
     }
   }
 
   @Test
-  void kafkaHasEachTransactionOnceAfterKills() throws Exception {
+  void kafkaHasEachTransactionAndGapOnceAfterKills() throws Exception {
     try (KafkaDestination kafka = KafkaDestination.start(root.resolve("kafka"))) {
       Program sink = sink(kafka);
       List<Entry> accepted = new ArrayList<>(submit(0, 300));
@@ -154,6 +174,9 @@ final class SinksIT {
       kafka.server().orElseThrow().restart();
       accepted.addAll(submit(600, 900));
 
+      awaitAll(accepted, kafka);
+
+      accepted.addAll(submitAfterALoss(accepted));
       awaitAll(accepted, kafka);
     }
   }

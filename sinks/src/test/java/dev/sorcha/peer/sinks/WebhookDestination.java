@@ -59,6 +59,10 @@ final class WebhookDestination implements Destination {
     }
   }
 
+  String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
   @Override
   public String section() {
     return "webhook";
@@ -68,7 +72,7 @@ final class WebhookDestination implements Destination {
   public Map<String, String> changes() {
     return Map.of(
         "https://billing.example.org",
-        "http://127.0.0.1:" + server.getAddress().getPort(),
+        url(),
         "${WEBHOOK_SECRET}",
         "whsec_c2VjcmV0",
         "${TOKEN}",

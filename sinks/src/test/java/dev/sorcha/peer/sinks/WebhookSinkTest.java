@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Gap;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +26,7 @@ final class WebhookSinkTest {
     post(Deliveries.orders(2), timeout, receiver);
   }
 
-  private static void post(List<Delivery> orders, Duration timeout, HttpHandler receiver)
+  private static void post(List<Item> orders, Duration timeout, HttpHandler receiver)
       throws Exception {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -1,0 +1,35 @@
+package dev.sorcha.peer.sinks;
+
+import dev.sorcha.peer.client.Delivery;
+import dev.sorcha.peer.client.Gap;
+import java.util.Optional;
+
+/**
+ * A transaction that a sink writes.
+ *
+ * @param gap the gap since the previous item, which may have come with an earlier delivery
+ */
+record Item(Delivery delivery, Optional<Gap> gap) {
+
+  long sequence() {
+    return delivery.sequence();
+  }
+
+  String hash() {
+    return delivery.hash();
+  }
+
+  byte[] bytes() {
+    return delivery.bytes();
+  }
+
+  /** Returns the gap as JSON; empty if there is none. */
+  Optional<String> gapJson() {
+    return gap.map(Item::json);
+  }
+
+  static String json(Gap gap) {
+    return "{\"after\":%s,\"through\":%s,\"cause\":\"%s\"}"
+        .formatted(gap.after(), gap.through(), gap.cause());
+  }
+}
