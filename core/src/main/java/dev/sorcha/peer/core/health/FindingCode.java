@@ -491,11 +491,13 @@ public enum FindingCode {
   LIMITS_FLOOD(
       "limits.flood",
       Severity.WARNING,
-      Duration.ofSeconds(10),
+      // A node that catches up ignores a burst of announcements, which counts for a minute.
+      Duration.ofMinutes(2),
       "A peer sends too much",
       "The node ignores announcements, or peers break the protocol. It fetches what it"
           + " missed from neighbours.",
-      "'sorcha-peer events' names the peers; 'sorcha-peer peers ban ID' keeps one out",
+      "wait if the node is catching up; otherwise 'sorcha-peer events' names peers that break"
+          + " the protocol, and 'sorcha-peer peers ban ID' keeps one out",
       List.of());
 
   private final String word;

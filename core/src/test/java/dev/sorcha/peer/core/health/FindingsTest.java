@@ -291,6 +291,20 @@ final class FindingsTest {
               "601 ignored announcements",
               world -> world.passedOver = 601));
 
+  @Test
+  void burstOfAnnouncementsAfterAnAbsenceIsNoFlood() {
+    World world = new World();
+    world.passedOver = 9_000;
+    Board board = new Board();
+    board.look(Rules.findings(world.facts()), world.now);
+
+    // A burst of half a minute stays in the count for another minute.
+    Verdict verdict =
+        board.look(Rules.findings(world.facts()), world.now.plusSeconds(90)).verdict();
+
+    assertThat(verdict.roots()).isEmpty();
+  }
+
   @ParameterizedTest
   @FieldSource("SCENARIOS")
   void appearsWithItsRemedyAndGoesAway(Scenario scenario) {
