@@ -263,6 +263,7 @@ export interface QueueEntry {
 export interface Queue {
   waiting: number;
   capacity: number;
+  copied?: number;
   bytes: number;
   inFlight: number;
   oldest: number | null;

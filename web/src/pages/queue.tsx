@@ -208,7 +208,9 @@ function Dead() {
 export function QueuePage() {
   const status = now.value?.status;
   const { data: queue, failure } = useApi<Queue>('queue?limit=200', 2_000);
-  const share = queue ? queue.waiting / queue.capacity : 0;
+  // Entries that a peer has stored do not count against the capacity.
+  const copied = queue?.copied ?? 0;
+  const share = queue ? (queue.waiting - copied) / queue.capacity : 0;
   // The newest entries are omitted: they appear and vanish within seconds.
   const rows = useMemo(() => (queue?.entries ?? []).filter((row) => nodeTime.peek() - row.acceptedAt >= YOUNG_MILLIS), [queue]);
   const waiting = queue ? queue.waiting - (queue.entries.length - rows.length) : 0;
@@ -219,7 +221,7 @@ export function QueuePage() {
     <>
       <h1 class="unseen">Queue and dead letters</h1>
       <div class="tiles">
-        <Tile label="Waiting" value={<>{count(waiting)} <small>of {count(queue?.capacity ?? 0)}</small></>} note={share >= 0.8 ? 'nearly full; a full queue refuses submissions' : 'a full queue refuses submissions'} {...(share >= 0.8 ? { tone: 'warn' as const } : {})} />
+        <Tile label="Waiting" value={<>{count(waiting)} <small>of {count((queue?.capacity ?? 0) + copied)}</small></>} note={share >= 0.8 ? 'nearly full; a full queue refuses submissions' : 'a full queue refuses submissions'} {...(share >= 0.8 ? { tone: 'warn' as const } : {})} />
         <Tile label="In flight" value={count(inFlight)} note="offered to peers, not acknowledged" />
         <Tile label="Oldest" value={oldest ? span(nodeTime.value - oldest) : '–'} note={oldest ? 'since its acceptance' : 'nothing waits'} />
         <Tile label="Size" value={bytes(queue?.bytes ?? 0)} note="waiting transactions and dead letters" />

@@ -34,6 +34,7 @@ final class OutboxRoutes {
   /**
    * Times are Unix milliseconds, or null.
    *
+   * @param copied entries that a peer has stored and that do not count against the capacity
    * @param bytes total size of entries and dead letters
    * @param inFlight entries announced to peers and not yet acknowledged
    * @param next {@code after} of the next page, or null
@@ -42,6 +43,7 @@ final class OutboxRoutes {
       String schema,
       int waiting,
       int capacity,
+      int copied,
       long bytes,
       int inFlight,
       @Nullable Long oldest,
@@ -54,6 +56,7 @@ final class OutboxRoutes {
           QUEUE_SCHEMA,
           page.queue().waiting(),
           page.queue().capacity(),
+          page.queue().copied(),
           page.queue().waitingBytes(),
           page.queue().inFlight(),
           Json.millis(page.queue().oldest()),

@@ -101,10 +101,10 @@ final class QueueCommand implements Callable<Integer> {
     }
     int dead = queue.head().path("deadLetters").asInt(0);
     console.say(
-        queue.head().path("waiting").asInt(0)
-            + " of "
-            + queue.head().path("capacity").asInt(0)
-            + " places in use"
+        Words.outbox(
+                queue.head().path("waiting").asInt(0),
+                queue.head().path("copied").asInt(0),
+                queue.head().path("capacity").asInt(0))
             + (dead == 0 ? "" : "; " + Words.count(dead, "dead letter")));
   }
 

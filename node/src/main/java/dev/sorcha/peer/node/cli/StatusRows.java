@@ -136,10 +136,10 @@ final class StatusRows {
   private void transactions() {
     row(
         "outbox",
-        text(status, "outbox")
-            + " of "
-            + text(status, "outboxCapacity")
-            + " places in use"
+        Words.outbox(
+                status.path("outbox").asInt(0),
+                status.path("outboxCopied").asInt(0),
+                status.path("outboxCapacity").asInt(0))
             + deadLetters()
             + (status.path("draining").asBoolean(false)
                 ? "; draining: the node refuses submissions and stops when the outbox is empty"

@@ -128,10 +128,11 @@ final class TopCommand implements Callable<Integer> {
     rows.add(
         List.of(
             "outbox",
-            status.path("outbox").asInt(0)
-                + " of "
-                + status.path("outboxCapacity").asInt(0)
-                + ", "
+            Words.outbox(
+                    status.path("outbox").asInt(0),
+                    status.path("outboxCopied").asInt(0),
+                    status.path("outboxCapacity").asInt(0))
+                + "; "
                 + Words.count(status.path("deadLetters").asInt(0), "dead letter")));
     rows.add(List.of("latency", latency(figures.path("transaction_distribution_latency"))));
     rows.add(List.of("looked", time.truncatedTo(ChronoUnit.SECONDS).toString()));

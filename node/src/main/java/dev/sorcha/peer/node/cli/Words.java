@@ -24,6 +24,12 @@ final class Words {
     return id.length() > 10 ? id.substring(0, 10) : id;
   }
 
+  /** How full the outbox is. Entries that a peer has stored take none of its places. */
+  static String outbox(int waiting, int copied, int capacity) {
+    String places = (waiting - copied) + " of " + capacity + " places in use";
+    return copied == 0 ? places : places + ", and " + copied + " more that a peer has stored";
+  }
+
   /** {@code 12 s ago}, {@code in 3 min}, {@code now}. */
   static String relative(Instant time, Instant now) {
     Duration past = Duration.between(time, now);

@@ -105,7 +105,7 @@ final class OutboxRoutesIT {
             "1 peer did not fetch it"));
     assertThat(get("/api/v1/queue").body())
         .isEqualTo(
-            "{\"schema\":\"queue/v1\",\"waiting\":3,\"capacity\":10000,\"bytes\":300,"
+            "{\"schema\":\"queue/v1\",\"waiting\":3,\"capacity\":10000,\"copied\":0,\"bytes\":300,"
                 + "\"inFlight\":1,\"oldest\":1000,\"deadLetters\":2,\"entries\":[{\"hash\":\""
                 + id(1).hex()
                 + "\",\"sequence\":7,\"size\":6,\"acceptedAt\":1000,\"stage\":\"queued\","

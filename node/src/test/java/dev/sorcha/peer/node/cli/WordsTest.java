@@ -11,6 +11,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class WordsTest {
 
+  @Test
+  void entriesThatAPeerHasStoredTakeNoPlacesOfTheOutbox() {
+    assertThat(Words.outbox(3, 0, 200)).isEqualTo("3 of 200 places in use");
+    assertThat(Words.outbox(2_003, 2_000, 200))
+        .isEqualTo("3 of 200 places in use, and 2000 more that a peer has stored");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "-PT5S, now",
