@@ -13,12 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies the log and the large bodies of a node that may be running. It works on one segment at a
  * time, so a backup that goes to a stream needs no room for a second log.
  */
 final class LogBackup {
+
+  private static final Logger logger = LoggerFactory.getLogger(LogBackup.class);
 
   private static final String TABLES = ".toc";
   private static final String LOG = ".log";
@@ -63,11 +67,7 @@ final class LogBackup {
     }
   }
 
-  /**
-   * Copies all files, and returns the number of transactions.
-   *
-   * @throws StoreException if the bytes of a large transaction are missing
-   */
+  /** Copies all files, and returns the number of transactions. */
   long copy() throws IOException, StoreException, SQLException {
     // A table without its segment is copied, too: it tells the restored node what to repair.
     TreeSet<String> numbers = new TreeSet<>();
@@ -82,7 +82,7 @@ final class LogBackup {
     }
     // Large bodies come last, because the log refers to them.
     large.keySet().removeAll(copyLargeBodies(queueFile, writer));
-    requirePruned();
+    reportMissing();
     return transactions;
   }
 
@@ -166,8 +166,11 @@ final class LogBackup {
     return copied;
   }
 
-  /** A large body may be missing only because the running node pruned it during the copy. */
-  private void requirePruned() throws SQLException, StoreException {
+  /**
+   * Names the large bodies that are missing although the node has not pruned them during the copy.
+   * The backup is still needed for all other transactions, and a restored node reports the damage.
+   */
+  private void reportMissing() throws SQLException {
     if (large.isEmpty()) {
       return;
     }
@@ -175,9 +178,11 @@ final class LogBackup {
       Horizon.Marks marks = LogState.read(source).marks();
       for (SegmentEntry missing : large.values()) {
         if (marks.hasBody(missing)) {
-          throw new StoreException(
-              "the bytes of transaction %s are missing in %s; check the disk"
-                  .formatted(missing.id(), LargeFiles.folderOf(queueFile)));
+          logger.error(
+              "the bytes of transaction {} are missing in {}, so the backup lacks them: check the"
+                  + " disk",
+              missing.id(),
+              LargeFiles.folderOf(queueFile));
         }
       }
     }

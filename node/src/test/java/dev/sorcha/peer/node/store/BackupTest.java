@@ -93,16 +93,24 @@ final class BackupTest {
   }
 
   @Test
-  void backupFailsIfALargeBodyIsMissing() throws Exception {
+  void missingLargeBodyIsDamageInTheBackupAndAfterItsRestore() throws Exception {
     try (OpenStore open = OpenStore.in(data)) {
       keepFilm(open);
     }
     LargeFiles files = LargeFiles.of(data.resolve(SqliteStore.QUEUE_FILE));
     Files.delete(files.file(files.present().last()));
-    assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(this::backUp)
-        .withMessageContaining("the bytes of transaction " + FILM.id() + " are missing");
-    assertThat(backup).isEmptyDirectory();
+    backUp();
+    restore();
+
+    assertThat(
+            FolderCheck.examine(backup, backup.resolve(SqliteStore.QUEUE_FILE), (_, _) -> {})
+                .problems())
+        .extracting(FolderCheck.Problem::firstSequence)
+        .containsExactly(3L);
+    try (OpenStore open = OpenStore.in(restored)) {
+      assertThat(open.store.find(KEPT.id())).contains(KEPT);
+      assertThat(open.store.status().awaitingRepair()).isEqualTo(1);
+    }
   }
 
   @Test
