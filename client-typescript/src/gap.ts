@@ -4,7 +4,7 @@ export interface Gap {
   readonly after: number;
   /** The last sequence of the gap, and the cursor with which to continue. */
   readonly through: number;
-  /** `pruned`, `damaged` or `lost` if transactions are missing; `restored` or `absent` if they may be. */
+  /** `pruned`, `damaged` or `lost` if transactions are missing; `restored`, `absent` or `too_large` if they may be. */
   readonly cause: string;
 }
 

@@ -17,7 +17,7 @@ final class ArrivalTimes {
   private static final int MAX_SPANS = 256;
 
   /** Arrivals within this time may share a span. */
-  private static final Duration RESOLUTION = Duration.ofSeconds(1);
+  private static final Duration RESOLUTION = Duration.ofMillis(100);
 
   /** The positions from {@code start} (inclusive) to {@code end} (exclusive). */
   private record Span(long start, long end, Instant earliest, Instant latest) {

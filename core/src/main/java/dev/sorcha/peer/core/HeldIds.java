@@ -9,6 +9,8 @@ import dev.sorcha.peer.core.reconcile.Held;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,6 +38,8 @@ final class HeldIds implements Held {
   /** The time of the oldest ID on disk at the start, if the store had forgotten older ones. */
   private Optional<Instant> storedSince = Optional.empty();
 
+  private long firstAfterHistory;
+
   /** The end of the set at this moment. */
   private record Mark(long end, Instant at) {}
 
@@ -49,7 +53,8 @@ final class HeldIds implements Held {
 
   /** Begins after a restart. */
   void onStarted(StoredState.History stored, Instant now) {
-    gossip.offerFrom(gossip.firstHeld() + stored.old());
+    firstAfterHistory = gossip.firstHeld() + stored.old();
+    gossip.offerFrom(firstAfterHistory);
     storedSince = stored.remembersSince();
     long previous = gossip.firstHeld() - 1;
     Instant previousAt = Instant.EPOCH;
@@ -97,10 +102,40 @@ final class HeldIds implements Held {
 
   @Override
   public Optional<Instant> remembersSince() {
-    long from = end() - capacity + capacity / 4;
+    long from = rememberedFrom();
     return from > first()
         ? Optional.of(times.earliestFrom(from))
         : storedSince.map(since -> ArrivalTimes.earlier(since, earliestArrival()));
+  }
+
+  private long rememberedFrom() {
+    return end() - capacity + capacity / 4;
+  }
+
+  @Override
+  public List<TxId> remembered(int limit) {
+    long from = Math.max(first(), rememberedFrom());
+    long count = Math.min(limit, end() - from);
+    List<TxId> samples = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      samples.add(gossip.idAt(from + i * (end() - 1 - from) / Math.max(1, count - 1)));
+    }
+    return samples;
+  }
+
+  @Override
+  public Instant arrivalAt(long place) {
+    return times.earliestFrom(place);
+  }
+
+  @Override
+  public long placeOf(TxId id) {
+    return gossip.numberOf(id);
+  }
+
+  @Override
+  public long firstAfterHistory() {
+    return Math.max(first(), firstAfterHistory);
   }
 
   @Override

@@ -264,8 +264,7 @@ public final class PeerCore {
       }
       case Input.ChunkLoaded loaded -> transactions.onChunkLoaded(loaded, now, out);
       case Input.ChunkLeft(var peer) -> large.onChunkLeft(peer, out);
-      case Input.ContentsLoaded(var id, var manifest, var reader) ->
-          large.onContentsLoaded(id, manifest, reader, out);
+      case Input.ContentsLoaded loaded -> transactions.onContentsLoaded(loaded, out);
       case Input.OfHistory ofHistory -> backfill.onInput(ofHistory, now, out);
       case Input.Served(var peer, var id) -> submissions.onFetchedByCall(peer, id, now, out);
 

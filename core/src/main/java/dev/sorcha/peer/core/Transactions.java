@@ -157,6 +157,15 @@ final class Transactions {
         case LoadFor.Call(var from, var replyTo, var get) ->
             submissions.onFetchedByCall(from, id, now, out);
       }
+    } else {
+      reconcile.onPruned(id);
+    }
+  }
+
+  void onContentsLoaded(Input.ContentsLoaded loaded, Effects out) {
+    large.onContentsLoaded(loaded.id(), loaded.manifest(), loaded.reader(), out);
+    if (loaded.manifest().isEmpty()) {
+      reconcile.onPruned(loaded.id());
     }
   }
 

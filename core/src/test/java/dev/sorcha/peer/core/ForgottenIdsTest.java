@@ -45,7 +45,7 @@ final class ForgottenIdsTest {
     startsWith(20, i -> minutesAgo(20 - i), Optional.empty());
     PeerId forgetful = node.peerUp(1);
 
-    node.sends(forgetful, new Frame.Recon.Memory(minutesAgo(5), START));
+    node.sends(forgetful, new Frame.Recon.Memory(minutesAgo(5), START, List.of()));
 
     assertThat(offeredTo(forgetful)).isEqualTo(held.subList(15, 20));
     assertThat(offeredTo(node.peerUp(2))).isEqualTo(held);
@@ -56,7 +56,7 @@ final class ForgottenIdsTest {
     startsWith(20, i -> minutesAgo(20 - i), Optional.empty());
     PeerId peer = node.peerUp(1);
 
-    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5).plus(YEAR), START.plus(YEAR)));
+    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5).plus(YEAR), START.plus(YEAR), List.of()));
 
     assertThat(offeredTo(peer)).isEqualTo(held.subList(15, 20));
   }
@@ -67,7 +67,7 @@ final class ForgottenIdsTest {
     startsWith(20, i -> minutesAgo(20 - i), Optional.empty());
     PeerId peer = node.peerUp(1);
 
-    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5), START));
+    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5), START, List.of()));
 
     assertThat(offeredTo(peer)).isEqualTo(held.subList(15, 20));
   }
@@ -77,16 +77,43 @@ final class ForgottenIdsTest {
     startsWith(20, i -> i < 18 ? minutesAgo(20 - i) : Instant.EPOCH, Optional.empty());
     PeerId peer = node.peerUp(1);
 
-    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5), START));
+    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5), START, List.of()));
 
     assertThat(offeredTo(peer)).isEqualTo(held.subList(15, 20));
+  }
+
+  @Test
+  void transactionsDatedByAWrongClockAreOfferedFromTheFirstOneThatThePeerRemembers() {
+    startsWith(20, i -> minutesAgo(20 - i).minus(YEAR), Optional.empty());
+    PeerId withSamples = node.peerUp(1);
+    PeerId withoutSamples = node.peerUp(2);
+    List<TxId> samples = List.of(TxId.hash(new byte[9]), held.get(12).id(), held.get(8).id());
+
+    node.sends(withSamples, new Frame.Recon.Memory(minutesAgo(5), START, samples));
+    node.sends(withoutSamples, new Frame.Recon.Memory(minutesAgo(5), START, List.of()));
+
+    assertThat(offeredTo(withSamples)).isEqualTo(held.subList(8, 20));
+    assertThat(offeredTo(withoutSamples)).isEmpty();
+  }
+
+  @Test
+  void samplesOfTheMemoryReachFromItsBeginningToTheNewestTransaction() {
+    startsWith(CAPACITY, i -> minutesAgo(CAPACITY - i), Optional.empty());
+
+    Frame.Recon.Memory memory = framesOnLinkUp().getFirst();
+
+    assertThat(memory.now()).isEqualTo(START);
+    assertThat(memory.samples())
+        .hasSize(Frame.Recon.Memory.MAX_SAMPLES)
+        .startsWith(held.get(25).id())
+        .endsWith(held.getLast().id());
   }
 
   @Test
   void nodeSaysWhenTheNewestThreeQuartersOfItsMemoryBegan() {
     startsWith(CAPACITY, i -> minutesAgo(CAPACITY - i), Optional.empty());
 
-    assertThat(memoryOnLinkUp()).containsExactly(new Frame.Recon.Memory(minutesAgo(75), START));
+    assertThat(memoryOnLinkUp()).containsExactly(minutesAgo(75));
   }
 
   @Test
@@ -99,17 +126,17 @@ final class ForgottenIdsTest {
   @Test
   void youngNodeTakesOverTheLimitOfItsPeers() {
     startsWith(5, _ -> minutesAgo(1), Optional.empty());
-    node.sends(node.peerUp(2), new Frame.Recon.Memory(minutesAgo(30), START));
+    node.sends(node.peerUp(2), new Frame.Recon.Memory(minutesAgo(30), START, List.of()));
 
-    assertThat(memoryOnLinkUp()).containsExactly(new Frame.Recon.Memory(minutesAgo(30), START));
+    assertThat(memoryOnLinkUp()).containsExactly(minutesAgo(30));
   }
 
   @Test
   void lyingPeerCannotMoveTheLimitPastTheFirstTransaction() {
     startsWith(5, _ -> minutesAgo(600), Optional.empty());
-    node.sends(node.peerUp(2), new Frame.Recon.Memory(START, START));
+    node.sends(node.peerUp(2), new Frame.Recon.Memory(START, START, List.of()));
 
-    assertThat(memoryOnLinkUp()).containsExactly(new Frame.Recon.Memory(minutesAgo(600), START));
+    assertThat(memoryOnLinkUp()).containsExactly(minutesAgo(600));
   }
 
   /** Old imports take the places of IDs on disk, but none in the core's set. */
@@ -117,7 +144,7 @@ final class ForgottenIdsTest {
   void nodeWhoseStoreHasForgottenIdsSaysSo() {
     startsWith(3, _ -> minutesAgo(1), Optional.of(minutesAgo(9)));
 
-    assertThat(memoryOnLinkUp()).containsExactly(new Frame.Recon.Memory(minutesAgo(9), START));
+    assertThat(memoryOnLinkUp()).containsExactly(minutesAgo(9));
   }
 
   @Test
@@ -145,7 +172,11 @@ final class ForgottenIdsTest {
     return sent(Frame.Recon.Order.class).getFirst().entries();
   }
 
-  private List<Frame.Recon.Memory> memoryOnLinkUp() {
+  private List<Instant> memoryOnLinkUp() {
+    return framesOnLinkUp().stream().map(Frame.Recon.Memory::since).toList();
+  }
+
+  private List<Frame.Recon.Memory> framesOnLinkUp() {
     node.dialledBy(1);
     node.saysHello(1);
     return sent(Frame.Recon.Memory.class);

@@ -21,6 +21,9 @@ import java.util.function.Consumer;
  * asleep, cut off, or unable to store anything. It assumes that peers keep transactions for as long
  * as this node does.
  *
+ * <p>The core finds missed transactions from what peers say. This is the fallback for peers that
+ * cannot tell: released versions, and those that were away themselves.
+ *
  * <p>Used only by the event loop.
  */
 final class AbsenceWatch implements InputObserver {
@@ -29,7 +32,6 @@ final class AbsenceWatch implements InputObserver {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
   private final Duration retention;
-  private final Duration partitionRetention;
   private final BooleanSupplier canStore;
   private final InstantSource wallClock;
   private final Consumer<Instant> save;
@@ -40,21 +42,18 @@ final class AbsenceWatch implements InputObserver {
   private boolean wasStoring = true;
 
   /**
-   * @param partitionRetention how long transactions of a suspected partition are kept
    * @param lastContact the last time at which an earlier run had a peer
    * @param save stores the time of a contact; must not block
    * @param report is called when a long absence ends; must not block
    */
   AbsenceWatch(
       Duration retention,
-      Duration partitionRetention,
       BooleanSupplier canStore,
       InstantSource wallClock,
       Optional<Instant> lastContact,
       Consumer<Instant> save,
       Runnable report) {
     this.retention = retention;
-    this.partitionRetention = partitionRetention;
     this.canStore = canStore;
     this.wallClock = wallClock;
     this.lastContact = lastContact;
@@ -69,7 +68,7 @@ final class AbsenceWatch implements InputObserver {
             && (timer instanceof Timer.ReconcileDue || timer instanceof Timer.LinksDue);
     if (isTick && !reachable.isEmpty()) {
       // After a sleep of the machine, the links look alive for a moment.
-      onContact(wasStoring ? retention.plus(INTERVAL) : retention);
+      onContact(wasStoring && retention.compareTo(INTERVAL) < 0 ? INTERVAL : retention);
     }
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.PeerUp up)) {
@@ -79,9 +78,6 @@ final class AbsenceWatch implements InputObserver {
         reachable.add(up.peer());
       } else if (effect instanceof Effect.Publish(NodeEvent.PeerDown down)) {
         reachable.remove(down.peer());
-      } else if (effect instanceof Effect.Publish(NodeEvent.PartitionOver over)
-          && over.lasted().compareTo(partitionRetention) > 0) {
-        report.run();
       }
     }
   }

@@ -31,6 +31,7 @@ import dev.sorcha.peer.node.store.StoreStatus;
 import dev.sorcha.peer.node.worker.WorkerRunner;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -153,7 +154,9 @@ final class Engine {
       InputObserver observer,
       Journal journal,
       Consumer<Throwable> crashed) {
-    InputObserver absences = absenceWatch();
+    InstantSource wallClock = () -> host.clock().toWall(host.clock().instant());
+    GapRecorder gaps = new GapRecorder(store, wallClock, host.background());
+    InputObserver absences = absenceWatch(gaps, wallClock);
     HistoryDesk history = new HistoryDesk(store, past, mailbox::put, host.background());
     return new EventLoop(
         host.loop(),
@@ -163,27 +166,23 @@ final class Engine {
         new Driver(transport, store, history, addresses, journal),
         (input, effects) -> {
           absences.stepped(input, effects);
+          gaps.stepped(input, effects);
           observer.stepped(input, effects);
         },
         crashed);
   }
 
-  /** Records a long absence as a gap, which reaches applications and the operator. */
-  private AbsenceWatch absenceWatch() {
+  private AbsenceWatch absenceWatch(GapRecorder gaps, InstantSource wallClock) {
     return new AbsenceWatch(
         settings.cacheTtl(),
-        recent(),
         () -> {
           StoreStatus status = store.status();
           return !status.diskLow() && !status.failed();
         },
-        () -> host.clock().toWall(host.clock().instant()),
+        wallClock,
         past.lastContact(),
         at -> host.background().execute(() -> past.saveContact(at)),
-        () -> {
-          long last = store.lastSequence();
-          store.addGap(last, last, Gap.Cause.ABSENT);
-        });
+        () -> gaps.add(Gap.Cause.ABSENT));
   }
 
   /** The limits of the store that follow from the settings. */

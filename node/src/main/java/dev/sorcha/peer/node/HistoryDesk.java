@@ -6,12 +6,14 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.SqliteStore;
 import dev.sorcha.peer.node.store.StoreException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -54,23 +56,27 @@ final class HistoryDesk {
   private Input load(PeerId reader, long after) {
     try {
       List<TxId> small = new ArrayList<>();
-      List<Announcement> large = new ArrayList<>();
+      Map<TxId, Announcement> withoutBody = new LinkedHashMap<>();
       long bytes = 0;
       long next = after;
-      for (Delivery delivery : store.deliveriesAfter(after, HistoryPage.MOST)) {
-        if (bytes > 0 && bytes + delivery.sizeBytes() > HistoryPage.MOST_BYTES) {
+      for (var row : store.listedAfter(after, HistoryPage.MOST).entrySet()) {
+        Announcement what = row.getValue();
+        if (bytes > 0 && bytes + what.sizeBytes() > HistoryPage.MOST_BYTES) {
           break;
         }
-        bytes += delivery.sizeBytes();
-        next = delivery.sequence();
-        if (delivery.sizeBytes() > Frame.MAX_WHOLE) {
-          large.add(new Announcement(delivery.id(), delivery.sizeBytes()));
-        } else {
-          small.add(delivery.id());
+        bytes += what.sizeBytes();
+        next = row.getKey();
+        withoutBody.put(what.id(), what);
+        if (what.sizeBytes() <= Frame.MAX_WHOLE) {
+          small.add(what.id());
         }
       }
+      List<Transaction> bodies = store.find(small);
+      bodies.forEach(body -> withoutBody.remove(body.id()));
       return new Input.HistoryLoaded(
-          reader, new HistoryPage(after, store.find(small), large, next, store.givenThrough()));
+          reader,
+          new HistoryPage(
+              after, bodies, List.copyOf(withoutBody.values()), next, store.givenThrough()));
     } catch (StoreException busy) {
       return new Input.HistoryUnread(reader, after);
     }

@@ -18,7 +18,6 @@ final class AbsenceWatchTest {
 
   private static final PeerId PEER = new PeerId("a".repeat(64));
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final Duration WEEK = Duration.ofDays(7);
 
   private final List<Instant> saved = new ArrayList<>();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
@@ -82,19 +81,9 @@ final class AbsenceWatchTest {
     assertThat(reports).isEqualTo(1);
   }
 
-  @Test
-  void partitionIsReportedOnlyIfItOutlastsItsRetention() {
-    publish(new NodeEvent.PartitionOver(WEEK));
-    assertThat(reports).isZero();
-
-    publish(new NodeEvent.PartitionOver(WEEK.plusSeconds(1)));
-    assertThat(reports).isEqualTo(1);
-  }
-
   private AbsenceWatch started() {
     Optional<Instant> last = saved.isEmpty() ? Optional.empty() : Optional.of(saved.getLast());
-    return new AbsenceWatch(
-        HOUR, WEEK, () -> canStore, () -> now, last, saved::add, () -> reports++);
+    return new AbsenceWatch(HOUR, () -> canStore, () -> now, last, saved::add, () -> reports++);
   }
 
   private void peerUp() {

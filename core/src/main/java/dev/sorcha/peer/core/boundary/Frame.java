@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -378,6 +379,7 @@ public sealed interface Frame {
         case Found(var round, _, var wanted, var decoded, var last) ->
             new Found(round, List.of(), wanted, decoded, last);
         case Order(var life, _, _, var end) -> new Order(life, List.of(), end, end);
+        case Expired _ -> new Expired(List.of());
         case Open _,
             Symbols _,
             More _,
@@ -465,8 +467,31 @@ public sealed interface Frame {
      *
      * @param since the sender recognises all transactions that it received since this time
      * @param now the sender's clock
+     * @param samples some of those transactions. One that the receiver knows marks a position from
+     *     which it may offer, whatever the clocks say
      */
-    record Memory(Instant since, Instant now) implements Recon {}
+    record Memory(Instant since, Instant now, List<TxId> samples) implements Recon {
+      public static final int MAX_SAMPLES = 32;
+
+      public Memory {
+        samples = List.copyOf(samples);
+      }
+    }
+
+    /**
+     * Names some transactions that the sender had and no longer offers or serves. A receiver that
+     * lacks one may have missed it for good.
+     */
+    record Expired(List<Entry> entries) implements Recon {
+      public static final int MAX_ENTRIES = 64;
+
+      /** A transaction with the time since it reached the sender, or a longer time. */
+      public record Entry(TxId id, Duration age) {}
+
+      public Expired {
+        entries = List.copyOf(entries);
+      }
+    }
 
     /**
      * A round leaves out older transactions that the sender offers. The receiver finds them in the

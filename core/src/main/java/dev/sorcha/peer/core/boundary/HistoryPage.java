@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param after sequence after which it begins
  * @param bodies those of at most {@link Frame#MAX_WHOLE} bytes, in order of delivery
- * @param large larger ones, by their IDs
+ * @param large larger ones and those that await repair, by their IDs
  * @param next sequence of the last delivery on this page; {@code after} if there is none
  * @param end largest sequence that this node may have given
  */

@@ -203,6 +203,18 @@ public sealed interface NodeEvent {
   /** An announcement was dropped, because of a bound or the size limit. */
   record AnnouncementIgnored(TxId id, PeerId from, String reason) implements NodeEvent {}
 
+  /**
+   * This node lacks transactions that a peer had and that no neighbour has served.
+   *
+   * @param ids some of them
+   * @param age the time since the newest one reached that peer, or zero if that is unknown
+   */
+  record TransactionsMissed(List<TxId> ids, Duration age) implements NodeEvent {
+    public TransactionsMissed {
+      ids = List.copyOf(ids);
+    }
+  }
+
   /** A peer announced a transaction above this node's size limit, which the node will lack. */
   record TransactionTooLarge(TxId id, PeerId from, long sizeBytes, int limitBytes)
       implements NodeEvent {}

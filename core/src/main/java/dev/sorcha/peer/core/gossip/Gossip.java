@@ -570,6 +570,11 @@ public final class Gossip {
     return holdings.seen().numberOf(id);
   }
 
+  /** The ID with this number of arrival, even if its body cannot be served. */
+  public TxId idAt(long number) {
+    return holdings.seen().idAt(number);
+  }
+
   /** Offers transactions below this number to no peer: they are old. */
   public void offerFrom(long number) {
     holdings.seen().offerFrom(number);

@@ -82,10 +82,19 @@ final class SeenSet {
    * @return empty if the body cannot be served
    */
   Optional<Announcement> numbered(long number) {
-    int place = (int) ((oldest + (number - first())) % places());
+    int place = placeOf(number);
     return sizes[place] == GONE
         ? Optional.empty()
         : Optional.of(new Announcement(at(place), sizes[place]));
+  }
+
+  /** The ID with this number. */
+  TxId idAt(long number) {
+    return at(placeOf(number));
+  }
+
+  private int placeOf(long number) {
+    return (int) ((oldest + (number - first())) % places());
   }
 
   /** The number of an ID; -1 if it is not here. */

@@ -388,9 +388,9 @@ public enum FindingCode {
       Severity.INFO,
       Duration.ZERO,
       "Applications may have missed transactions",
-      "The node was restored from a backup, or was away for longer than its peers keep"
-          + " transactions. Applications learn of it with their next delivery. The finding ends"
-          + " after a day.",
+      "The node was restored from a backup, was away or behind for longer than its peers keep"
+          + " transactions, or heard of one above its size limit. Applications learn of it with"
+          + " their next delivery. The finding ends after a day.",
       "if the applications need every transaction, import an export of an archive node, or of a"
           + " node that still has them",
       List.of()),

@@ -174,7 +174,7 @@ public final class HistoryReader {
 
   /**
    * Waits longer if only recent and large transactions are missing. Those that no peer serves in
-   * time are left out. Other archive nodes name them again.
+   * time are left out and reported. Other archive nodes name them again.
    */
   private boolean goesOn(Reading reading, Instant now, Effects out) {
     Page first = reading.pages.peekFirst();
@@ -182,7 +182,9 @@ public final class HistoryReader {
       return false;
     }
     if (reading.progress.plus(config.patience()).isBefore(now)) {
-      reading.givenUp += first.giveUpOthers();
+      List<TxId> ids = first.giveUpOthers();
+      reading.givenUp += ids.size();
+      out.publish(new NodeEvent.TransactionsMissed(ids, Duration.ZERO));
       advance(reading, now, out);
     }
     return true;

@@ -166,7 +166,8 @@ public final class HistoryServer {
       }
     }
     for (Announcement what : page.large()) {
-      (isRecent.test(what.id()) ? recent : old).add(what);
+      // A small one here is damaged. Named as recent, it is fetched from any peer that has it.
+      (isRecent.test(what.id()) || what.sizeBytes() <= Frame.MAX_WHOLE ? recent : old).add(what);
       reader.large.add(what.id());
     }
     while (reader.large.size() > MOST_LARGE) {

@@ -112,11 +112,11 @@ final class Page {
     return fetched != null && fetched.old();
   }
 
-  /** Gives up transactions that no peer serves. Returns their number. */
-  int giveUpOthers() {
-    int count = others.size();
+  /** Gives up transactions that no peer serves. Returns them. */
+  List<TxId> giveUpOthers() {
+    List<TxId> ids = List.copyOf(others.keySet());
     others.clear();
-    return count;
+    return ids;
   }
 
   /** Whether transactions of this page are on their way to the disk. */

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.reconcile;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -38,6 +39,26 @@ public interface Held {
   /** The first position whose transaction may have arrived at this time or later. */
   default long firstSince(Instant time) {
     return first();
+  }
+
+  /** A time at or before the arrival of the transaction at this position. */
+  default Instant arrivalAt(long place) {
+    return Instant.EPOCH;
+  }
+
+  /** The position of a transaction; -1 if it is unknown. */
+  default long placeOf(TxId id) {
+    return -1;
+  }
+
+  /** The first position after those that may have been fetched from archive nodes. */
+  default long firstAfterHistory() {
+    return first();
+  }
+
+  /** Some of the transactions that arrived since {@link #remembersSince}, evenly spread. */
+  default List<TxId> remembered(int limit) {
+    return List.of();
   }
 
   /** The position of the next transaction. */

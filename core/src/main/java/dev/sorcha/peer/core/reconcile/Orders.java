@@ -119,6 +119,11 @@ final class Orders {
         .ifPresent(partner -> read(partner, scans.position(partner), now, out).isStep = true);
   }
 
+  /** Whether a scan has yet to read a part of some log. */
+  boolean hasUnread() {
+    return scans.hasUnread();
+  }
+
   /** A peer asks for a page of our delivery log. */
   void onAsk(Partner partner, Recon.AskOrder ask, Effects out) {
     long first = partner.offeredFrom(held);

@@ -90,6 +90,15 @@ final class Partner {
   /** The position before which the peer was told to look in this node's log. */
   long skippedBefore;
 
+  /** Whether the link is new, or the peer has sent a frame since it was told of expired ones. */
+  boolean isListening = true;
+
+  /** The position before which the peer was told of transactions that are no longer offered. */
+  long expiredBefore;
+
+  /** The version of the list of pruned transactions that the peer was told. */
+  long prunedVersion;
+
   private final LinkedHashSet<TxId> refused = new LinkedHashSet<>();
 
   /** Claimed transactions that the peer did not answer for, with the time of the first request. */
@@ -144,12 +153,19 @@ final class Partner {
    * <p>A peer's clock that is ahead moves the time back. One that is behind is not corrected,
    * because this node's clock may be the wrong one. Either error then offers too much, never too
    * little.
+   *
+   * <p>Either clock may also have been wrong when it dated a transaction. So everything from the
+   * first of the peer's samples that this node knows is offered, whatever its date.
    */
   void onMemory(Recon.Memory memory, Held held, Instant now) {
     Duration ahead = Duration.between(now, memory.now());
     Instant since = ahead.isPositive() ? memory.since().minus(ahead) : memory.since();
     remembersSince = Optional.of(since);
-    recognisesFrom = held.firstSince(since);
+    recognisesFrom =
+        memory.samples().stream()
+            .mapToLong(held::placeOf)
+            .filter(place -> place >= 0)
+            .reduce(held.firstSince(since), Math::min);
   }
 
   /** The first position in this node's log that may be named to the peer. */
@@ -242,6 +258,11 @@ final class Partner {
       }
     }
     return overdue;
+  }
+
+  /** Whether a comparison with the peer is due, or what it has found is being fetched. */
+  boolean isCatchingUp() {
+    return due.isPresent() || reading.isPresent() || serving.isPresent() || !told.isEmpty();
   }
 
   /** Whether the peer claims a transaction that this node lacks. */

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
  * they hold everything they lacked.
  *
  * <p>A node that forgets old IDs says so when a link opens, and the other end names no transaction
- * that is older than the node's memory.
+ * that is older than the node's memory. Nodes also name what they no longer offer ({@link
+ * Expiries}), so that a neighbour learns what it has missed ({@link Misses}).
  */
 public final class Reconcile {
 
@@ -60,6 +61,8 @@ public final class Reconcile {
 
   private final Rounds rounds;
   private final Orders orders;
+  private final Expiries expiries;
+  private final Misses misses;
   private Instant nextRound = Instant.MIN;
   private boolean ticking;
 
@@ -73,6 +76,8 @@ public final class Reconcile {
     this.random = random;
     this.orders = new Orders(config, held, random.nextLong());
     this.rounds = new Rounds(config, held, random, orders, partners.values());
+    this.expiries = new Expiries(held);
+    this.misses = new Misses(held, config.quietInterval());
   }
 
   /**
@@ -108,7 +113,9 @@ public final class Reconcile {
     held.remembersSince()
         .or(this::memoryOfPeers)
         .filter(since -> !since.isAfter(now))
-        .ifPresent(since -> out.send(peer, new Recon.Memory(since, now)));
+        .map(since -> new Recon.Memory(since, now, held.remembered(Recon.Memory.MAX_SAMPLES)))
+        .ifPresent(memory -> out.send(peer, memory));
+    misses.onPeerUp(now);
     partners.put(peer, partner);
     if (self.compareTo(peer) < 0) {
       partner.dueAt(now);
@@ -159,7 +166,12 @@ public final class Reconcile {
     if (partner == null) {
       return Heard.NOTHING;
     }
+    partner.isListening |= !(frame instanceof Recon.Expired);
     return switch (frame) {
+      case Recon.Expired expired -> {
+        misses.onExpired(expired, now);
+        yield Heard.NOTHING;
+      }
       case Recon.Open open -> {
         if (partner.asked++ >= ASKED_A_SECOND) {
           out.send(from, new Recon.Refused(open.round(), Recon.Refusal.BUSY));
@@ -244,6 +256,11 @@ public final class Reconcile {
       }
     }
     return overdue;
+  }
+
+  /** A peer asked for a transaction, and the store no longer has its bytes. */
+  public void onPruned(TxId id) {
+    expiries.onPruned(id);
   }
 
   /** A transaction is on this node's disk. */
@@ -361,12 +378,22 @@ public final class Reconcile {
       orders.onTick(partner, now, out);
       afterFetch(partner, now, out);
       partner.onTick(held, now);
+      if (config.announces()) {
+        expiries.tell(partner, now, out);
+      }
       if (partner.takeOffence()) {
         offenders.add(partner.id);
       }
     }
     orders.scan(now, out);
+    misses.onTick(this::isCatchingUp, now, out);
     return offenders;
+  }
+
+  private boolean isCatchingUp() {
+    return rounds.isUnderWay()
+        || orders.hasUnread()
+        || partners.values().stream().anyMatch(Partner::isCatchingUp);
   }
 
   private Duration jittered(Duration pause) {

@@ -73,6 +73,11 @@ final class Scans {
         .findFirst();
   }
 
+  /** Whether a part of some log has not been read yet. */
+  boolean hasUnread() {
+    return scans.values().stream().anyMatch(scan -> scan.repeats == 0);
+  }
+
   /** The position after which the next step begins. */
   Partner.Cursor position(Partner partner) {
     return of(partner).after;

@@ -211,6 +211,8 @@ final class HistoryReaderTest {
     assertThat(events(NodeEvent.HistoryEnded.class, effects))
         .extracting(NodeEvent.HistoryEnded::reason)
         .containsExactly("1 that no peer serves are left");
+    assertThat(events(NodeEvent.TransactionsMissed.class, effects))
+        .containsExactly(new NodeEvent.TransactionsMissed(List.of(large.id()), Duration.ZERO));
     assertThat(phase()).isEqualTo(HistoryPhase.WAITING);
   }
 

@@ -6,7 +6,7 @@ package dev.sorcha.peer.node.embed;
  * @param after the last sequence before the gap
  * @param through the last sequence of the gap, and the cursor with which to continue
  * @param cause {@code pruned}, {@code damaged} or {@code lost} if transactions are missing; {@code
- *     restored} or {@code absent} if they may be. Later versions may add causes
+ *     restored}, {@code absent} or {@code too_large} if they may be. Later versions may add causes
  */
 public record Gap(long after, long through, String cause) {
 

@@ -21,8 +21,10 @@ public record Gap(long after, long through, Cause cause) {
     LOST(true),
     /** The node was restored from a backup, which lacks whatever arrived after it was written. */
     RESTORED(false),
-    /** The node was away for longer than its peers keep transactions. */
-    ABSENT(false);
+    /** The node was away or behind for longer than its peers keep transactions. */
+    ABSENT(false),
+    /** A peer announced a transaction above this node's size limit. */
+    TOO_LARGE(false);
 
     private final boolean isCertain;
 
@@ -74,6 +76,8 @@ public record Gap(long after, long through, Cause cause) {
           "transactions after sequence " + after + " may be missing because of a restore";
       case ABSENT ->
           "transactions after sequence " + after + " may be missing because of a long absence";
+      case TOO_LARGE ->
+          "a transaction after sequence " + after + " may be missing because it is too large";
     };
   }
 }

@@ -160,6 +160,8 @@ public final class EventLines {
           debug(TRANSACTION, "pull-exhausted").tx(id).with("asked", asked);
       case NodeEvent.AnnouncementIgnored(var id, var from, var reason) ->
           debug(TRANSACTION, "announcement-ignored").tx(id).peer(from).reason(reason);
+      case NodeEvent.TransactionsMissed(var ids, _) ->
+          debug(TRANSACTION, "transactions-missed").tx(ids.getFirst());
       case NodeEvent.TransactionTooLarge(var id, var from, var sizeBytes, var limitBytes) ->
           warn(TRANSACTION, "transaction-too-large")
               .tx(id)

@@ -364,7 +364,7 @@ public final class Metrics implements AutoCloseable {
       // Not counted here: EventCounters and the inputs count some of them.
       case NodeEvent.DuplicateBody _, NodeEvent.AttemptFailed _, NodeEvent.DeadLetterRetried _ -> {}
       case NodeEvent.DeadLetterDiscarded _, NodeEvent.PullExhausted _ -> {}
-      case NodeEvent.TransactionTooLarge _ -> {}
+      case NodeEvent.TransactionTooLarge _, NodeEvent.TransactionsMissed _ -> {}
       case NodeEvent.AnnouncementIgnored _, NodeEvent.Excluded _, NodeEvent.MemberRemoved _ -> {}
       case NodeEvent.Banned _, NodeEvent.BannedByOperator _, NodeEvent.StorageFailed _ -> {}
       case NodeEvent.BreakerOpened _, NodeEvent.PeerRemoved _, NodeEvent.PeerSuspected _ -> {}

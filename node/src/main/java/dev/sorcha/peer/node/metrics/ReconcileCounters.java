@@ -59,12 +59,13 @@ final class ReconcileCounters {
               found.entries().size() * ENTRY_BYTES + found.wanted().size() * Long.BYTES;
           case Recon.Order order -> order.entries().size() * ENTRY_BYTES;
           case Recon.Open open -> Symbol.BYTES;
+          case Recon.Expired expired -> expired.entries().size() * ENTRY_BYTES;
+          case Recon.Memory memory -> memory.samples().size() * ENTRY_BYTES;
           case Recon.More _,
               Recon.Settled _,
               Recon.Agree _,
               Recon.Refused _,
               Recon.AskOrder _,
-              Recon.Memory _,
               Recon.Skipped _ ->
               0;
         };

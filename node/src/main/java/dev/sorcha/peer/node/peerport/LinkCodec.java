@@ -453,6 +453,7 @@ final class LinkCodec {
           RECON_REFUSED,
           RECON_MEMORY,
           RECON_SKIPPED,
+          RECON_EXPIRED,
           ASK_ORDER,
           ORDER ->
           ReconCodec.decode(message);

@@ -6,10 +6,12 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.boundary.Symbol;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.wire.link.AskOrder;
 import dev.sorcha.peer.wire.link.LinkFrame;
 import dev.sorcha.peer.wire.link.Order;
 import dev.sorcha.peer.wire.link.ReconAgree;
+import dev.sorcha.peer.wire.link.ReconExpired;
 import dev.sorcha.peer.wire.link.ReconFound;
 import dev.sorcha.peer.wire.link.ReconMemory;
 import dev.sorcha.peer.wire.link.ReconMore;
@@ -19,6 +21,7 @@ import dev.sorcha.peer.wire.link.ReconSettled;
 import dev.sorcha.peer.wire.link.ReconSkipped;
 import dev.sorcha.peer.wire.link.ReconSymbols;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,8 +63,18 @@ final class ReconCodec {
       case Recon.Agree(var round) -> out.setReconAgree(ReconAgree.newBuilder().setRound(round));
       case Recon.Refused(var round, var why) ->
           out.setReconRefused(ReconRefused.newBuilder().setRound(round).setReason(number(why)));
-      case Recon.Memory(var since, var now) ->
-          out.setReconMemory(ReconMemory.newBuilder().setSince(millis(since)).setNow(millis(now)));
+      case Recon.Memory(var since, var now, var samples) ->
+          out.setReconMemory(
+              ReconMemory.newBuilder()
+                  .setSince(millis(since))
+                  .setNow(millis(now))
+                  .setSamples(LinkCodec.digests(samples)));
+      case Recon.Expired(var entries) ->
+          out.setReconExpired(
+              ReconExpired.newBuilder()
+                  .setHashes(
+                      LinkCodec.digests(entries.stream().map(Recon.Expired.Entry::id).toList()))
+                  .addAllAges(entries.stream().map(it -> it.age().toMillis()).toList()));
       case Recon.Skipped(var life, var before) ->
           out.setReconSkipped(ReconSkipped.newBuilder().setLife(life).setBefore(before));
       case Recon.AskOrder(var life, var after) ->
@@ -151,8 +164,11 @@ final class ReconCodec {
         within("since", memory.getSince(), memory.getNow());
         yield Optional.of(
             new Recon.Memory(
-                Instant.ofEpochMilli(memory.getSince()), Instant.ofEpochMilli(memory.getNow())));
+                Instant.ofEpochMilli(memory.getSince()),
+                Instant.ofEpochMilli(memory.getNow()),
+                LinkCodec.digests(memory.getSamples(), Recon.Memory.MAX_SAMPLES)));
       }
+      case RECON_EXPIRED -> Optional.of(expired(message.getReconExpired()));
       case RECON_SKIPPED -> {
         ReconSkipped skipped = message.getReconSkipped();
         within("before", skipped.getBefore(), Long.MAX_VALUE);
@@ -196,6 +212,20 @@ final class ReconCodec {
         open.getSlice(),
         open.getSize(),
         first.getFirst());
+  }
+
+  private static Frame expired(ReconExpired expired) throws MalformedMessageException {
+    List<TxId> ids = LinkCodec.digests(expired.getHashes(), Recon.Expired.MAX_ENTRIES);
+    if (expired.getAgesCount() != ids.size()) {
+      throw new MalformedMessageException(
+          "ages: " + expired.getAgesCount() + " (expected: " + ids.size() + ")");
+    }
+    List<Recon.Expired.Entry> entries = new ArrayList<>();
+    for (int i = 0; i < ids.size(); i++) {
+      within("age", expired.getAges(i), Long.MAX_VALUE);
+      entries.add(new Recon.Expired.Entry(ids.get(i), Duration.ofMillis(expired.getAges(i))));
+    }
+    return new Recon.Expired(entries);
   }
 
   private static List<Symbol> symbols(ByteString bytes, int most) throws MalformedMessageException {

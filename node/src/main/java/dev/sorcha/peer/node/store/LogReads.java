@@ -220,6 +220,21 @@ final class LogReads implements AutoCloseable {
         });
   }
 
+  /** The next transactions in order by their sequences, including damaged ones. */
+  NavigableMap<Long, Announcement> listedAfter(long cursor, int limit) throws IOException {
+    return locked(
+        () -> {
+          NavigableMap<Long, Announcement> found = new TreeMap<>();
+          for (LogCursor at = after(cursor); found.size() < limit && at.next(); ) {
+            SegmentEntry entry = at.entry();
+            if (horizon.hasBody(entry) && !entry.is(LogRecord.RETURNED)) {
+              found.put(entry.place(), new Announcement(entry.id(), entry.sizeBytes()));
+            }
+          }
+          return found;
+        });
+  }
+
   /** Counts the deliveries after a cursor whose IDs are stored. It scans at most one segment. */
   long countAfter(long cursor) throws IOException {
     long after = Math.max(cursor, horizon.marks().ids());

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store;
 
+import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LoadFor;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -317,6 +319,13 @@ public final class SqliteStore implements AutoCloseable {
    */
   public List<Delivery> deliveriesAfter(long cursor, int most) throws StoreException {
     return deliveriesAfter(cursor, 0, most);
+  }
+
+  /** The next transactions by their sequences, including those that await repair. */
+  public NavigableMap<Long, Announcement> listedAfter(long cursor, int limit)
+      throws StoreException {
+    long last = lastSequence();
+    return reader.ask(() -> records.listedAfter(cursor, limit)).headMap(last, true);
   }
 
   /** The next deliveries, with those whose bodies were pruned up to {@code goneThrough}. */

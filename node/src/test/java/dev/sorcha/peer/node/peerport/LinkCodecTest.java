@@ -27,6 +27,7 @@ import dev.sorcha.peer.wire.link.AskReach;
 import dev.sorcha.peer.wire.link.LinkFrame;
 import dev.sorcha.peer.wire.link.Reach;
 import dev.sorcha.peer.wire.link.ToldTrace;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -96,7 +97,10 @@ final class LinkCodecTest {
           new Frame.Recon.Refused(1, Frame.Recon.Refusal.BASE),
           new Frame.Recon.Refused(1, Frame.Recon.Refusal.FAR),
           new Frame.Recon.AskOrder(-1, Long.MAX_VALUE),
-          new Frame.Recon.Memory(Instant.EPOCH, Instant.ofEpochMilli(Long.MAX_VALUE)),
+          new Frame.Recon.Memory(Instant.EPOCH, Instant.ofEpochMilli(Long.MAX_VALUE), List.of()),
+          new Frame.Recon.Memory(Instant.EPOCH, Instant.EPOCH, List.of(TxId.hash(new byte[1]))),
+          new Frame.Recon.Expired(
+              List.of(new Frame.Recon.Expired.Entry(TxId.hash(new byte[1]), Duration.ofDays(9)))),
           new Frame.Recon.Skipped(-1, Long.MAX_VALUE),
           new Frame.Recon.Order(1, List.of(new Announcement(ID, 0)), 1, 9));
 

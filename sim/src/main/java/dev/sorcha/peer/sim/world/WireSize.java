@@ -111,7 +111,9 @@ public final class WireSize {
           NUMBER + entries.size() * ENTRY + wanted.size() * 8 + 8;
       case Frame.Recon.Settled _, Frame.Recon.Agree _ -> NUMBER;
       case Frame.Recon.Refused refused -> NUMBER + 2;
-      case Frame.Recon.AskOrder _, Frame.Recon.Memory _, Frame.Recon.Skipped _ -> 2 * NUMBER;
+      case Frame.Recon.AskOrder _, Frame.Recon.Skipped _ -> 2 * NUMBER;
+      case Frame.Recon.Memory memory -> 2 * NUMBER + memory.samples().size() * ENTRY;
+      case Frame.Recon.Expired expired -> expired.entries().size() * ENTRY;
       case Frame.Recon.Order(var life, var entries, var next, var end) ->
           NUMBER + entries.size() * ENTRY + 8 + 4;
     };
