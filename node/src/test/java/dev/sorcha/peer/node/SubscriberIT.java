@@ -108,7 +108,7 @@ final class SubscriberIT {
         await()
             .during(Duration.ofMillis(500))
             .atMost(Nodes.SOON)
-            .until(() -> named.list().contains("\"unacknowledged\":" + WINDOW + "}"));
+            .until(() -> named.list().contains("\"unacknowledged\":" + WINDOW + ","));
 
         unnamed.begin("after=0");
         assertThat(read(unnamed, order.size())).isEqualTo(order);
@@ -118,7 +118,7 @@ final class SubscriberIT {
         await()
             .during(Duration.ofMillis(500))
             .atMost(Nodes.SOON)
-            .until(() -> named.list().contains("\"unacknowledged\":" + WINDOW + "}"));
+            .until(() -> named.list().contains("\"unacknowledged\":" + WINDOW + ","));
       }
     }
   }
@@ -169,9 +169,9 @@ final class SubscriberIT {
       assertThat(node.isReady()).as(node.output()).isTrue();
       try (HttpSubscriber worker = new HttpSubscriber(node.api(), node.token())) {
         worker.begin("subscriber=app&shared=true");
-        assertThat(read(worker, 3)).containsExactly(3L, 4L, 5L);
-        assertThat(worker.acknowledgeEach("app", List.of(3L, 4L, 5L)))
-            .contains("\"acknowledged\":5}");
+        // The single acknowledgement of 4 has survived, too.
+        assertThat(read(worker, 2)).containsExactly(3L, 5L);
+        assertThat(worker.acknowledgeEach("app", List.of(3L, 5L))).contains("\"acknowledged\":5}");
       }
     }
   }
@@ -192,7 +192,7 @@ final class SubscriberIT {
         assertThat(first.next().type()).isEqualTo("EOF");
         // Acknowledges a received transaction.
         assertThat(first.acknowledge("app", order.get(1))).startsWith("200 ");
-        assertThat(second.list()).contains("\"streaming\":true,\"unacknowledged\":1}");
+        assertThat(second.list()).contains("\"streaming\":true,\"unacknowledged\":1,");
         long next = submit(node, 1).getLast();
         assertThat(second.next().sequence()).isEqualTo(next);
       }
