@@ -47,15 +47,15 @@ final class Engine {
   static final String AGENT = "sorcha-peer/" + PeerNode.VERSION;
 
   /** Limits of the store of an archive node: the most that it takes. */
-  private static final long MOST_BYTES = 1L << 42;
+  private static final long MAX_BYTES = 1L << 42;
 
-  private static final long MOST_ROWS = 1L << 32;
+  private static final long MAX_ROWS = 1L << 32;
 
   /**
    * Bytes of bodies that wait for the disk. Streams of submissions pause at 16 MiB, and so do
    * requests to peers. The default heap has no room for more beside the other bounds.
    */
-  private static final long MOST_WAITING_BYTES = 32L << 20;
+  private static final long MAX_WAITING_BYTES = 32L << 20;
 
   private final NodeSettings settings;
   private final SqliteStore store;
@@ -198,9 +198,9 @@ final class Engine {
             ? Keep.ALL
             : new Keep(settings.cacheTtl(), retention.othersBytes(), retention.othersCount());
     return StoreConfig.DEFAULT
-        .withMaxBytes(retention.archive() ? MOST_BYTES : StoreConfig.DEFAULT.maxBytes())
-        .withMaxRows(retention.archive() ? MOST_ROWS : StoreConfig.DEFAULT.maxRows())
-        .withMaxWaitingBytes(MOST_WAITING_BYTES)
+        .withMaxBytes(retention.archive() ? MAX_BYTES : StoreConfig.DEFAULT.maxBytes())
+        .withMaxRows(retention.archive() ? MAX_ROWS : StoreConfig.DEFAULT.maxRows())
+        .withMaxWaitingBytes(MAX_WAITING_BYTES)
         .with(limits -> limits.peers(peers).own(own))
         // The demo runs many short-lived nodes on one disk, so they reserve no space.
         .withReserveBytes(settings.localListeners() ? StoreConfig.RESERVE_BYTES : 0)
