@@ -7,7 +7,7 @@ import java.util.Locale;
 /**
  * Prints the line coverage of modules from their JaCoCo reports.
  *
- * <p>{@code CoverageReport MODULE...} exits with 1 if a module is below the minimum.
+ * <p>{@code CoverageReport MODULE,MODULE...} exits with 1 if a module is below the minimum.
  */
 public final class CoverageReport {
 
@@ -15,9 +15,9 @@ public final class CoverageReport {
 
   private CoverageReport() {}
 
-  public static void main(String[] modules) throws IOException {
+  public static void main(String[] args) throws IOException {
     boolean enough = true;
-    for (String module : modules) {
+    for (String module : args[0].split(",")) {
       Path site = Path.of(module, "target/site/jacoco");
       List<String> rows = Files.readAllLines(site.resolve("jacoco.csv"));
       long covered = sum(rows, "LINE_COVERED");
