@@ -105,7 +105,7 @@ final class NothingSkippedTest {
       assertThat(node.requests).contains("POST /api/v1/subscribers/orders/ack");
       assertThat(end).succeedsWithin(WAIT);
       assertThat(acknowledgements).hasSize(1);
-      assertThat(acknowledgements.get(0).toCompletableFuture()).isCompleted();
+      assertThat(acknowledgements.get(0)).succeedsWithin(WAIT);
     }
   }
 

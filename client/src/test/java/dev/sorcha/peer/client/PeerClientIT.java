@@ -138,6 +138,9 @@ final class PeerClientIT {
                       sleep(20);
                     }
                     sleep(500);
+                  } else if (request.contains("/batch")) {
+                    // A node without that route takes the word for a hash.
+                    FakeNode.refuse(exchange, 400, "BAD_HASH");
                   } else if (request.endsWith("/aa")) {
                     FakeNode.refuse(exchange, 404, "NOT_FOUND");
                   } else {

@@ -158,7 +158,7 @@ final class ClientCommandsIT {
     "413, TOO_LARGE, , 6, send fewer bytes",
     "403, READ_ONLY, , 6, remove ReadOnly",
     "400, EMPTY, , 6, at least one byte",
-    "421, WRONG_HOST, , 6, loopback",
+    "421, WRONG_HOST, , 6, Api.HostNames",
     "503, BUSY, 2, 75, try again in 2 s",
     "503, SHUTTING_DOWN, , 75, try again later",
     "507, DISK_LOW, 60, 75, free space",
