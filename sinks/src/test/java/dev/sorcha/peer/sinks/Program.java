@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +48,10 @@ final class Program implements AutoCloseable {
                 "-cp",
                 System.getProperty("java.class.path"),
                 mainClass));
+    // In a run that measures coverage, the program's lines count too.
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.startsWith("-javaagent:") && option.contains("jacoco"))
+        .forEach(agent -> command.add(1, agent));
     command.addAll(List.of(arguments));
     // The node asks no server on the Internet for its own address, and needs no peers.
     Map<String, String> alone =
@@ -132,8 +137,11 @@ final class Program implements AutoCloseable {
     return exitCode();
   }
 
+  /** Gives the program two seconds to stop, in which it writes its coverage, and then kills it. */
   @Override
   public void close() {
+    process.destroy();
+    process.onExit().completeOnTimeout(process, 2, TimeUnit.SECONDS).join();
     process.destroyForcibly().onExit().join();
   }
 }
