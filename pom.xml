@@ -59,6 +59,8 @@
     <tests.forks>1</tests.forks>
     <!-- The JUnit tag expression that selects the tests. ./verify passes one for each tier. -->
     <tests.selected>!long &amp; !bench</tests.selected>
+    <!-- Integration tests that need the whole machine take turns. In this order they are far apart, and wait least. -->
+    <tests.order>alphabetical</tests.order>
     <!-- With -Dtest or -Dit.test, most modules of the build have no such test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -591,6 +593,11 @@
         <configuration>
           <argLine>@{argLine} ${tests.heap} ${tests.compiler} ${tests.jvm}</argLine>
           <groups>${tests.selected}</groups>
+          <excludes>
+            <!-- Some names of integration tests begin with "Test", which would run them here, too. -->
+            <exclude>**/*IT.java</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
           <forkCount>${tests.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -627,8 +634,7 @@
         <configuration>
           <argLine>@{argLine} ${tests.compiler} ${tests.jvm}</argLine>
           <forkCount>${tests.forks}</forkCount>
-          <!-- Those that need the whole machine take turns: apart from each other, they wait least. -->
-          <runOrder>alphabetical</runOrder>
+          <runOrder>${tests.order}</runOrder>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>

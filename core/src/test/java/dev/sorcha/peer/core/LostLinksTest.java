@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Links die silently, and their ends notice it half a minute apart. There is no reconciliation
  * here, so only repeated announcements on new links can help.
  */
+@Tag("system")
 final class LostLinksTest {
 
   private static final int NOTICED_AFTER_MS = 35_000;

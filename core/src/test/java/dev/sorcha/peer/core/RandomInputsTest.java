@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random inputs in random order: bounds hold, and no periodic timer is duplicated. */
+@Tag("system")
 final class RandomInputsTest {
 
   private static final int STEPS = 100_000;

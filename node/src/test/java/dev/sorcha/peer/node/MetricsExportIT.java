@@ -27,11 +27,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests metrics that a real node sends to a collector, against its page for Prometheus. */
+@Tag("system")
 final class MetricsExportIT {
 
   /** Silenced as in the program's logback.xml: the SDK logs every failed export. */

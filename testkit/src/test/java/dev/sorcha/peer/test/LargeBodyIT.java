@@ -7,9 +7,11 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Protocol;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transfers bodies above 1 MiB between real nodes over every transport. */
+@Tag("system")
 final class LargeBodyIT {
 
   private static final int SIZE = (3 << 20) + 17;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * commit 0fdb649.
  */
 @Tag("promise")
+@Tag("system")
 final class WrongBootstrapIT {
 
   /** Network of each node. Every node dials all nodes before it. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The node retries a departed peer for 30 days. Only an answer brings the peer back. */
@@ -65,6 +66,7 @@ final class DepartedTest {
   }
 
   @Test
+  @Tag("system")
   void forgetsPeerAfterThirtyDays() {
     bench.passes(Duration.ofDays(29));
     assertThat(bench.departed()).isEqualTo(1);

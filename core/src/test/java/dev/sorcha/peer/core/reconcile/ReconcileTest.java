@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ReconcileTest {
@@ -43,6 +44,7 @@ final class ReconcileTest {
   }
 
   @Test
+  @Tag("system")
   void eachEndGetsItsMissingTransactions() {
     for (int seed = 1; seed <= 10; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

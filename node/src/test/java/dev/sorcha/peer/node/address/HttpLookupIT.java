@@ -17,9 +17,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HTTP services with correct, wrong and missing answers. */
+@Tag("system")
 final class HttpLookupIT {
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Routers that differ in their use of UPnP. */
+@Tag("system")
 final class UpnpIT {
 
   private static final InetAddress OUTSIDE = InetAddress.ofLiteral(UpnpRouter.OUTSIDE);

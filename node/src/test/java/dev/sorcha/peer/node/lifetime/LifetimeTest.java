@@ -65,6 +65,7 @@ final class LifetimeTest {
   }
 
   @Test
+  @Tag("system")
   void aSeedRepeatsItsRun() throws IOException {
     // A restore takes its first sequence from the real clock, which shows in the transcript.
     Optional<Set<Fault>> faults =

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Guarantee D1, crash points C1 to C5: acknowledged transactions survive kill -9. */
+@Tag("system")
 final class KillTest {
 
   private static final int ROUNDS = 5;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ final class SalvageTest {
   }
 
   @Test
+  @Tag("system")
   void zeroedPageLosesNoAcceptedTransaction() throws Exception {
     for (int page = 1; page < sound.length / PAGE; page++) {
       byte[] damaged = sound.clone();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeterminismTest {
@@ -22,6 +23,7 @@ class DeterminismTest {
           .withForgers(2);
 
   @Test
+  @Tag("system")
   void givesTheSameDigestInAnotherJvm() throws IOException, InterruptedException {
     String here = Runs.run(EVENTFUL).digest();
 

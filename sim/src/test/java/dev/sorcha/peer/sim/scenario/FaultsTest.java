@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 class FaultsTest {
 
   @Test
+  @Tag("system")
   void reachesEveryNodeThroughLossCrashesAndPartitions() {
     Runs.forSeeds(
         0,

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class NearLinksTest {
@@ -17,6 +18,7 @@ final class NearLinksTest {
   private static final int NODES = 100;
 
   @Test
+  @Tag("system")
   void halfOfDialledLinksBecomeNearOnes() {
     Network network = new Network(Scenario.calm(NODES, 7).cast(), Sabotage.NONE);
     List<BootstrapNode> bootstrap =
