@@ -98,7 +98,10 @@ final class Horizon {
   /** Transactions at or before a mark that still count, because they wait for peers. */
   private final Map<TxId, SegmentEntry> spared = new ConcurrentHashMap<>();
 
-  /** Their places, once they no longer do. Used only by the store thread. */
+  /** The places of those after the mark of IDs. Used only by the store thread. */
+  private final NavigableSet<Long> sparedAfterIds = new TreeSet<>();
+
+  /** The places of those that no longer count. Used only by the store thread. */
   private final NavigableSet<Long> dropped = new TreeSet<>();
 
   Horizon(Marks marks) {
@@ -112,10 +115,22 @@ final class Horizon {
   /** Moves marks. Transactions in between that still count must be {@link #spare spared} first. */
   void move(Marks next) {
     marks = next;
+    sparedAfterIds.headSet(next.ids(), true).clear();
   }
 
   void spare(SegmentEntry entry) {
-    spared.put(entry.id(), entry);
+    SegmentEntry earlier = spared.put(entry.id(), entry);
+    if (earlier != null) {
+      sparedAfterIds.remove(earlier.place());
+    }
+    if (entry.place() > marks.ids()) {
+      sparedAfterIds.add(entry.place());
+    }
+  }
+
+  /** The number of IDs that are stored only because they are spared. */
+  int sparedIds() {
+    return spared.size() - sparedAfterIds.size();
   }
 
   /** The record of a transaction that is spared. */
@@ -128,6 +143,7 @@ final class Horizon {
     SegmentEntry entry = spared.remove(id);
     if (entry != null) {
       dropped.add(entry.place());
+      sparedAfterIds.remove(entry.place());
     }
     return Optional.ofNullable(entry);
   }

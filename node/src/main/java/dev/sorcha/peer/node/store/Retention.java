@@ -229,7 +229,8 @@ final class Retention {
     long peersExpired = peers.expiredThrough(keep.peers().age(), store.log.last(), now);
     long ownExpired = own.expiredThrough(keep.own().age(), store.log.last(), now);
     lookAtPartition();
-    long overRows = over(sums.ids(), store.config.maxRows(), toGoalRows);
+    // Old pending transactions must not displace the IDs that peers expect this node to recognise.
+    long overRows = over(sums.ids() - horizon.sparedIds(), store.config.maxRows(), toGoalRows);
     long forDisk = relief.pruneThrough();
     if (forDisk > Kind.BODIES.from(horizon.marks())) {
       pass(Kind.BODIES, forDisk, 1, _ -> 0);
@@ -289,6 +290,7 @@ final class Retention {
         break;
       } else if (isMeant && isPending(entry)) {
         horizon.spare(entry);
+        amount += kind.ids() ? weight.applyAsLong(entry) : 0;
       } else if (isMeant) {
         pruned.add(entry);
         amount += weight.applyAsLong(entry);

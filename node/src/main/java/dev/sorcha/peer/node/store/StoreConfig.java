@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param maxBytes bytes of bodies on disk. Above it the oldest bodies that are not pending are
  *     pruned, and their IDs stay. Pending bodies may take half of it; further submissions are
  *     refused. Default 1 GiB; the files take up to half as much again
- * @param maxRows IDs on disk, pruned likewise; default 1,000,000 (the exact index)
+ * @param maxRows IDs on disk besides older pending ones, pruned likewise; default 1,000,000
  * @param peers limits for the bodies of peers; default one hour (the original's
  *     TransactionCacheTTL). A body that a named subscriber has not acknowledged outlives its age
  * @param own limits for own bodies that have left the outbox; default 7 days. The age also applies

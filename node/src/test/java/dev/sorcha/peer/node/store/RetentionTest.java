@@ -87,6 +87,30 @@ final class RetentionTest {
   }
 
   @Test
+  void oldOutboxEntriesDoNotDisplaceTheNewestIds() throws Exception {
+    StoreConfig tenIds = OpenStore.bounded(1 << 20, 10);
+    try (OpenStore open = open(tenIds)) {
+      for (int i = 0; i < 8; i++) {
+        open.answerTo(new Change.Accept(transaction("own " + i)));
+      }
+      for (int i = 0; i < 12; i++) {
+        open.keep(transaction("peer " + i), ALICE);
+      }
+    }
+    try (OpenStore open = open(tenIds)) {
+      open.keep(transaction("peer 12"), ALICE);
+      passes(open, Duration.ofSeconds(1));
+
+      for (int i = 0; i <= 12; i++) {
+        assertThat(open.store.isKnown(transaction("peer " + i).id()))
+            .as("peer %d", i)
+            .isEqualTo(i >= 3);
+      }
+      assertThat(open.store.storedState().outbox()).hasSize(8);
+    }
+  }
+
+  @Test
   void changedAgeAppliesToBodiesThatAreThere() throws Exception {
     try (OpenStore open = open(StoreConfig.DEFAULT)) {
       open.keep(PEERS, ALICE);

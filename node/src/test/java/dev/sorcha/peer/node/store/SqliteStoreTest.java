@@ -415,17 +415,17 @@ final class SqliteStoreTest {
         open.keep(transaction("t" + i), i % 2 == 0 ? ALICE : BOB);
       }
       open.settle();
-      await().atMost(SOON).until(() -> open.store.status().rows() <= 10);
+      await().atMost(SOON).until(() -> open.store.status().rows() <= 11);
 
       assertThat(open.store.deliveriesAfter(0, 100))
           .extracting(Delivery::sequence)
-          .containsExactly(1L, 22L, 23L, 24L, 25L, 26L, 27L, 28L, 29L, 30L);
+          .containsExactly(1L, 21L, 22L, 23L, 24L, 25L, 26L, 27L, 28L, 29L, 30L);
       assertThat(open.store.find(ONE.id())).contains(ONE);
-      assertThat(open.store.find(transaction("t21").id())).isEmpty();
-      assertThat(open.store.firstSequence()).isEqualTo(22);
+      assertThat(open.store.find(transaction("t20").id())).isEmpty();
+      assertThat(open.store.firstSequence()).isEqualTo(21);
     }
     try (OpenStore open = OpenStore.in(folder)) {
-      assertThat(open.store.firstSequence()).isEqualTo(22);
+      assertThat(open.store.firstSequence()).isEqualTo(21);
       assertThat(open.accept(TWO)).isEqualTo(31);
     }
   }
