@@ -225,12 +225,13 @@ final class LargeBodies {
   }
 
   void onStaged(TxId id, int place, Instant now, Effects out) {
-    transfers.onStaged(id, place, now, out);
+    transfers.onStaged(id, place, repairs.containsKey(id), now, out);
   }
 
   void onSaveFailed(TxId id, String detail, Effects out) {
     out.publish(new NodeEvent.StorageFailed(id, detail));
     transfers.onSaveFailed(id, detail, out);
+    repairs.remove(id);
   }
 
   /** A body that came from peers is complete and on disk. */

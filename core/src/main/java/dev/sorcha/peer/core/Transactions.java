@@ -128,7 +128,7 @@ final class Transactions {
       }
       case Change.Large.Accept(var id, var size, var stage) -> outbox.onSaveFailed(id, detail, out);
       case Change.Large.Stage(var id, var place, var chunk) -> large.onSaveFailed(id, detail, out);
-      case Change.Large.Keep(var id, var size, var from) -> large.onSaveFailed(id, detail, out);
+      case Change.Large.Keep(var id, var size, var from, _) -> large.onSaveFailed(id, detail, out);
     }
   }
 

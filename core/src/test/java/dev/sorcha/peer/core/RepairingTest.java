@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import java.time.Duration;
@@ -112,6 +113,34 @@ final class RepairingTest {
     List<Effect> written = server.written();
     assertThat(only(Effect.Load.class, written)).hasSize(isArchive ? 1 : 0);
     assertThat(only(Effect.LoadContents.class, written)).hasSize(isArchive ? 1 : 0);
+  }
+
+  @Test
+  void largeBodyIsSavedAsARepairOnlyUntilTheStoreRefusesIt() {
+    Transaction film = Pieces.body(17, 1);
+    Announcement what = new Announcement(film.id(), film.size());
+    node.starts(StoredState.EMPTY);
+    PeerId peer = node.peerUp(1);
+    storeWants(what);
+
+    Change.Large.Keep repair = new Change.Large.Keep(film.id(), film.size(), peer, true);
+    assertThat(savedWhileServing(peer, film)).contains(repair);
+
+    node.happens(new Input.SaveFailed(repair, "pruned"));
+    node.sends(peer, new Frame.Announce(List.of(what), true));
+    node.happens(new Input.BatchEnded());
+    assertThat(savedWhileServing(peer, film))
+        .contains(new Change.Large.Keep(film.id(), film.size(), peer, false));
+  }
+
+  private List<Change> savedWhileServing(PeerId peer, Transaction body) {
+    node.sends(peer, new Frame.Large.Contents(body.id(), Pieces.manifest(body)));
+    for (int place = 0; place < Chunk.countOf(body.size()); place++) {
+      node.happens(new Input.BatchEnded());
+      node.sends(peer, new Frame.Large.Piece(body.id(), place, Pieces.of(body, place)));
+      node.happens(new Input.Staged(body.id(), place));
+    }
+    return saved(node.written());
   }
 
   @Test

@@ -366,7 +366,7 @@ final class ScenarioTest {
             step(new Input.Staged(tx, place));
           }
           case Change.Large.Unstage(var tx) -> staged.remove(tx);
-          case Change.Large.Keep(var tx, var size, var from) -> {
+          case Change.Large.Keep(var tx, var size, var from, _) -> {
             Transaction body = Pieces.joined(staged.getOrDefault(tx, new TreeMap<>()).values());
             bodies.put(body.id(), body);
             step(new Input.Kept(tx));

@@ -65,8 +65,18 @@ public sealed interface Change {
     /**
      * Turns the staged chunks from peers, which are complete and match this ID, into a transaction.
      * The store replies with {@link Input.Kept}.
+     *
+     * @param isRepair whether they were fetched for a damaged record. If the store has forgotten
+     *     the ID since, it replies with {@link Input.SaveFailed}, so that nothing is delivered
+     *     again
      */
-    record Keep(TxId id, int sizeBytes, PeerId from) implements Large, OfBody {}
+    record Keep(TxId id, int sizeBytes, PeerId from, boolean isRepair) implements Large, OfBody {
+
+      /** A body that is no repair. */
+      public Keep(TxId id, int sizeBytes, PeerId from) {
+        this(id, sizeBytes, from, false);
+      }
+    }
 
     /**
      * Saves an own submission whose bytes are staged under this number. The store replies with

@@ -222,8 +222,12 @@ public final class Transfers {
     return source != null && !source.asked.isEmpty();
   }
 
-  /** A chunk is on disk. */
-  public void onStaged(TxId id, int place, Instant now, Effects out) {
+  /**
+   * A chunk is on disk.
+   *
+   * @param isRepair whether the body replaces a damaged copy
+   */
+  public void onStaged(TxId id, int place, boolean isRepair, Instant now, Effects out) {
     Transfer transfer = transfers.get(id);
     if (transfer == null || transfer.keeping) {
       return;
@@ -239,7 +243,8 @@ public final class Transfers {
               transfer.sizeBytes(),
               transfer.helpers.size(),
               Duration.between(transfer.since, now)));
-      out.save(new Change.Large.Keep(id, transfer.sizeBytes(), transfer.from.orElseThrow()));
+      out.save(
+          new Change.Large.Keep(id, transfer.sizeBytes(), transfer.from.orElseThrow(), isRepair));
     }
   }
 

@@ -98,7 +98,7 @@ final class TransfersTest {
   /** Staged chunks are on disk. */
   private void saved() {
     for (Change.Large.Stage stage : staged()) {
-      then(out -> transfers.onStaged(stage.id(), stage.place(), now, out));
+      then(out -> transfers.onStaged(stage.id(), stage.place(), false, now, out));
     }
   }
 

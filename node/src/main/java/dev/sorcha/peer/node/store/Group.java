@@ -68,7 +68,7 @@ final class Group {
         case Change.Keep(var body, var from, _, _) -> addSmall(change, body, Optional.of(from));
         case Change.Large.Accept(var id, var size, var stage) ->
             addLarge(change, id, size, stage, Optional.empty());
-        case Change.Large.Keep(var id, var size, var from) ->
+        case Change.Large.Keep(var id, var size, var from, _) ->
             addLarge(change, id, size, store.stages.of(id), Optional.of(from));
         case Change.Large.Stage _ -> throw new IllegalArgumentException("no record: " + change);
       }
@@ -136,6 +136,10 @@ final class Group {
             ? store.log.reads().known(id).map(LogReads.Known::sequence)
             : Optional.of(here.sequence());
     if (sequence.isEmpty() && change instanceof Change.Keep keep && keep.isRepair()) {
+      return;
+    }
+    if (sequence.isEmpty() && change instanceof Change.Large.Keep keep && keep.isRepair()) {
+      answers.add(() -> new Input.SaveFailed(change, "it was pruned during its repair"));
       return;
     }
     RecordRepair.Copy copy =

@@ -81,6 +81,18 @@ final class LargeStoreTest {
     }
   }
 
+  @Test
+  void aRepairOfAForgottenIdIsNoNewDelivery() throws Exception {
+    try (OpenStore open = OpenStore.in(folder)) {
+      stageFromAPeer(open, COUNT);
+
+      Input answer = open.answerTo(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE, true));
+
+      assertThat(answer).isInstanceOf(Input.SaveFailed.class);
+      assertThat(open.store.deliveriesAfter(0, 10)).isEmpty();
+    }
+  }
+
   private Set<Long> files() throws IOException {
     return LargeFiles.of(folder.resolve(SqliteStore.QUEUE_FILE)).present();
   }

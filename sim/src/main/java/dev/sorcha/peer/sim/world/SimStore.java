@@ -287,7 +287,7 @@ final class SimStore {
         tell(new Input.Staged(id, place));
       }
       case Change.Large.Unstage(var id) -> staged.remove(id);
-      case Change.Large.Keep(var id, var size, var from) -> {
+      case Change.Large.Keep(var id, var size, var from, _) -> {
         put(Transaction.of(joined(id, size)));
         tell(new Input.Kept(id));
       }
