@@ -144,6 +144,31 @@ final class RepairingTest {
   }
 
   @Test
+  void bodyThatARepairBroughtBackIsAcknowledgedOnlyAfterItsFsync() {
+    node.starts(StoredState.EMPTY);
+    PeerId peer = node.peerUp(1);
+    node.announces(peer, ONE);
+    node.written();
+    node.serves(peer, ONE);
+    node.happens(new Input.Kept(ONE.id()));
+    storeWants(small(ONE));
+    node.sends(peer, new Frame.Body(ONE.id(), ONE));
+    node.happens(new Input.Kept(ONE.id(), false));
+
+    node.sends(peer, new Frame.Announce(List.of(small(ONE)), true));
+    assertThat(framesOfASecond(peer)).noneMatch(Frame.Stored.class::isInstance);
+
+    node.happens(new Input.Flushed());
+    assertThat(framesOfASecond(peer)).anyMatch(Frame.Stored.class::isInstance);
+  }
+
+  private List<Frame> framesOfASecond(PeerId peer) {
+    node.happens(new Input.BatchEnded());
+    node.passes(Duration.ofSeconds(1));
+    return node.framesTo(peer, node.written());
+  }
+
+  @Test
   void largeBodyIsFetchedInChunks() {
     node.starts(StoredState.EMPTY);
     PeerId peer = node.peerUp(1);
