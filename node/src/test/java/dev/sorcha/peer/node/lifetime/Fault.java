@@ -32,8 +32,8 @@ enum Fault {
   WRONG_CLOCK,
   /**
    * Traffic does not slow down for a node that is behind, so peers may prune what it lacks within
-   * the TTL. Nodes report that, but some then repeat a delivery or release an outbox entry too
-   * early, so no seed draws this kind.
+   * the TTL. Nodes report that, but it can lead to a {@link #LATE_RELAY}, so no seed draws this
+   * kind.
    */
   OVERRUN,
   /**

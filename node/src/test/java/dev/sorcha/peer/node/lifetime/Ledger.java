@@ -184,9 +184,11 @@ final class Ledger {
     if (input instanceof Input.Kept kept) {
       node.history.savedAt.put(kept.id(), simulation.nanos());
     }
-    if (input instanceof Input.Started started && node.history.rollbacks > 0) {
-      // An old or rebuilt database cannot know which entries had left the outbox.
+    if (input instanceof Input.Started started
+        && (node.history.rollbacks > 0 || node.history.wasKilled)) {
+      // After a crash, or with an old or rebuilt database, entries that had left the outbox return.
       started.stored().outbox().forEach(row -> tracked(row.id()).lastPendingAt = all.size());
+      node.history.wasKilled = false;
     }
     for (Effect effect : effects) {
       if (effect instanceof Effect.CheckStored check) {

@@ -172,6 +172,7 @@ final class NodeRun implements SimulatedStore.Hardware {
   void kill(boolean losesPower) {
     if (isAlive) {
       die();
+      node.history.wasKilled = true;
       Folders.copy(node.disk.folder, snapshot());
       String unflushed = losesPower ? node.disk.unflushed() : "";
       lostTail = unflushed.substring(world.random.nextInt(unflushed.length() / 2 + 1));
