@@ -97,6 +97,17 @@ final class ForgottenIdsTest {
   }
 
   @Test
+  void oldTransactionThatThePeerGotAgainDoesNotMakeItsSuccessorsOffered() {
+    startsWith(20, i -> minutesAgo(60 - i), Optional.empty());
+    PeerId peer = node.peerUp(1);
+    List<TxId> samples = List.of(TxId.hash(new byte[9]), held.get(3).id(), TxId.hash(new byte[8]));
+
+    node.sends(peer, new Frame.Recon.Memory(minutesAgo(5), START, samples));
+
+    assertThat(offeredTo(peer)).isEmpty();
+  }
+
+  @Test
   void samplesOfTheMemoryReachFromItsBeginningToTheNewestTransaction() {
     startsWith(CAPACITY, i -> minutesAgo(CAPACITY - i), Optional.empty());
 

@@ -467,8 +467,8 @@ public sealed interface Frame {
      *
      * @param since the sender recognises all transactions that it received since this time
      * @param now the sender's clock
-     * @param samples some of those transactions. One that the receiver knows marks a position from
-     *     which it may offer, whatever the clocks say
+     * @param samples some of those transactions. Two known ones in a row mark a position from which
+     *     the receiver may offer, whatever the clocks say
      */
     record Memory(Instant since, Instant now, List<TxId> samples) implements Recon {
       public static final int MAX_SAMPLES = 32;

@@ -155,17 +155,20 @@ final class Partner {
    * little.
    *
    * <p>Either clock may also have been wrong when it dated a transaction. So everything from the
-   * first of the peer's samples that this node knows is offered, whatever its date.
+   * first two consecutive samples that this node knows is offered, whatever its date. One alone may
+   * be an old transaction that was submitted again, whose successors the peer has forgotten.
    */
   void onMemory(Recon.Memory memory, Held held, Instant now) {
     Duration ahead = Duration.between(now, memory.now());
     Instant since = ahead.isPositive() ? memory.since().minus(ahead) : memory.since();
     remembersSince = Optional.of(since);
-    recognisesFrom =
-        memory.samples().stream()
-            .mapToLong(held::placeOf)
-            .filter(place -> place >= 0)
-            .reduce(held.firstSince(since), Math::min);
+    recognisesFrom = held.firstSince(since);
+    long[] places = memory.samples().stream().mapToLong(held::placeOf).toArray();
+    for (int i = 0; i + 1 < places.length; i++) {
+      if (places[i] >= 0 && places[i + 1] >= 0) {
+        recognisesFrom = Math.min(recognisesFrom, Math.min(places[i], places[i + 1]));
+      }
+    }
   }
 
   /** The first position in this node's log that may be named to the peer. */
