@@ -44,11 +44,16 @@ public final class TestReport {
   }
 
   private void read(Path file) throws IOException, ParserConfigurationException, SAXException {
-    NodeList tests =
+    Element suite =
         DocumentBuilderFactory.newInstance()
             .newDocumentBuilder()
             .parse(file.toFile())
-            .getElementsByTagName("testcase");
+            .getDocumentElement();
+    NodeList tests = suite.getElementsByTagName("testcase");
+    // Surefire counts no skip when an assumption fails before a class's first test.
+    if (tests.getLength() == 0) {
+      skipped.add(suite.getAttribute("name").replaceFirst(".*\\.", "") + ": none of its tests ran");
+    }
     for (int i = 0; i < tests.getLength(); i++) {
       Element test = (Element) tests.item(i);
       Optional<String> failure = describe(test, "failure", "error");
