@@ -23,13 +23,15 @@ import java.util.concurrent.TimeoutException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Keeps a running node busy for a few seconds, so that its start-up cache gets method profiles of
+ * Keeps a running node busy for a while, so that its start-up cache gets method profiles of
  * submitting, relaying and delivering. Its two peers and its applications run in this process,
  * where they do not distort those profiles. Only {@code build/train.sh} calls it.
  */
 final class NodeTraining {
 
-  private static final Duration LOAD_TIME = Duration.ofSeconds(6);
+  /** On two processors, the first ten seconds go into loading classes and interpreting them. */
+  private static final Duration LOAD_TIME = Duration.ofSeconds(25);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private NodeTraining() {}

@@ -29,8 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** The applications of one node during {@link NodeTraining}. Each task returns its count. */
 final class TrainingLoad implements AutoCloseable {
 
-  /** The profiles must know both single transactions and large batches. */
-  private static final List<Integer> BATCH_SIZES = List.of(1, 64, 256, 8, 256);
+  /** Most code runs once for each batch, so small ones make it hot soonest. */
+  private static final List<Integer> BATCH_SIZES = List.of(1, 64, 8, 1, 16, 2, 256, 1, 8, 1, 4);
 
   private static final int STREAM_BURST = 8;
   private static final int BODY_BYTES = 1024;

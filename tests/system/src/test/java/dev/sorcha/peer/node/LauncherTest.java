@@ -95,12 +95,39 @@ final class LauncherTest {
 
     assertThat(output)
         .contains("building, because pom.xml is newer", "without start-up caches")
-        .doesNotContain("making the start-up caches", "AOTCache")
+        .doesNotContain("making the", "AOTCache")
         .endsWith(" dev.sorcha.peer.node.Main version\n0");
     assertThat(home.resolve("target/build.log"))
         .content()
         .contains("package")
         .doesNotContain("checks");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"demo, demo, node", "run, node, demo", "version, node, demo"})
+  void commandTrainsOnlyItsOwnCacheAndOnlyOnce(String command, String own, String other)
+      throws Exception {
+    buildWithPendingCaches();
+    List<String> launch = List.of(home + "/sorcha-peer", command);
+
+    assertThat(start(launch)).contains("making the " + own + "'s").endsWith(command + "\n0");
+    assertThat(start(launch)).doesNotContain("making the");
+    assertThat(home.resolve("target/caches/" + other + ".pending")).exists();
+  }
+
+  @Test
+  void shortCommandsAndHelpDoNotWaitForACache() throws Exception {
+    buildWithPendingCaches();
+
+    assertThat(start(List.of(home + "/sorcha-peer", "status"))).doesNotContain("making the");
+    assertThat(start(List.of(home + "/sorcha-peer", "run", "--help"))).doesNotContain("making the");
+  }
+
+  private void buildWithPendingCaches() throws IOException {
+    build();
+    Path caches = Files.createDirectory(home.resolve("target/caches"));
+    Files.createFile(caches.resolve("demo.pending"));
+    Files.createFile(caches.resolve("node.pending"));
   }
 
   @Test
