@@ -75,8 +75,8 @@
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Of the tests' JVM, where a quarter of the machine's memory is too little. -->
     <tests.heap/>
-    <!-- The quick compiler alone, where tests end before the optimising one has paid off. -->
-    <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
+    <!-- Most tests end before the optimising compiler or a concurrent collector has paid off. -->
+    <tests.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.compiler>
     <!-- A module sets this to "package" if the system tests use its fixtures. -->
     <test-jar.phase>none</test-jar.phase>
     <skipTests>false</skipTests>
@@ -84,7 +84,8 @@
     <jacoco.skip>true</jacoco.skip>
     <!-- JaCoCo's prepare-agent fills this in; empty when it is skipped. -->
     <argLine/>
-    <tests.jvm>--enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=simple</tests.jvm>
+    <!-- Only Linux knows the option for huge pages. -->
+    <tests.jvm>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=simple</tests.jvm>
 
     <!-- The exec plugin looks this name up in the toolchain, if Maven has selected one. -->
     <java.program>java</java.program>

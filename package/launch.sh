@@ -57,7 +57,7 @@ launch() {
   kind=command cache=command heap="" pages=""
   case ${1:-} in
     run)
-      kind=run cache=node
+      kind=run cache=node pages=yes
       find_memory_limit
       [ -n "$limit" ] || find_small_machine
       [ -z "$limit" ] || heap=-Xmx$((limit / 2))m
@@ -93,7 +93,7 @@ launch() {
   fi
   [ -z "$heap" ] || set -- "$heap" "$@"
   [ -z "${natives:-}" ] || set -- "-Djava.library.path=$natives" "-Dorg.sqlite.lib.path=$natives" "$@"
-  # The JVM knows this flag on Linux alone.
+  # Huge pages make memory accesses cheaper, most of all in a virtual machine. The JVM knows this flag on Linux alone.
   [ -z "$pages" ] || [ "$(uname)" != Linux ] || set -- -XX:+UseTransparentHugePages "$@"
   exec "$java" "@$flags/common" "@$flags/$kind" "$@"
 }

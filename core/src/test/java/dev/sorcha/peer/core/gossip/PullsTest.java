@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class PullsTest {
@@ -388,6 +389,8 @@ final class PullsTest {
   }
 
   private static final class Battle {
+    static final List<TxId> IDS = IntStream.range(0, 40).mapToObj(i -> id(i)).toList();
+
     final int seed;
     final SplittableRandom random;
     final GossipConfig config;
@@ -423,7 +426,7 @@ final class PullsTest {
 
     void act() {
       PeerId peer = peer(random.nextInt(8));
-      TxId id = id(random.nextInt(40));
+      TxId id = IDS.get(random.nextInt(IDS.size()));
       switch (random.nextInt(10)) {
         case 0 -> {
           pulls.onPeerUp(peer);
@@ -495,11 +498,9 @@ final class PullsTest {
             .as(where())
             .isLessThanOrEqualTo(config.inFlightPerPeer());
       }
-      for (int i = 0; i < 40; i++) {
-        assertThat(pulls.announcersOf(id(i)))
-            .as(where())
-            .hasSizeLessThanOrEqualTo(config.announcersKept());
-      }
+      assertThat(IDS)
+          .as(where())
+          .allMatch(id -> pulls.announcersOf(id).size() <= config.announcersKept());
     }
 
     /**

@@ -26,20 +26,23 @@ final class OutsideReferencesTest {
   /** How documents were cited that only their readers had. */
   private static final Pattern OUTSIDE =
       Pattern.compile(
-          String.join(
-              "|",
-              "\\bDESIGN" + GAP + "S?\\d+",
-              "\\bS(?:[5-9]|[12]\\d)\\b",
-              "\\bD(?:1[1-9]|2\\d)\\b",
-              "\\(issue" + GAP,
-              "\\bgossip-protocol\\b" + GAP + "[A-Z\\d][\\d.]*",
-              "\\b[Ss]eed" + GAP + "00\\d\\b",
-              "\\b(?:threats|operators)" + GAP + "\\d[\\d.]*",
-              "\\b(?:bounds|threats),?" + GAP + "row" + GAP + "\\d+",
-              "[(,]" + GAP + "row" + GAP + "\\d+",
-              "\\(row" + GAP + "\\d+",
-              "\\b[Tt]hreats-and-durability\\b",
-              "\\b[Aa]ppendix" + GAP + "[A-Z]" + GAP + "of" + GAP + "the" + GAP + "research"));
+          // The look-ahead lists the first characters, which spares most positions twelve attempts.
+          "(?=[DSsgtobTAa(,])(?:"
+              + String.join(
+                  "|",
+                  "\\bDESIGN" + GAP + "S?\\d+",
+                  "\\bS(?:[5-9]|[12]\\d)\\b",
+                  "\\bD(?:1[1-9]|2\\d)\\b",
+                  "\\(issue" + GAP,
+                  "\\bgossip-protocol\\b" + GAP + "[A-Z\\d][\\d.]*",
+                  "\\b[Ss]eed" + GAP + "00\\d\\b",
+                  "\\b(?:threats|operators)" + GAP + "\\d[\\d.]*",
+                  "\\b(?:bounds|threats),?" + GAP + "row" + GAP + "\\d+",
+                  "[(,]" + GAP + "row" + GAP + "\\d+",
+                  "\\(row" + GAP + "\\d+",
+                  "\\b[Tt]hreats-and-durability\\b",
+                  "\\b[Aa]ppendix" + GAP + "[A-Z]" + GAP + "of" + GAP + "the" + GAP + "research")
+              + ")");
 
   private static final Pattern DECISION =
       Pattern.compile("\\b(?:docs/adr/|ADR" + GAP + ")(\\d{1,4})\\b");
