@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.node.store.sql.Statements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -23,8 +24,6 @@ import java.util.Optional;
  * Statements on the outbox: attempts, custody, and the way into and out of the dead letters. Each
  * is part of one commit. So a transaction is either queued, a dead letter or discarded, never two
  * of these (crash point C12).
- *
- * <p>Statements are prepared for each use, because they are rare beside submissions and releases.
  */
 public final class OutboxRows {
 
@@ -47,7 +46,7 @@ public final class OutboxRows {
         it -> List.of(it.id().hex(), it.receivedAt(), it.sequence(), it.sizeBytes()));
   }
 
-  static void apply(Connection on, Change.OfOutbox change) throws SQLException {
+  static void apply(Statements on, Change.OfOutbox change) throws SQLException {
     switch (change) {
       case Change.Release(var id) -> release(on, id);
       case Change.Attempted attempted -> attempted(on, attempted);
@@ -58,9 +57,8 @@ public final class OutboxRows {
     }
   }
 
-  private static void attempted(Connection on, Change.Attempted change) throws SQLException {
-    Sql.update(
-        on,
+  private static void attempted(Statements on, Change.Attempted change) throws SQLException {
+    on.update(
         "UPDATE transaction_queue SET retry_count = ?, last_attempt = ?, first_attempt = ?,"
             + " next_attempt = ?, last_reason = ? WHERE tx_hash = ?",
         change.attempts(),
@@ -71,23 +69,25 @@ public final class OutboxRows {
         change.id().hex());
   }
 
-  private static void custody(Connection on, Change.Custody change) throws SQLException {
-    Sql.updateEach(
-        on,
-        "INSERT OR IGNORE INTO custody (sequence, peer_id, net_group, since)"
-            + " SELECT sequence, ?, ?, ? FROM transaction_queue WHERE tx_hash = ?",
-        change.holders(),
-        it -> List.of(it.peer().hex(), it.group().name(), it.since(), change.id().hex()));
+  private static void custody(Statements on, Change.Custody change) throws SQLException {
+    for (Holder holder : change.holders()) {
+      on.update(
+          "INSERT OR IGNORE INTO custody (sequence, peer_id, net_group, since)"
+              + " SELECT sequence, ?, ?, ? FROM transaction_queue WHERE tx_hash = ?",
+          holder.peer().hex(),
+          holder.group().name(),
+          holder.since(),
+          change.id().hex());
+    }
   }
 
-  private static void release(Connection on, TxId id) throws SQLException {
-    Sql.update(on, "DELETE FROM transaction_queue WHERE tx_hash = ?", id.hex());
+  private static void release(Statements on, TxId id) throws SQLException {
+    on.update("DELETE FROM transaction_queue WHERE tx_hash = ?", id.hex());
   }
 
   /** Moves a transaction from the queue to the dead letters. */
-  private static void bury(Connection on, DeadLetter letter) throws SQLException {
-    Sql.update(
-        on,
+  private static void bury(Statements on, DeadLetter letter) throws SQLException {
+    on.update(
         "INSERT INTO dead_letters (sequence, hash, size, queued_at, attempts, first_attempt,"
             + " last_attempt, reason, retried) SELECT sequence, ?, size, ?, ?, ?, ?, ?, ?"
             + " FROM transaction_queue WHERE tx_hash = ?",
@@ -103,11 +103,11 @@ public final class OutboxRows {
   }
 
   /** Moves dead letters into another table. */
-  private static void unbury(Connection on, String insert, List<TxId> ids, Instant at)
+  private static void unbury(Statements on, String insert, List<TxId> ids, Instant at)
       throws SQLException {
     for (TxId id : ids) {
-      Sql.update(on, insert + " FROM dead_letters WHERE hash = ?", at, id.toBytes());
-      Sql.update(on, "DELETE FROM dead_letters WHERE hash = ?", id.toBytes());
+      on.update(insert + " FROM dead_letters WHERE hash = ?", at, id.toBytes());
+      on.update("DELETE FROM dead_letters WHERE hash = ?", id.toBytes());
     }
   }
 

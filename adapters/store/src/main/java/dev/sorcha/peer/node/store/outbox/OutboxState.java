@@ -8,11 +8,13 @@ import dev.sorcha.peer.node.store.log.LogRecord;
 import dev.sorcha.peer.node.store.log.SegmentEntry;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.node.store.sql.Statements;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
@@ -163,9 +164,20 @@ public final class OutboxState {
    * that the database refuses does not stop the others.
    */
   public void write(Connection on) throws SQLException {
-    OutboxRows.add(on, fresh.values().stream().map(Fresh::accepted).toList());
-    Stream<Change.OfOutbox> ofFresh = fresh.values().stream().flatMap(it -> it.changes().stream());
-    for (Change.OfOutbox change : Stream.concat(ofFresh, changes.stream()).toList()) {
+    // In this order, each page of the index of hashes is read and written only once.
+    List<Fresh> entries =
+        fresh.values().stream().sorted(Comparator.comparing(it -> it.accepted().id())).toList();
+    OutboxRows.add(on, entries.stream().map(Fresh::accepted).toList());
+    try (Statements statements = new Statements(on)) {
+      for (Fresh entry : entries) {
+        write(statements, entry.changes());
+      }
+      write(statements, changes);
+    }
+  }
+
+  private static void write(Statements on, List<Change.OfOutbox> changes) throws SQLException {
+    for (Change.OfOutbox change : changes) {
       try {
         OutboxRows.apply(on, change);
       } catch (SQLException e) {

@@ -49,8 +49,8 @@ public record Database(Path file, Schema schema, long maxPages) implements Conne
           new Setting("journal_size_limit", Long.toString(MAX_WAL_BYTES)),
           // An I/O error on mapped memory would kill the process.
           new Setting("mmap_size", "0"),
-          // KiB. The system caches repeated reads.
-          new Setting("cache_size", "-256"),
+          // KiB: enough for the rows of one busy checkpoint. The system caches repeated reads.
+          new Setting("cache_size", "-2048"),
           new Setting("cell_size_check", "1"),
           new Setting("trusted_schema", "0"),
           new Setting("foreign_keys", "1"));

@@ -116,8 +116,7 @@ public final class Sql {
     return first(on, sql, row -> String.valueOf(row.getString(1))).orElse("nothing");
   }
 
-  private static PreparedStatement bind(PreparedStatement statement, List<?> values)
-      throws SQLException {
+  static PreparedStatement bind(PreparedStatement statement, List<?> values) throws SQLException {
     for (int i = 0; i < values.size(); i++) {
       statement.setObject(i + 1, plain(values.get(i)));
     }
