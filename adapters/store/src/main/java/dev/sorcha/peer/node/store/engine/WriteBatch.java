@@ -68,6 +68,9 @@ final class WriteBatch {
   /** The entering submissions that were known. Their rows must be saved before the answer. */
   private final List<Delivery> requeued = new ArrayList<>();
 
+  /** The IDs of this batch that need a look-up in the log. */
+  private Set<TxId> maybeKnown = Set.of();
+
   private Set<TxId> discarded = Set.of();
   private @Nullable String requeueFailure;
   private long queuedBytes;
@@ -106,6 +109,7 @@ final class WriteBatch {
    */
   List<LogRecord> write(List<Change.OfBody> changes, Consumer<Input> sink) throws IOException {
     repair.abort();
+    maybeKnown = log.reads().candidates(idsOf(changes));
     for (Change.OfBody change : changes) {
       switch (change) {
         case Change.Accept(var body, var urgent) -> {
@@ -131,6 +135,27 @@ final class WriteBatch {
     }
     recent.add(fresh, freshBodies);
     return written;
+  }
+
+  private static List<TxId> idsOf(List<Change.OfBody> changes) {
+    List<TxId> ids = new ArrayList<>(changes.size());
+    for (Change.OfBody change : changes) {
+      ids.add(
+          switch (change) {
+            case Change.Accept it -> it.transaction().id();
+            case Change.Keep it -> it.transaction().id();
+            case Change.Large.Accept it -> it.id();
+            case Change.Large.Keep it -> it.id();
+            case Change.Large.Stage it -> it.id();
+          });
+    }
+    return ids;
+  }
+
+  private Optional<Long> knownSequence(TxId id) throws IOException {
+    return maybeKnown.contains(id)
+        ? log.reads().known(id).map(LogReads.Known::sequence)
+        : Optional.empty();
   }
 
   private void reportAppended(Consumer<Input> sink) {
@@ -202,10 +227,7 @@ final class WriteBatch {
       throws IOException {
     TxId id = record.id();
     LogRecord here = records.get(id);
-    Optional<Long> sequence =
-        here == null
-            ? log.reads().known(id).map(LogReads.Known::sequence)
-            : Optional.of(here.sequence());
+    Optional<Long> sequence = here == null ? knownSequence(id) : Optional.of(here.sequence());
     if (sequence.isEmpty() && change instanceof Change.Keep keep && keep.isRepair()) {
       return;
     }

@@ -2,8 +2,10 @@ package dev.sorcha.peer.node.store.log;
 
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A range of the {@link TransactionLog}. Threads that are never interrupted may read it. */
 public interface LogPart extends AutoCloseable {
@@ -16,6 +18,11 @@ public interface LogPart extends AutoCloseable {
 
   /** The newest entry of a transaction. */
   Optional<SegmentEntry> find(TxId id) throws IOException;
+
+  /** Adds those IDs to a set that this part cannot rule out without reading the disk. */
+  default void addCandidates(TxId[] ids, Set<TxId> candidates) {
+    Collections.addAll(candidates, ids);
+  }
 
   /** Reads a record; empty if it is damaged. */
   Optional<LogRecord> read(SegmentEntry entry) throws IOException;

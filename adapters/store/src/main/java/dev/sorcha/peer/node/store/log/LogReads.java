@@ -115,6 +115,19 @@ public final class LogReads implements AutoCloseable {
     return false;
   }
 
+  /**
+   * Returns those IDs that the log may have; all others are surely new. It asks one part at a time
+   * about all IDs, which keeps that part's filter in the processor's cache.
+   */
+  public Set<TxId> candidates(List<TxId> ids) {
+    TxId[] all = ids.toArray(new TxId[0]);
+    Set<TxId> candidates = new HashSet<>();
+    for (LogPart part : parts.values()) {
+      part.addCandidates(all, candidates);
+    }
+    return candidates;
+  }
+
   /** Looks up a transaction. */
   public Optional<Known> known(TxId id) throws IOException {
     return locked(

@@ -117,10 +117,20 @@ public record LogRecord(
 
   /** The head in the file. */
   ByteBuffer head() {
+    return head(senderKey());
+  }
+
+  /** The sender as the head has it. */
+  byte[] senderKey() {
+    return from.map(peer -> HexFormat.of().parseHex(peer.hex())).orElse(NOBODY);
+  }
+
+  /** The head, with a {@link #senderKey} that the records of a batch can share. */
+  ByteBuffer head(byte[] senderKey) {
     ByteBuffer head = ByteBuffer.allocate(HEAD).position(Integer.BYTES);
     head.putInt(checksum(content, 0, content.length)).put((byte) flags).putInt(sizeBytes);
     head.putLong(position).putLong(sequence).putLong(at.toEpochMilli()).put(id.toBytes());
-    head.put(from.map(peer -> HexFormat.of().parseHex(peer.hex())).orElse(NOBODY));
+    head.put(senderKey);
     return head.putInt(0, checksum(head.array(), Integer.BYTES, HEAD - Integer.BYTES)).flip();
   }
 

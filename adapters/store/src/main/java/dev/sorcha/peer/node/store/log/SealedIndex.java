@@ -89,8 +89,10 @@ public final class SealedIndex extends SegmentIndex {
     long[] filter = new long[Math.max(1, Math.ceilDiv(count * FILTER_BITS, 64))];
     for (int number = 0; number < count; number++) {
       TxId id = from.id(number);
+      long start = from.hash.first(id);
+      long step = from.hash.second(id);
       for (int i = 0; i < HASHES; i++) {
-        long bit = bit(id, from.hash, i, filter);
+        long bit = bit(start + i * step, filter);
         filter[(int) (bit >> 6)] |= 1L << bit;
       }
     }
@@ -182,12 +184,22 @@ public final class SealedIndex extends SegmentIndex {
   }
 
   @Override
-  Optional<SegmentEntry> find(TxId id) throws IOException {
+  boolean mightContain(TxId id) {
+    long start = hash.first(id);
+    long step = hash.second(id);
     for (int i = 0; i < hashes; i++) {
-      long bit = bit(id, hash, i, filter);
+      long bit = bit(start + i * step, filter);
       if ((filter[(int) (bit >> 6)] & 1L << bit) == 0) {
-        return Optional.empty();
+        return false;
       }
+    }
+    return true;
+  }
+
+  @Override
+  Optional<SegmentEntry> find(TxId id) throws IOException {
+    if (!mightContain(id)) {
+      return Optional.empty();
     }
     Optional<SegmentEntry> found = super.find(id);
     // The filter has the ID and the slots do not: once in a thousand unknown IDs, or after damage.
@@ -200,8 +212,8 @@ public final class SealedIndex extends SegmentIndex {
     return found;
   }
 
-  /** One of the bits of an ID in a filter. */
-  private static long bit(TxId id, IdHasher hash, int number, long[] filter) {
-    return Long.remainderUnsigned(hash.first(id) + number * hash.second(id), filter.length * 64L);
+  /** The bit of a filter that a hash selects. */
+  private static long bit(long hashed, long[] filter) {
+    return Long.remainderUnsigned(hashed, filter.length * 64L);
   }
 }

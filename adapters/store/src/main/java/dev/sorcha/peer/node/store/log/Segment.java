@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -166,6 +167,16 @@ public final class Segment implements LogPart {
     return query(entries -> entries.find(id));
   }
 
+  @Override
+  public void addCandidates(TxId[] ids, Set<TxId> candidates) {
+    SegmentIndex current = index;
+    for (TxId id : ids) {
+      if (current.mightContain(id)) {
+        candidates.add(id);
+      }
+    }
+  }
+
   /** Sums of all records. */
   public LogSums sums() {
     return index.sums();
@@ -198,8 +209,14 @@ public final class Segment implements LogPart {
     List<byte[]> heads = new ArrayList<>(records.size());
     long at = end;
     buffer.clear();
+    LogRecord previous = null;
+    byte[] senderKey = {};
     for (LogRecord record : records) {
-      heads.add(record.head().array());
+      if (previous == null || !previous.from().equals(record.from())) {
+        senderKey = record.senderKey();
+      }
+      previous = record;
+      heads.add(record.head(senderKey).array());
       at = put(heads.getLast(), buffer, at);
       at = put(record.content(), buffer, at);
     }
@@ -361,6 +378,7 @@ public final class Segment implements LogPart {
 
   @Override
   public void close() {
+    toc.closeWriter();
     DiskFiles.close(channel);
   }
 }

@@ -46,6 +46,9 @@ abstract sealed class SegmentIndex permits OpenIndex, SealedIndex {
 
   abstract int slot(int number) throws IOException;
 
+  /** Returns false only if the ID has no entry. It never reads the disk. */
+  abstract boolean mightContain(TxId id);
+
   static int slotsFor(int count) {
     return Integer.highestOneBit(Math.max(count, 1)) * 4;
   }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +81,9 @@ public final class SegmentToc {
 
   private boolean isFailing;
 
+  /** Stays open between appends, because opening the file costs more than writing a batch. */
+  private @Nullable FileChannel writer;
+
   private SegmentToc(Path file, long first) {
     this.file = file;
     this.first = first;
@@ -117,6 +121,7 @@ public final class SegmentToc {
 
   /** Notices a file that was cut or deleted. */
   public void checkLength() {
+    closeWriter();
     listed = Math.min(listed, count());
   }
 
@@ -187,20 +192,35 @@ public final class SegmentToc {
   void replace(int from, List<Item> items) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(items.size() * ITEM);
     items.forEach(item -> put(item.head().head().array(), item.offset(), item.stage(), bytes));
-    write(from, bytes.flip());
+    closeWriter();
+    try {
+      write(from, bytes.flip());
+    } finally {
+      closeWriter();
+    }
   }
 
   private void write(int from, ByteBuffer items) throws IOException {
     int to = from + items.remaining() / ITEM;
-    try (FileChannel channel = DiskFiles.openOrCreate(file)) {
-      DiskFiles.write(channel, items, (long) from * ITEM);
+    if (writer == null) {
+      writer = DiskFiles.openOrCreate(file);
     }
+    DiskFiles.write(writer, items, (long) from * ITEM);
     onListed(from, to);
     isFailing = false;
   }
 
+  /** The next write opens the file again, which may have been deleted or replaced. */
+  void closeWriter() {
+    if (writer != null) {
+      DiskFiles.close(writer);
+      writer = null;
+    }
+  }
+
   /** Ends the table after a number of items, and flushes it. */
   void complete(int count) throws IOException {
+    closeWriter();
     try (FileChannel channel = DiskFiles.openOrCreate(file)) {
       channel.truncate((long) count * ITEM).force(false);
     }
@@ -209,6 +229,7 @@ public final class SegmentToc {
 
   /** Logs the first of a series of failed writes. */
   void onFailure(IOException failure) {
+    closeWriter();
     if (!isFailing) {
       log.warn("cannot write {}: {}; the node tries again later", file, failure.toString());
     }
@@ -217,6 +238,7 @@ public final class SegmentToc {
 
   /** Deletes the table for good. That must precede any planned removal of its records. */
   public void delete() throws IOException {
+    closeWriter();
     if (Files.deleteIfExists(file)) {
       DiskFiles.force(DiskFiles.folderOf(file));
     }

@@ -59,6 +59,7 @@ public final class TocUpdater {
    */
   public static void catchUp(Segment segment, boolean isComplete) {
     SegmentToc toc = segment.toc();
+    toc.checkLength();
     try {
       for (int from = toc.listed(); from < segment.count(); from += LogPart.BLOCK) {
         update(segment, from, from + LogPart.BLOCK);

@@ -349,4 +349,33 @@ final class TransactionLogTest {
       assertThat(log.reads().known(transaction(7).id()).orElseThrow().sequence()).isEqualTo(6);
     }
   }
+
+  @Test
+  void candidatesIncludeEveryStoredIdAndHardlyAnyOther() throws Exception {
+    List<TxId> ids = IntStream.rangeClosed(1, 300).mapToObj(i -> transaction(i).id()).toList();
+    try (TransactionLog log = open()) {
+      fill(log, 1, 100);
+
+      assertThat(log.reads().candidates(ids)).containsAll(ids.subList(0, 100)).hasSizeLessThan(150);
+    }
+    try (TransactionLog log = open()) {
+      assertThat(log.reads().candidates(ids)).containsAll(ids.subList(0, 100));
+    }
+  }
+
+  @Test
+  void tableOfContentsThatIsDeletedBetweenAppendsIsWrittenAgain() throws Exception {
+    try (TransactionLog log = open()) {
+      fill(log, 1, 5);
+      log.flush();
+      Segment segment = (Segment) log.reads().parts().firstEntry().getValue();
+      Files.delete(segment.toc().file());
+      fill(log, 6, 10);
+      log.flush();
+
+      log.complete();
+
+      assertThat(segment.toc().read(0, 10)).allMatch(Optional::isPresent);
+    }
+  }
 }
