@@ -64,11 +64,14 @@ final class ArrivalTimes {
     }
   }
 
-  /** Joins the neighbours that lose the least precision, so a long pause stays a boundary. */
+  /**
+   * Joins the neighbours that lose the least precision, so a long pause stays a boundary. The
+   * newest span stays open for further arrivals, or each of them would cause this search.
+   */
   private void joinTwo() {
     int best = 0;
     double min = Double.MAX_VALUE;
-    for (int i = 0; i + 1 < spans.size(); i++) {
+    for (int i = 0; i + 2 < spans.size(); i++) {
       double imprecision = spans.get(i).join(spans.get(i + 1)).imprecision();
       if (imprecision < min) {
         min = imprecision;

@@ -40,8 +40,8 @@ public final class SeenSet {
   private int[] sizes;
 
   /**
-   * Position in the ring plus one; 0 is free. The length is a power of two, at least twice the
-   * positions in the ring.
+   * Position in the ring plus one; 0 is free. The bits that a position does not need hold a {@link
+   * #tagOf tag}. The length is a power of two, at least twice the positions in the ring.
    */
   private int[] table;
 
@@ -100,7 +100,7 @@ public final class SeenSet {
 
   /** The number of an ID; -1 if it is not here. */
   public long numberOf(TxId id) {
-    int position = table[slotOf(id)] - 1;
+    int position = positionIn(slotOf(id));
     return position < 0 ? -1 : first() + Math.floorMod(position - oldest, positions());
   }
 
@@ -129,19 +129,19 @@ public final class SeenSet {
 
   /** Whether the body is larger than this and can be served. */
   boolean isLargerThan(TxId id, int bytes) {
-    int position = table[slotOf(id)] - 1;
+    int position = positionIn(slotOf(id));
     return position >= 0 && sizes[position] > bytes;
   }
 
   /** Size of a body that can be served; otherwise 0. */
   int sizeOf(TxId id) {
-    int position = table[slotOf(id)] - 1;
+    int position = positionIn(slotOf(id));
     return position >= 0 ? Math.max(0, sizes[position]) : 0;
   }
 
   /** The body cannot be served; the ID stays known. */
   public void gone(TxId id) {
-    int position = table[slotOf(id)] - 1;
+    int position = positionIn(slotOf(id));
     if (position >= 0) {
       sizes[position] = GONE;
     }
@@ -149,7 +149,7 @@ public final class SeenSet {
 
   /** The body can be served again. */
   void back(TxId id, int sizeBytes) {
-    int position = table[slotOf(id)] - 1;
+    int position = positionIn(slotOf(id));
     if (position >= 0) {
       sizes[position] = sizeBytes;
     }
@@ -179,7 +179,7 @@ public final class SeenSet {
     sizes[position] = sizeBytes;
     size++;
     added++;
-    table[slotOf(id)] = position + 1;
+    index(id, position);
     return true;
   }
 
@@ -203,10 +203,25 @@ public final class SeenSet {
   private int slotOf(TxId id) {
     int mask = table.length - 1;
     int slot = (int) id.b() & mask;
-    while (table[slot] != FREE && !isAt(table[slot] - 1, id)) {
+    int tag = tagOf(id);
+    while (table[slot] != FREE && !((table[slot] & ~mask) == tag && isAt(positionIn(slot), id))) {
       slot = (slot + 1) & mask;
     }
     return slot;
+  }
+
+  /** Further bits of an ID. They let a probe pass other IDs without a cache miss in the ring. */
+  private int tagOf(TxId id) {
+    return (int) id.c() & -table.length;
+  }
+
+  /** The position that a slot refers to, or -1 if it is free. */
+  private int positionIn(int slot) {
+    return (table[slot] & (table.length - 1)) - 1;
+  }
+
+  private void index(TxId id, int position) {
+    table[slotOf(id)] = tagOf(id) | (position + 1);
   }
 
   private boolean isAt(int position, TxId id) {
@@ -235,7 +250,7 @@ public final class SeenSet {
     int mask = table.length - 1;
     int hole = slot;
     for (int next = (hole + 1) & mask; table[next] != FREE; next = (next + 1) & mask) {
-      int position = table[next] - 1;
+      int position = positionIn(next);
       int home = (int) pageOf(position)[inPage(position) + 1] & mask;
       boolean mayMove = ((next - home) & mask) >= ((next - hole) & mask);
       if (mayMove) {
@@ -265,7 +280,7 @@ public final class SeenSet {
     sizes = Arrays.copyOf(sizes, positions);
     table = new int[tableLength(positions)];
     for (int position = 0; position < size; position++) {
-      table[slotOf(at(position))] = position + 1;
+      index(at(position), position);
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.sorcha.peer.core.model;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
@@ -16,6 +19,9 @@ public record TxId(long a, long b, long c, long d) implements Comparable<TxId> {
 
   /** Length of the digest in bytes. */
   public static final int BYTES = 32;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   /** The id of these bytes. */
   public static TxId hash(byte[] bytes) {
@@ -140,16 +146,10 @@ public record TxId(long a, long b, long c, long d) implements Comparable<TxId> {
   }
 
   private static long longAt(byte[] bytes, int offset) {
-    long value = 0;
-    for (int i = 0; i < 8; i++) {
-      value = (value << 8) | (bytes[offset + i] & 0xff);
-    }
-    return value;
+    return (long) LONGS.get(bytes, offset);
   }
 
   private static void put(byte[] out, int offset, long value) {
-    for (int i = 0; i < 8; i++) {
-      out[offset + i] = (byte) (value >>> (56 - 8 * i));
-    }
+    LONGS.set(out, offset, value);
   }
 }

@@ -93,7 +93,7 @@ public final class CustodyQueue {
     this.random = random;
     this.dead = dead;
     this.rule = new CustodyRule(config.custodyPeers(), around);
-    this.lanes = new Lanes(config, entries);
+    this.lanes = new Lanes(config);
     this.retries = new RetrySchedule(config, around, random);
     this.entries = entries;
   }

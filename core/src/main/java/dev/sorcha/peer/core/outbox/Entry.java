@@ -46,6 +46,7 @@ final class Entry {
   final String application;
 
   final Holders receipt;
+  final EntryQueue.Place place = new EntryQueue.Place();
 
   /** Whether its submitter waits for copies of peers. */
   boolean urgent;

@@ -1,9 +1,7 @@
 package dev.sorcha.peer.core.outbox;
 
-import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
@@ -38,7 +36,7 @@ final class InFlight {
 
   private final int max;
   private final long maxBytes;
-  private final LinkedHashMap<TxId, Entry> entries = new LinkedHashMap<>();
+  private final EntryQueue entries = new EntryQueue();
   private long bytes;
 
   /** The current limit for entries, in halves. */
@@ -92,13 +90,13 @@ final class InFlight {
     if (entries.size() <= MIN) {
       idleSince = now;
     }
-    if (entries.putIfAbsent(entry.id, entry) == null) {
+    if (entries.add(entry)) {
       bytes += entry.sizeBytes;
     }
   }
 
   void remove(Entry entry) {
-    if (entries.remove(entry.id) != null) {
+    if (entries.remove(entry)) {
       bytes -= entry.sizeBytes;
     }
   }
@@ -132,7 +130,7 @@ final class InFlight {
 
   /** A copy, so that callers can remove entries while they iterate. */
   List<Entry> all() {
-    return List.copyOf(entries.values());
+    return entries.toList();
   }
 
   int size() {

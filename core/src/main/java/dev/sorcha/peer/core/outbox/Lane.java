@@ -1,8 +1,5 @@
 package dev.sorcha.peer.core.outbox;
 
-import dev.sorcha.peer.core.model.TxId;
-import java.util.LinkedHashSet;
-
 /**
  * Entries waiting in order, and the window that admits them. Large bodies have a lane of their own:
  * each takes seconds to send, and their chunks let other messages pass. So no small body waits
@@ -10,7 +7,7 @@ import java.util.LinkedHashSet;
  */
 final class Lane {
 
-  final LinkedHashSet<TxId> ready = new LinkedHashSet<>();
+  final EntryQueue ready = new EntryQueue();
   final InFlight window;
 
   Lane(OutboxConfig config) {
@@ -20,6 +17,6 @@ final class Lane {
   /** Removes an entry from the queue and the window. */
   void remove(Entry entry) {
     window.remove(entry);
-    ready.remove(entry.id);
+    ready.remove(entry);
   }
 }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,7 +23,7 @@ import java.util.function.Supplier;
 final class Lanes {
 
   private final Duration attemptTime;
-  private final Entries entries;
+
   private final Lane small;
   private final Lane large;
 
@@ -36,9 +35,8 @@ final class Lanes {
   /** In the order in which they are served. */
   private final List<Lane> all;
 
-  Lanes(OutboxConfig config, Entries entries) {
+  Lanes(OutboxConfig config) {
     this.attemptTime = config.attemptTime();
-    this.entries = entries;
     this.small = new Lane(config);
     this.large = new Lane(config);
     this.smallCopies = new Lane(config);
@@ -57,7 +55,7 @@ final class Lanes {
   void ready(Entry entry) {
     entry.phase = Entry.Phase.READY;
     entry.attempt = Optional.empty();
-    laneOf(entry).ready.add(entry.id);
+    laneOf(entry).ready.add(entry);
   }
 
   boolean isAnyReady() {
@@ -86,10 +84,9 @@ final class Lanes {
     Duration ahead = Duration.ZERO;
     List<PeerId> drawn = List.of();
     for (Lane lane : all) {
-      while (!lane.ready.isEmpty()) {
-        Entry entry = Objects.requireNonNull(entries.get(lane.ready.getFirst()));
+      for (Entry entry = lane.ready.peek(); entry != null; entry = lane.ready.peek()) {
         if (isUnwanted.test(entry)) {
-          lane.ready.removeFirst();
+          lane.ready.remove(entry);
           entry.phase = Entry.Phase.WAITING;
           continue;
         }
@@ -112,7 +109,7 @@ final class Lanes {
   }
 
   private void beginAttempt(Lane lane, Entry entry, Duration ahead, Instant now) {
-    lane.ready.removeFirst();
+    lane.ready.remove(entry);
     entry.phase = Entry.Phase.OFFERED;
     lane.window.add(entry, now);
     Duration time = attemptTime.plus(ahead).plus(lane.window.time());
@@ -129,7 +126,7 @@ final class Lanes {
     if (entry.phase == Entry.Phase.OFFERED) {
       laneOf(entry).window.add(entry, now);
     } else if (entry.phase == Entry.Phase.READY) {
-      laneOf(entry).ready.add(entry.id);
+      laneOf(entry).ready.add(entry);
     }
   }
 

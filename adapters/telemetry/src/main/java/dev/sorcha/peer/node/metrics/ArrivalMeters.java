@@ -9,8 +9,9 @@ import dev.sorcha.peer.node.loop.NodeClock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +41,7 @@ final class ArrivalMeters {
   /** An own submission with missing acknowledgements. */
   private static final class Own {
     private final long since;
-    private final Set<LinkId> awaited = new HashSet<>();
+    private final List<LinkId> awaited = new ArrayList<>(2);
     private boolean confirmed;
 
     Own(long since) {
@@ -68,7 +69,7 @@ final class ArrivalMeters {
 
   /** An own submission is on disk. */
   void accepted(TxId id) {
-    watched.putIfAbsent(id, new Own(nanos.getAsLong()));
+    watched.computeIfAbsent(id, _ -> new Own(nanos.getAsLong()));
     if (watched.size() > MAX) {
       watched.pollFirstEntry();
     }
@@ -97,7 +98,7 @@ final class ArrivalMeters {
 
   private void await(LinkId link, TxId id) {
     Own own = watched.get(id);
-    if (own != null) {
+    if (own != null && !own.awaited.contains(link)) {
       own.awaited.add(link);
     }
   }
