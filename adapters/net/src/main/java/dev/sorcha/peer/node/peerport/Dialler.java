@@ -181,8 +181,11 @@ final class Dialler {
 
     /** Turns the dial into a link, unless it has already ended. */
     private void openLink() {
+      if (!(state.get() instanceof State.Dialling)) {
+        return;
+      }
       Optional<PeerId> peer = tls.trust().presented();
-      if (peer.isEmpty() || !(state.get() instanceof State.Dialling)) {
+      if (peer.isEmpty()) {
         return;
       }
       ClientCallStreamObserver<PeerMessage> out = requireCall();

@@ -35,7 +35,7 @@ public final class RawHttp2 implements AutoCloseable {
   static final int WINDOW_UPDATE = 8;
   static final int CONTINUATION = 9;
   static final int ACK = 1;
-  static final int END_STREAM = 1;
+  public static final int END_STREAM = 1;
   public static final int END_HEADERS = 4;
 
   private static final int HANDSHAKE_MILLIS = 30_000;

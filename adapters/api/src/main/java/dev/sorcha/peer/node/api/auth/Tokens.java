@@ -74,7 +74,13 @@ public final class Tokens {
     }
     String token = authorization.substring(SCHEME.length()).strip();
     // All are compared: the time of an answer does not tell which one was nearly right.
-    return all().filter(grant -> grant.isFor(token)).toList().stream().findFirst();
+    Grant found = own.isFor(token) ? own : null;
+    for (WatchedFile<List<Grant>> file : files) {
+      for (Grant grant : file.content()) {
+        found = grant.isFor(token) && found == null ? grant : found;
+      }
+    }
+    return Optional.ofNullable(found);
   }
 
   /** Whether this token with these rights is still accepted. */

@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.sockets.Buffers;
 import dev.sorcha.peer.node.sockets.InternalErrors;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
@@ -21,6 +22,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
@@ -45,11 +47,27 @@ public final class GrpcApi implements AutoCloseable {
   /** As for peers. */
   private static final int HANDSHAKE_SECONDS = 10;
 
-  private static final int CALLS_PER_CONNECTION = 50;
+  /** The least that HTTP/2 recommends (RFC 9113, 6.5.2). Clients queue further calls. */
+  private static final int CALLS_PER_CONNECTION = 100;
+
   private static final int RESETS = 200;
   private static final int RESET_WINDOW_SECONDS = 30;
 
   private static final int WINDOW = 1 << 20;
+
+  /** Passes the bytes of messages on. gRPC's own version buffers and copies each of them. */
+  private static final MethodDescriptor.Marshaller<InputStream> UNPARSED =
+      new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(InputStream message) {
+          return message;
+        }
+
+        @Override
+        public InputStream parse(InputStream message) {
+          return message;
+        }
+      };
 
   private final Binding binding;
   private final GrpcConnections connections;
@@ -123,7 +141,7 @@ public final class GrpcApi implements AutoCloseable {
             .addStreamTracerFactory(memory)
             .addService(
                 // Messages are parsed behind the gate, which answers for invalid ones.
-                ServerInterceptors.useInputStreamMessages(calls.bindService()))
+                ServerInterceptors.useMarshalledMessages(calls.bindService(), UNPARSED))
             .addService(new GrpcHealth(ready, streams))
             .addService(ProtoReflectionServiceV1.newInstance())
             .addService(alphaReflection())

@@ -41,8 +41,10 @@ final class GrpcStream {
       return;
     }
     Grant grant = GrpcAuthorizer.grant();
+    // These few threads wake for every batch. Waking a virtual one from a timed wait takes three
+    // switches between threads instead of one.
     start(
-        "subscription",
+        Thread.ofPlatform().daemon().name("subscription"),
         caller,
         () -> {
           try {
@@ -57,7 +59,12 @@ final class GrpcStream {
 
   /** Starts the writer. A caller that disconnects interrupts it. */
   static void start(String name, ServerCallStreamObserver<?> caller, OpenStreams.Writer writer) {
-    Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(caller, writer));
+    start(Thread.ofVirtual().name(name), caller, writer);
+  }
+
+  private static void start(
+      Thread.Builder threads, ServerCallStreamObserver<?> caller, OpenStreams.Writer writer) {
+    Thread thread = threads.unstarted(() -> run(caller, writer));
     caller.setOnReadyThreshold(WAITING_BYTES);
     caller.setOnReadyHandler(() -> LockSupport.unpark(thread));
     caller.setOnCancelHandler(thread::interrupt);

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.api.listener;
 import dev.sorcha.peer.core.model.Hosts;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
  * every IP address are valid, too: a page that names them was not loaded through DNS.
  */
 public final class ListenerNames {
+
+  private static final Pattern PORT = Pattern.compile(":[0-9]{1,5}$");
 
   private final Binding binding;
   private final String own;
@@ -43,10 +46,11 @@ public final class ListenerNames {
 
   /** Whether {@code host} or {@code host:port} names this listener. */
   public boolean isHere(String authority) {
-    String asked = authority.toLowerCase(Locale.ROOT);
-    String host = host(asked);
-    return isOwn(asked)
-        || isConfigured(host)
+    if (isOwn(authority)) {
+      return true;
+    }
+    String host = host(authority.toLowerCase(Locale.ROOT));
+    return isConfigured(host)
         || (binding.isBeyondLoopback() && (host.equals("localhost") || Hosts.isIpLiteral(host)));
   }
 
@@ -84,7 +88,7 @@ public final class ListenerNames {
   }
 
   private static String host(String authority) {
-    String host = authority.replaceFirst(":[0-9]{1,5}$", "");
+    String host = PORT.matcher(authority).replaceFirst("");
     return host.startsWith("[") && host.endsWith("]")
         ? Hosts.canonical(host.substring(1, host.length() - 1))
         : host;

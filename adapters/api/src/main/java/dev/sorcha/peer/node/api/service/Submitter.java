@@ -11,12 +11,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Submits transactions, waits for their copies on other nodes, and reports their status. */
 public final class Submitter {
+
+  /** Unlike {@link CompletableFuture#orTimeout}, this wakes no thread for each call. */
+  private static final ScheduledThreadPoolExecutor TIMEOUTS =
+      new ScheduledThreadPoolExecutor(
+          0, Thread.ofPlatform().daemon().name("api-timeouts").factory());
+
+  static {
+    TIMEOUTS.setRemoveOnCancelPolicy(true);
+    TIMEOUTS.setKeepAliveTime(1, TimeUnit.MINUTES);
+  }
 
   private final PeerId self;
   private final Backend backend;
@@ -131,10 +144,17 @@ public final class Submitter {
 
   /** Runs an action when {@link #awaitBatch} would no longer block. It must return quickly. */
   public void whenDone(CompletableFuture<Report.Batch> pending, CopyWait wait, Runnable action) {
+    Future<?> timeout =
+        TIMEOUTS.schedule(
+            () -> pending.completeExceptionally(new TimeoutException()),
+            Backend.TIMEOUT.plus(wait.atMost()).toNanos(),
+            TimeUnit.NANOSECONDS);
     var _ =
-        pending
-            .orTimeout(Backend.TIMEOUT.plus(wait.atMost()).toNanos(), TimeUnit.NANOSECONDS)
-            .whenComplete((_, _) -> action.run());
+        pending.whenComplete(
+            (_, _) -> {
+              timeout.cancel(false);
+              action.run();
+            });
   }
 
   /**
