@@ -32,8 +32,16 @@ import java.util.function.IntFunction;
  */
 final class SlowApplications implements AutoCloseable {
 
-  /** Streams of submissions that fill the places for callers that wait for copies. */
+  /** Streams of submissions that take a quarter of the places for callers that wait for copies. */
   private static final int WAITING_STREAMS = 4;
+
+  /** Connections whose single calls take most of the other places. */
+  private static final int WAITING_CONNECTIONS = 88;
+
+  private static final int CALLS_PER_CONNECTION = 100;
+
+  /** A call waits for copies for this many pauses. */
+  private static final int PAUSES_PER_WAIT = 4;
 
   /** Incomplete calls that begin again after each pause. */
   private static final int RENEWED = 12;
@@ -45,6 +53,8 @@ final class SlowApplications implements AutoCloseable {
   private final String grpc;
   private final String token;
   private final ManagedChannel channel;
+  private final IntFunction<byte[]> queued;
+  private final List<RawHttp2> waiting = new ArrayList<>();
   private final List<RawHttp2> connections = new ArrayList<>();
 
   /** Requests over HTTP that go on. */
@@ -57,6 +67,7 @@ final class SlowApplications implements AutoCloseable {
    */
   SlowApplications(NodeProcess node, long largeSequence, IntFunction<byte[]> queued)
       throws Exception {
+    this.queued = queued;
     http = URI.create(node.api());
     grpc = node.grpcApi();
     token = node.token();
@@ -76,6 +87,9 @@ final class SlowApplications implements AutoCloseable {
       parts.onNext(part);
       parts.onNext(part);
     }
+    for (int i = 0; i < WAITING_CONNECTIONS; i++) {
+      waiting.add(waitingCalls(i));
+    }
     // They have begun before the memory for bodies is in use.
     TimeUnit.SECONDS.sleep(2);
     for (int i = 0; i < WAITING_STREAMS; i++) {
@@ -87,7 +101,7 @@ final class SlowApplications implements AutoCloseable {
           SubscribeRequest.newBuilder().setAfter(largeSequence - 1).setWithoutData(i > 2).build(),
           new Deaf<>());
     }
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < 200 - WAITING_CONNECTIONS; i++) {
       connections.add(incompleteCall(i < 75 ? BODY : 100));
     }
     for (int i = 0; i < 15; i++) {
@@ -105,6 +119,32 @@ final class SlowApplications implements AutoCloseable {
       requests.add(new Request("POST /api/v1/transactions", 60_000, 50_000));
     }
     thread = Thread.ofPlatform().daemon().name("slow applications").start(this::run);
+  }
+
+  /** Submits queued transactions again in single calls, which wait for copies that never come. */
+  private RawHttp2 waitingCalls(int number) throws IOException {
+    URI at = URI.create("http://" + grpc);
+    RawHttp2 connection = RawHttp2.plain(at.getHost(), at.getPort());
+    for (int i = 0; i < CALLS_PER_CONNECTION; i++) {
+      ByteString body = ByteString.copyFrom(queued.apply(number * CALLS_PER_CONNECTION + i));
+      byte[] request = SubmitRequest.newBuilder().setData(body).setCopies(3).build().toByteArray();
+      int stream = 2 * i + 1;
+      connection.frame(
+          RawHttp2.HEADERS,
+          RawHttp2.END_HEADERS,
+          stream,
+          RawHttp2.call("/sorcha.peer.node.v1.NodeService/Submit", grpc, token));
+      connection.frame(
+          RawHttp2.DATA,
+          RawHttp2.END_STREAM,
+          stream,
+          ByteBuffer.allocate(5 + request.length)
+              .put((byte) 0)
+              .putInt(request.length)
+              .put(request)
+              .array());
+    }
+    return connection;
   }
 
   /** Sends a message without its last bytes. */
@@ -170,8 +210,12 @@ final class SlowApplications implements AutoCloseable {
 
   private void run() {
     try {
-      while (true) {
+      for (int pauses = 1; true; pauses++) {
         Thread.sleep(PAUSE_MILLIS);
+        for (int i = 0; pauses % PAUSES_PER_WAIT == 0 && i < WAITING_CONNECTIONS; i++) {
+          waiting.get(i).close();
+          waiting.set(i, waitingCalls(i));
+        }
         for (Request request : requests) {
           request.goOn();
         }
@@ -244,6 +288,9 @@ final class SlowApplications implements AutoCloseable {
       request.socket.close();
     }
     for (RawHttp2 connection : connections) {
+      connection.close();
+    }
+    for (RawHttp2 connection : waiting) {
       connection.close();
     }
     channel.shutdownNow();
