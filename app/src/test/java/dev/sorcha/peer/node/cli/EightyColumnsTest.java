@@ -103,6 +103,15 @@ final class EightyColumnsTest {
     }
   }
 
+  @Test
+  void statusShowsHowMuchOfTheHistoryIsLeft() throws IOException {
+    try (FakeNode node = new FakeNode(folder)) {
+      node.look("\"history\":{\"phase\":\"fetching\",\"reached\":400,\"end\":1000}");
+
+      assertThat(assertFits(run("status"))).contains("history    fetching, 40 % done, 600 transactions to go");
+    }
+  }
+
   private static void answerWithStuckSubscriber(FakeNode node) {
     node.answer(
         "/api/v1/subscribers",

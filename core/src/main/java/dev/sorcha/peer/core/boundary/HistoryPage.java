@@ -10,7 +10,7 @@ import java.util.List;
  * @param bodies those of at most {@link Frame#MAX_WHOLE} bytes, in order of delivery
  * @param large larger ones and those that await repair, by their IDs
  * @param next sequence of the last delivery on this page; {@code after} if there is none
- * @param end largest sequence that this node may have given
+ * @param end as in {@link Frame.History.Page}
  */
 public record HistoryPage(
     long after, List<Transaction> bodies, List<Announcement> large, long next, long end) {

@@ -183,8 +183,8 @@ public record NodeStatus(
    * @param from the archive node whose delivery log is being read
    * @param transactions fetched since the start
    * @param bytes of their bodies
-   * @param reached position in that log up to which everything is here
-   * @param end the end of that log
+   * @param reached progress through that log, which grows by one per transaction
+   * @param end the value of {@code reached} at which the fetch is complete
    * @param readers peers that read from this node
    */
   public record History(
@@ -201,7 +201,7 @@ public record NodeStatus(
     public static final History NONE =
         new History(false, HistoryPhase.OFF, Optional.empty(), 0, 0, 0, 0, 0);
 
-    /** Positions between this node and the end of the log; some may hold no transaction. */
+    /** The transactions that this node has yet to compare or fetch. */
     public long remaining() {
       return Math.max(0, end - reached);
     }

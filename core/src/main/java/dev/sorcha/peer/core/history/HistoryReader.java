@@ -70,7 +70,12 @@ public final class HistoryReader {
 
     boolean isAsked;
     boolean isAtEnd;
-    long end;
+
+    /** Transactions on all pages so far. */
+    long listed;
+
+    /** Transactions after these pages. An earlier release includes the sequences that it skipped. */
+    long unlisted;
 
     /** Position up to which everything is saved, and perhaps not flushed. */
     long reached;
@@ -95,6 +100,15 @@ public final class HistoryReader {
       this.flushed = after;
       this.saved = after;
       this.progress = now;
+    }
+
+    /** Counts single transactions, because gossip completes pages late and in any order. */
+    long done() {
+      return total() - unlisted - pages.stream().mapToLong(Page::pending).sum();
+    }
+
+    long total() {
+      return (start == BEYOND ? 0 : start) + listed + unlisted;
     }
   }
 
@@ -230,7 +244,6 @@ public final class HistoryReader {
     Reading reading = awaited.get();
     reading.isAsked = false;
     reading.progress = now;
-    reading.end = page.end();
     if (page.after() == BEYOND) {
       reading.reached = page.end();
       reading.isAtEnd = true;
@@ -245,7 +258,9 @@ public final class HistoryReader {
       return;
     }
     reading.isAtEnd = page.next() <= page.after();
+    reading.unlisted = reading.isAtEnd ? 0 : Math.max(0, page.end() - page.next());
     if (!reading.isAtEnd) {
+      reading.listed += page.old().size() + page.recent().size();
       reading.next = page.next();
       Page next = new Page(page, isHere);
       reading.pages.add(next);
@@ -443,8 +458,8 @@ public final class HistoryReader {
         current.map(reading -> reading.from),
         transactions,
         bytes,
-        current.map(reading -> reading.reached).orElse(0L),
-        current.map(reading -> reading.end).orElse(0L),
+        current.map(Reading::done).orElse(0L),
+        current.map(Reading::total).orElse(0L),
         readers);
   }
 }

@@ -129,6 +129,11 @@ final class Page {
     return isLookedUp && bodies.isEmpty() && saving.isEmpty() && !others.isEmpty();
   }
 
+  /** The number of transactions that are not known to be on the disk. */
+  int pending() {
+    return bodies.size() + saving.size() + others.size();
+  }
+
   boolean isComplete() {
     return isLookedUp && bodies.isEmpty() && saving.isEmpty() && others.isEmpty();
   }

@@ -261,4 +261,19 @@ final class HistoryReaderTest {
     assertThat(reader.wantsArchive(now)).isFalse();
     assertThat(reader.wantsArchive(now.plus(READS.again()))).isTrue();
   }
+
+  @Test
+  void progressCountsEachTransactionInAnyOrderAndNoUnusedSequence() {
+    long next = 1_000_000_000_000L;
+    History.Page page = new History.Page(0, List.of(), List.of(has(ONE), has(TWO)), next, next + 2);
+    due(Duration.ZERO);
+    then(out -> reader.onPage(A, page, now, out));
+    missing(0, ONE.id(), TWO.id());
+    assertThat(reader.status(0).reached()).isZero();
+
+    kept(TWO);
+
+    assertThat(reader.status(0).reached()).isEqualTo(1);
+    assertThat(reader.status(0).end()).isEqualTo(4);
+  }
 }

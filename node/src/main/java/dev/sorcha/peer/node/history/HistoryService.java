@@ -28,6 +28,7 @@ public final class HistoryService {
 
   private final TransactionStore store;
   private final HistoryFile file;
+  private final HistoryEnds ends;
   private final Consumer<Input> sink;
   private final Executor background;
 
@@ -36,6 +37,7 @@ public final class HistoryService {
     this.background = background;
     this.store = store;
     this.file = file;
+    this.ends = new HistoryEnds(store);
     this.sink = sink;
   }
 
@@ -72,12 +74,13 @@ public final class HistoryService {
           small.add(what.id());
         }
       }
+      long end = ends.of(after, next, withoutBody.size());
       List<Transaction> bodies = store.find(small);
       bodies.forEach(body -> withoutBody.remove(body.id()));
       return new Input.HistoryLoaded(
           reader,
           new HistoryPage(
-              after, bodies, List.copyOf(withoutBody.values()), next, store.maxAssignedSequence()));
+              after, bodies, List.copyOf(withoutBody.values()), next, end));
     } catch (StoreException busy) {
       return new Input.HistoryUnread(reader, after);
     }

@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.history;
 
+import java.util.SplittableRandom;
+import java.time.Instant;
+import dev.sorcha.peer.node.store.sequence.RestoredHistory;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -80,6 +83,27 @@ final class MissingTransactionsTest {
           .extracting(Transaction::id)
           .containsExactly(transaction(1).id(), transaction(3).id());
       assertThat(page.large()).extracting(Announcement::id).containsExactly(transaction(2).id());
+    }
+  }
+
+  @Test
+  void endOfAHistoryPageLeavesOutTheSequencesThatARestoreSkipped() throws Exception {
+    try (TransactionStore store = open()) {
+      Stream.of(1, 2).forEach(number -> keep(store, number));
+    }
+    RestoredHistory.begin(folder, folder.resolve(TransactionStore.QUEUE_FILE), Instant.EPOCH, new SplittableRandom(1));
+
+    try (TransactionStore store = open()) {
+      Stream.of(3, 4).forEach(number -> keep(store, number));
+      HistoryEnds ends = new HistoryEnds(store);
+      assertThat(ends.of(0, 1, 1)).isEqualTo(4);
+      keep(store, 5);
+      long last = store.lastSequence();
+
+      assertThat(last).isGreaterThan(RestoredHistory.MIN_JUMP);
+      assertThat(ends.of(1, 2, 1)).isEqualTo(5);
+      assertThat(ends.of(2, last - 2, 1)).isEqualTo(last);
+      assertThat(ends.of(Long.MAX_VALUE, Long.MAX_VALUE, 0)).isEqualTo(last);
     }
   }
 

@@ -100,8 +100,8 @@ public final class NodeJson {
    * @param from ID of the archive node being read, or null
    * @param transactions fetched since the start
    * @param bytes of these
-   * @param reached sequence of that archive node up to which everything is here
-   * @param end its last sequence
+   * @param reached progress through that archive node's log, which grows by one per transaction
+   * @param end the value of {@code reached} at which the fetch is complete
    * @param readers peers that read from this node
    */
   public record Backfill(
