@@ -112,4 +112,26 @@ final class NetworkCommandsIT {
 
     assertThat(output(0, "remove " + shown)).startsWith("removed  member-1");
   }
+
+  @Test
+  void takeOverNamesTheInvitationsThatItWithdraws() {
+    String takeOver = "take-over --key " + network.node(0).dataFolder().resolve("network/ca.key");
+    output(0, "invite --name spare");
+    network.await(() -> output(1, "invitations").contains("spare"));
+
+    assertThat(run(1, takeOver).err()).contains("the invitation for spare is withdrawn", "network remove NAME --data-dir");
+
+    output(1, "invite --name spare");
+    assertThat(run(1, takeOver).err()).doesNotContain("withdrawn");
+  }
+
+  @Test
+  void authorityWithoutItsKeyIsToldHowToInstallACopy() throws Exception {
+    Path copy = Files.move(network.node(0).dataFolder().resolve("network/ca.key"), folder.resolve("copy"));
+    assertFails(0, "invite --name lab", REFUSED, "network take-over --key FILE");
+
+    output(0, "take-over --key " + copy);
+
+    assertThat(output(0, "invite --name lab")).startsWith("acme:");
+  }
 }

@@ -98,7 +98,7 @@ final class JoinIT {
     CommandRun alone = nodes.run("lab", "network", "join", open, "--wait", "1s");
 
     assertThat(alone.exitCode()).isEqualTo(ExitCode.TRY_LATER);
-    assertThat(alone.err()).contains("is not available").doesNotContain(open);
+    assertThat(alone.err()).contains("is not available", "a new invitation").doesNotContain(open);
     assertThat(root.resolve("lab")).isDirectoryNotContaining("glob:**/network*");
   }
 

@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.cli.network;
 
+import java.util.stream.Stream;
+import dev.sorcha.peer.node.cli.client.OptionalDetails;
+import dev.sorcha.peer.node.api.model.InvitationJson;
 import dev.sorcha.peer.node.api.model.NetworkJson;
 import dev.sorcha.peer.node.api.model.RequestJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
@@ -30,6 +33,7 @@ import picocli.CommandLine.Option;
     footer = {
       "Run it on one member while that node runs. The node checks the key and keeps a copy in its"
           + " data folder, as network/ca.key. No link is interrupted.",
+      "The previous authority's open invitations are withdrawn, because they work only with that" + " node. The command lists them, so that you can issue them again.",
       "For an encrypted key, set SORCHA_PEER_CA_PASSPHRASE for this command. The copy stays"
           + " encrypted, so the node needs the same variable from its next start on."
     })
@@ -69,13 +73,27 @@ final class NetworkTakeOverCommand extends NodeCommand {
           "--api: the key would cross the network unencrypted (expected: an https URL, or a"
               + " loopback address)");
     }
+    List<String> wereOpen = invitations("open").map(InvitationJson.Invitation::id).toList();
     Document<NetworkJson.Network> response =
         client().post("/api/v1/network/authority", request, NetworkJson.Network.class);
     switch (output.format()) {
       case TEXT -> print(response.value());
       case JSON -> console().print(response);
     }
+    if (!wereOpen.isEmpty()) {
+      invitations("withdrawn").filter(invitation -> wereOpen.contains(invitation.id())).forEach(this::reportWithdrawn);
+    }
     return ExitCode.OK;
+  }
+
+  private Stream<InvitationJson.Invitation> invitations(String state) throws CommandFailed, NodeUnreachable {
+    return OptionalDetails.get(client(), "/api/v1/network/invitations", InvitationJson.Invitations.class).stream()
+        .flatMap(all -> all.invitations().stream())
+        .filter(invitation -> invitation.state().equals(state));
+  }
+
+  private void reportWithdrawn(InvitationJson.Invitation invitation) {
+    console().say("the invitation for " + Cells.text(invitation.name()) + " is withdrawn, because it works only with the previous authority; issue it again");
   }
 
   private String readKey() throws CommandFailed {
@@ -101,9 +119,7 @@ final class NetworkTakeOverCommand extends NodeCommand {
                 + Cells.text(self.name())
                 + " is the authority of network "
                 + Cells.text(network.name()));
-    console()
-        .say(
-            "if the previous authority is lost for good, remove it with 'sorcha-peer network remove"
-                + " NAME'");
+    String advice = "if the previous authority is lost for good, remove it with 'sorcha-peer network remove" + " NAME'";
+    console().say(hints().in(advice));
   }
 }

@@ -51,7 +51,7 @@ final class NetworkWithdrawCommand extends AuthorityCommand {
       console()
           .say(
               Formats.count(joined, "node")
-                  + " had already joined with it; see 'sorcha-peer network members'");
+                  + hints().in(" had already joined with it; see 'sorcha-peer network members'"));
     }
   }
 }
