@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.model;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -34,5 +35,25 @@ final class PeerNamesTest {
   void shortenedNameKeepsItsEndAndItsMark() {
     assertThat(new PeerName("warehouse-north-17", false).shown(14)).isEqualTo("\"ware...h-17\"?");
     assertThat(new PeerName("warehouse-north-17", true).shown(14)).isEqualTo("wareh...th-17");
+  }
+
+  @Test
+  void lettersOfOtherScriptsAreKept() {
+    for (String name : List.of("東京データ・センター１", "서울", "Київ", "मुंबई", "ที่นี่", "𠮷田")) {
+      assertThat(new PeerName(name, false).shown()).isEqualTo('"' + name + "\"?");
+    }
+  }
+
+  @Test
+  void blankQuoteLikeAndRightToLeftLettersAndPilesOfMarksAreReplaced() {
+    assertThat(new PeerName("\u0301\u3164\u02ee\u201d\u05d0\u200b\ud800", true).shown()).isEqualTo("_______");
+    assertThat(new PeerName("a" + "\u0301".repeat(5), true).shown()).isEqualTo("a\u0301\u0301\u0301__");
+  }
+
+  @Test
+  void nameIsShortenedByColumnsAndBetweenCharacters() {
+    assertThat(new PeerName("𠮷".repeat(9) + "7", false).shown(14)).isEqualTo("\"𠮷𠮷...𠮷7\"?");
+    String accented = "e\u0301";
+    assertThat(new PeerName(accented.repeat(11), true).shown(10)).isEqualTo(accented.repeat(3) + "..." + accented.repeat(3));
   }
 }

@@ -180,7 +180,7 @@ public final class Authority {
       throw new IOException(
           "member name: '"
               + name
-              + "' (expected: 1 to 63 letters, digits, dots, hyphens and underscores)");
+              + "' (expected: 1 to 63 ASCII letters, digits, dots, hyphens and underscores)");
     }
   }
 

@@ -42,7 +42,7 @@ public final class SigningRequest {
       throw new IOException(
           "--name: '"
               + name
-              + "' (expected: 1 to 63 letters, digits, dots, hyphens and underscores)");
+              + "' (expected: 1 to 63 ASCII letters, digits, dots, hyphens and underscores)");
     }
     X500Principal subject =
         new X500Principal(

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.terminal;
 
+import dev.sorcha.peer.core.model.TextWidth;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -113,7 +114,7 @@ public final class Formats {
     List<Integer> widths = new ArrayList<>();
     for (List<String> row : rows) {
       for (int i = 0; i < row.size(); i++) {
-        int width = row.get(i).length();
+        int width = TextWidth.of(row.get(i));
         if (i == widths.size()) {
           widths.add(width);
         } else {
@@ -125,7 +126,7 @@ public final class Formats {
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < row.size(); i++) {
-        line.append(row.get(i)).repeat(' ', widths.get(i) - row.get(i).length() + 2);
+        line.append(row.get(i)).repeat(' ', widths.get(i) - TextWidth.of(row.get(i)) + 2);
       }
       lines.add(line.toString().stripTrailing());
     }

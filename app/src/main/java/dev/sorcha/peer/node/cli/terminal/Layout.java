@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.terminal;
 
+import dev.sorcha.peer.core.model.TextWidth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -13,7 +14,6 @@ public final class Layout {
 
   private static final int MIN_CELL = 10;
   private static final int MAX_CELL = 48;
-  private static final String ELLIPSIS = "...";
 
   /** Continues a command on the next line of a shell. */
   private static final String CONTINUATION = " \\";
@@ -38,7 +38,7 @@ public final class Layout {
     for (int width = MAX_CELL; width >= MIN_CELL; width--) {
       int cellWidth = width;
       lines = Formats.table(columns, items, item -> cells.apply(item, cellWidth));
-      if (lines.stream().allMatch(line -> line.length() <= WIDTH)) {
+      if (lines.stream().allMatch(line -> TextWidth.of(line) <= WIDTH)) {
         break;
       }
     }
@@ -47,15 +47,12 @@ public final class Layout {
 
   /** Cuts a line that is too long. */
   public static String cut(String line) {
-    return line.length() <= WIDTH ? line : line.substring(0, WIDTH - ELLIPSIS.length()) + ELLIPSIS;
+    return TextWidth.cut(line, WIDTH);
   }
 
   /** Shortens a text in the middle, because numbered names and addresses differ at their end. */
   public static String shorten(String text, int width) {
-    int kept = (width - ELLIPSIS.length()) / 2;
-    return text.length() <= width
-        ? text
-        : text.substring(0, kept) + ELLIPSIS + text.substring(text.length() - kept);
+    return TextWidth.shorten(text, width);
   }
 
   /** Formats rows of a label and a text, and continues long texts below their beginning. */
@@ -79,12 +76,12 @@ public final class Layout {
    * and a command only if it needs several lines, which then end in a backslash.
    */
   public static List<String> wrap(String text, int width) {
-    if (text.length() <= width) {
+    if (TextWidth.of(text) <= width) {
       return List.of(text);
     }
     List<String> lines = new ArrayList<>(List.of(""));
     for (String unit : matches(UNIT, text)) {
-      if (unit.length() <= width || !unit.contains(" ")) {
+      if (TextWidth.of(unit) <= width || !unit.contains(" ")) {
         append(lines, unit, width, "");
       } else {
         List<String> words = matches(ARGUMENT, unit);
@@ -101,7 +98,7 @@ public final class Layout {
     String last = lines.removeLast();
     if (last.isEmpty()) {
       lines.add(word);
-    } else if (last.length() + 1 + word.length() <= width) {
+    } else if (TextWidth.of(last) + 1 + TextWidth.of(word) <= width) {
       lines.add(last + " " + word);
     } else {
       lines.add(last + lineEnd);

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.terminal;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -45,5 +46,12 @@ final class FormatsTest {
   void oneHasASingularNoun() {
     assertThat(Formats.count(1, "check")).isEqualTo("1 check");
     assertThat(Formats.count(0, "check")).isEqualTo("0 checks");
+  }
+
+  @Test
+  void wideCharactersTakeTwoColumns() {
+    assertThat(Formats.table(List.of(List.of("東京", "1"), List.of("lab", "2")))).containsExactly("東京  1", "lab   2");
+    assertThat(Layout.cut("東".repeat(41))).isEqualTo("東".repeat(38) + "...");
+    assertThat(Layout.wrap("東京 大阪", 8)).containsExactly("東京", "大阪");
   }
 }
