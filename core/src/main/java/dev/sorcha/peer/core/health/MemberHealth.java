@@ -67,36 +67,24 @@ public record MemberHealth(
       case ONLINE -> {
         if (summary.isEmpty() && sharing) {
           problems.add(
-              new Problem(
-                  "member.no-summary",
-                  Severity.INFO,
-                  "Shares no summary",
+              MemberProblemCode.NO_SUMMARY.problem(
                   "it runs an earlier release, has ShareSummary off, or has no stream"));
         }
       }
       case SILENT ->
           problems.add(
-              new Problem(
-                  "member.silent",
-                  Severity.CRITICAL,
-                  "Cut off or frozen",
+              MemberProblemCode.SILENT.problem(
                   "no sign of life" + since));
       case GONE ->
           problems.add(
-              new Problem(
-                  "member.gone",
-                  Severity.CRITICAL,
-                  "Crashed or unreachable",
+              MemberProblemCode.GONE.problem(
                   "its link broke without a goodbye; no sign of life" + since));
       case LEFT ->
           problems.add(
-              new Problem("member.left", Severity.WARNING, "Shut down", "stopped" + since));
+              MemberProblemCode.LEFT.problem( "stopped" + since));
       case UNVERIFIED ->
           problems.add(
-              new Problem(
-                  "member.unverified",
-                  sharing ? Severity.WARNING : Severity.INFO,
-                  "Not heard from",
+              MemberProblemCode.UNVERIFIED.problem(sharing ? Severity.WARNING : Severity.INFO,
                   "no sign of life has arrived since this node started"));
     }
     summary.ifPresent(aged -> problems.addAll(reported(aged.shared().summary(), state)));
@@ -111,11 +99,12 @@ public record MemberHealth(
     }
     List<String> stuck = summary.stuckSubscribers();
     if (!stuck.isEmpty()) {
+MemberProblemCode code = MemberProblemCode.SUBSCRIBER_STUCK;
       problems.add(
           new Problem(
-              "subscriber.stuck",
-              state == State.ONLINE ? Severity.WARNING : Severity.INFO,
-              stuck.size() == 1 ? "A subscriber is stuck" : "Subscribers are stuck",
+              code.word(),
+              state == State.ONLINE ? code.severity() : Severity.INFO,
+              stuck.size() == 1 ? code.title() : "Subscribers are stuck",
               "transactions wait for " + String.join(", ", stuck)));
     }
     return problems;

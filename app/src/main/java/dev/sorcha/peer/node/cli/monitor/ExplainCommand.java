@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.cli.monitor;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
+import dev.sorcha.peer.core.health.MemberProblemCode;
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.node.cli.command.Subcommand;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
@@ -33,7 +36,7 @@ public final class ExplainCommand extends Subcommand {
   private static final class Codes implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return Arrays.stream(FindingCode.values()).map(FindingCode::word).iterator();
+      return catalog().map(List::getFirst).iterator();
     }
   }
 
@@ -47,16 +50,11 @@ public final class ExplainCommand extends Subcommand {
   @Override
   protected int run() throws CommandFailed {
     if (code == null) {
-      List<List<String>> rows = new ArrayList<>();
-      Arrays.stream(FindingCode.values())
-          .sorted((a, b) -> a.word().compareTo(b.word()))
-          .forEach(one -> rows.add(List.of(one.word(), one.severity().word(), one.title())));
-      Formats.table(rows).forEach(console()::print);
+      Formats.table(catalog().sorted(Comparator.comparing(List::getFirst)).toList()).forEach(console()::print);
       return ExitCode.OK;
     }
     String wanted = code.strip().toLowerCase(Locale.ROOT);
-    Optional<FindingCode> found = FindingCode.of(wanted);
-    List<List<String>> lines = found.isPresent() ? lines(found.get()) : metrics(wanted);
+    List<List<String>> lines = FindingCode.of(wanted).map(ExplainCommand::lines).or(() -> MemberProblemCode.of(wanted).map(ExplainCommand::memberLines)).orElseGet(() -> metrics(wanted));
     if (lines.isEmpty()) {
       throw new CommandFailed(
           ExitCode.NOT_FOUND,
@@ -67,6 +65,21 @@ public final class ExplainCommand extends Subcommand {
     }
     Formats.table(lines).forEach(console()::print);
     return ExitCode.OK;
+  }
+
+  /** Returns each code with its severity and title. */
+  private static Stream<List<String>> catalog() {
+    return Stream.concat(
+      Arrays.stream(FindingCode.values()).map(one -> List.of(one.word(), one.severity().word(), one.title())),
+      Arrays.stream(MemberProblemCode.values()).map(one -> List.of(one.word(), one.severity().word(), one.title())));
+  }
+
+  private static List<List<String>> memberLines(MemberProblemCode found) {
+    return List.of(
+      List.of(found.word(), found.title() + " (" + found.severity().word() + ")"),
+      List.of("means", found.meaning()),
+      List.of("fix", found.remedy() + "."),
+      List.of("shown", "by 'sorcha-peer network status' and the dashboard"));
   }
 
   private static List<List<String>> lines(FindingCode found) {
@@ -122,8 +135,7 @@ public final class ExplainCommand extends Subcommand {
     List<String> parts =
         Arrays.stream(wanted.split("[^a-z]+")).filter(part -> part.length() > 3).toList();
     String words =
-        Arrays.stream(FindingCode.values())
-            .map(FindingCode::word)
+        catalog().map(List::getFirst)
             .filter(word -> parts.stream().anyMatch(word::contains))
             .limit(3)
             .collect(Collectors.joining(" or "));

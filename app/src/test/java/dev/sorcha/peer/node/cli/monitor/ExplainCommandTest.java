@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.monitor;
 
+import dev.sorcha.peer.core.health.MemberProblemCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.health.FindingCode;
@@ -40,7 +41,7 @@ final class ExplainCommandTest {
 
   @Test
   void withoutACodeListsAll() {
-    assertThat(CommandRun.of("explain").lines()).hasSize(FindingCode.values().length);
+    assertThat(CommandRun.of("explain").lines()).hasSize(FindingCode.values().length + MemberProblemCode.values().length);
   }
 
   @Test
@@ -52,5 +53,14 @@ final class ExplainCommandTest {
         .contains("unknown code: did you mean net.offline?")
         .doesNotContain("\u001b");
     assertThat(CommandRun.of("explain", "NET.OFFLINE").exitCode()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void explainsEveryProblemOfAMember(MemberProblemCode code) {
+    CommandRun run = CommandRun.of("explain", code.word());
+
+    assertThat(run.exitCode()).isZero();
+    assertThat(run.out()).contains(code.title(), code.meaning(), code.remedy());
   }
 }
