@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * it, too. The other nodes only talk to peers.
  *
  * <p>A demo that people watch is a private network, so its nodes have certified names and share
- * their summaries. Its first node has a subscriber.
+ * their summaries. Its first node has a subscriber, and its second one is an archive node.
  */
 public final class DemoNetwork implements AutoCloseable {
 
@@ -159,6 +159,10 @@ public final class DemoNetwork implements AutoCloseable {
                   changes.trace = TraceConfig.DEFAULT.withShares(true);
                   if (watched) {
                     changes.shareSummary = Optional.of(true);
+                  }
+                  // A kept folder must stay an archive node, whatever the size of the next demo.
+                  if (index == 1 && (watched || keep)) {
+                    changes.retention = changes.retention.withArchive(true);
                   }
                   // This includes the first node, so commands show the effect.
                   if (index % 3 == 0) {

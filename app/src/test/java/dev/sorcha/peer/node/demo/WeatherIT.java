@@ -239,6 +239,14 @@ final class WeatherIT {
         .doesNotContain(SIGN_IN);
   }
 
+  @Test
+  void onlyTheSecondNodeIsAnArchiveNode() throws Exception {
+    assertThat(network(TcpModel.PERFECT).nodes())
+        .filteredOn(node -> node.status().join().history().archive())
+        .extracting(node -> node.name())
+        .containsExactly("birch");
+  }
+
   private DemoSettings settings(int transactions, Optional<Duration> partition) {
     return new DemoSettings(
         NODES,
