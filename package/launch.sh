@@ -54,7 +54,7 @@ find_small_machine() {
 launch() {
   java=$1 flags=$2 caches=$3
   shift 3
-  kind=command cache=command heap="" pages=""
+  kind=command cache=command heap="" pages="" measured=""
   case ${1:-} in
     run)
       kind=run cache=node pages=yes
@@ -76,6 +76,7 @@ launch() {
       esac
       nodes=${nodes%%[!0-9]*}
       [ "${nodes:-0}" -le 12 ] || kind=large-demo pages=yes
+      [ "$1" != bench ] || measured=yes
       ;;
     simulate) kind=simulate pages=yes ;;
   esac
@@ -91,6 +92,8 @@ launch() {
   elif [ -e "$caches/classes.jsa" ]; then
     set -- "-XX:SharedArchiveFile=$caches/classes.jsa" -Xlog:aot=off -Xlog:cds=off "$@"
   fi
+  # The bench measures resident memory, which must not include the spare heap of a large demo.
+  [ -z "$measured" ] || set -- -XX:-AlwaysPreTouch -Xmn128m "$@"
   [ -z "$heap" ] || set -- "$heap" "$@"
   [ -z "${natives:-}" ] || set -- "-Djava.library.path=$natives" "-Dorg.sqlite.lib.path=$natives" "$@"
   # Huge pages make memory accesses cheaper, most of all in a virtual machine. The JVM knows this flag on Linux alone.

@@ -158,6 +158,14 @@ final class LauncherTest {
         .endsWith("/jvm/sink dev.sorcha.peer.sinks.Main sink.yaml\n0");
   }
 
+  @Test
+  void largeBenchTouchesNoMemoryInAdvance() throws Exception {
+    build();
+
+    assertThat(start(List.of(home + "/sorcha-peer", "bench", "--nodes", "100"))).containsSubsequence("/large-demo ", "-XX:-AlwaysPreTouch");
+    assertThat(start(List.of(home + "/sorcha-peer", "demo", "--nodes", "100"))).doesNotContain("-XX:-AlwaysPreTouch");
+  }
+
   private void build() throws IOException {
     copyScript();
     for (String module : List.of("sim", "app")) {

@@ -32,7 +32,7 @@ record BenchReport(Machine machine, BenchSettings settings, List<Criterion> crit
       lines.add(
           String.format(
               Locale.ROOT,
-              "%s  %s  %-38s  %" + Math.max(1, widest) + "s  %s",
+              "%s  %s  %-39s  %" + Math.max(1, widest) + "s  %s",
               one.verdict(),
               one.id(),
               one.target(),
