@@ -13,6 +13,11 @@ final class MemberTable {
   /** Leaves room for the longest values of the other columns. */
   private static final int NAME_WIDTH = 22;
 
+  private static final int MIN_NAME_WIDTH = 11;
+
+  /** What the role, the ID and an expiry in days leave of 80 columns. */
+  private static final int NAME_AND_STATE_WIDTH = 46;
+
   private final NetworkJson.Members list;
   private final Instant now;
 
@@ -25,12 +30,16 @@ final class MemberTable {
   List<String> narrow() {
     List<NetworkJson.Row> members =
         list.members().stream().filter(member -> !isReplaced(member)).toList();
+    // Names give way to the state of a member, but not to the free text of a removal.
+    List<NetworkJson.Row> present = members.stream().filter(member -> !isRemoved(member)).toList();
+    int stateWidth = present.stream().mapToInt(member -> state(member).length()).max().orElse(0);
+    int nameWidth = Math.clamp(NAME_AND_STATE_WIDTH - (long) stateWidth, MIN_NAME_WIDTH, NAME_WIDTH);
     return Formats.table(
             List.of("NAME", "ROLE", "ID", "EXPIRES", "STATE"),
             members,
             member ->
                 List.of(
-                    shortName(member.name()),
+                    Layout.shorten(Cells.text(member.name()), nameWidth),
                     Cells.text(member.role()),
                     Formats.shortId(Cells.text(member.id())),
                     expires(member),

@@ -65,4 +65,12 @@ final class MemberTableTest {
     assertThat(table().narrow().get(1)).contains("n-17 ").endsWith("authority, online");
     assertThat(table().wide().get(1)).startsWith(name);
   }
+
+  @Test
+  void longNameDoesNotHideWhenALostAuthorityWasSeen() {
+    add("b", "first").put("status", "silent").put("lastSeen", 10 * DAY - 720_000);
+    add("a", "n".repeat(63)).put("role", "read-only");
+
+    assertThat(table().narrow().get(1)).endsWith("authority, silent, seen 12 min ago");
+  }
 }
