@@ -119,6 +119,18 @@ final class PeerNamesIT {
     assertThat(run("peers --quiet --state online").lines()).containsExactly(slow, fast);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"Warehouse-North-17", "wareh...th-17"})
+  void inexactNameChangesNothingAndIsAnsweredWithTheExactOne(String text) {
+    String id = add("111111", "warehouse-north-17", true);
+
+    CommandRun refused = run("peers ban " + text);
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(refused.err()).contains(id, "warehouse-north-17");
+    assertThat(node.peers.banned()).isEmpty();
+  }
+
   private String add(String digits, String name, boolean certified) {
     return node.peers.add(
         digits, "online", "\"name\":\"%s\",\"nameCertified\":%b".formatted(name, certified));

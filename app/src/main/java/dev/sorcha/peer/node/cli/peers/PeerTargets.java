@@ -29,6 +29,15 @@ final class PeerTargets {
     String nameColumn() {
       return name.text().isEmpty() ? "" : "  " + name.shown();
     }
+
+    /** Whether the text is the name in another case, or as a table shortens it. */
+    boolean resembles(String text) {
+      String full = name.text();
+      int dots = text.indexOf("...");
+      return dots > 0
+          ? full.startsWith(text.substring(0, dots)) && full.endsWith(text.substring(dots + 3))
+          : !full.isEmpty() && full.equalsIgnoreCase(text);
+    }
   }
 
   private final List<Target> known;
@@ -97,6 +106,10 @@ final class PeerTargets {
     List<Target> claimants =
         known.stream().filter(peer -> !text.isEmpty() && peer.name().text().equals(text)).toList();
     if (claimants.isEmpty()) {
+      List<Target> similar = known.stream().filter(peer -> peer.resembles(text)).toList();
+      if (!similar.isEmpty()) {
+        throw refusal(text, "only resembles these names (expected: an exact name, or an ID)", similar);
+      }
       throw new UsageException(
           "ID: '"
               + Formats.sanitize(text, 80)
