@@ -82,7 +82,7 @@ function RetentionCard({ retention }: { retention: Retention }) {
 
 const PHASES: Record<HistoryFetch['phase'], string> = {
   off: 'not requested',
-  waiting: 'waiting for another archive node',
+  waiting: 'waiting for an archive node',
   fetching: 'in progress',
   complete: 'complete',
 };
@@ -100,7 +100,7 @@ function HistoryCard({ history }: { history: HistoryFetch }) {
         <dt>This node</dt>
         <dd>{history.archive ? `is an archive, and is serving ${plural(history.readers, 'peer')}` : 'is not an archive'}</dd>
         <dt>History fetch</dt>
-        <dd>{PHASES[history.phase]}</dd>
+        <dd>{history.archive && history.phase === 'waiting' ? 'not compared with another archive node' : PHASES[history.phase]}</dd>
         {history.from && (
           <>
             <dt>From</dt>

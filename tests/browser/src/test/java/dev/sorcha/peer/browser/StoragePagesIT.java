@@ -86,4 +86,24 @@ final class StoragePagesIT {
       MockedNode.look(page, "storage-busy");
     }
   }
+
+  @Test
+  void onlyArchiveNodeIsNotShownAsWaiting() {
+    try (BrowserContext context = STAGE.context()) {
+      MockedNode.answer(
+          context,
+          "storage",
+          """
+          {"disk":{"folder":"/data","usedBytes":1,"freeBytes":9,"totalBytes":10,"neededBytes":1},
+           "retention":{"transactions":0,"bytes":0,"coveredMillis":0,"limitedBy":"none"},
+           "history":{"archive":true,"phase":"waiting","transactions":0,"end":0,"readers":0},
+           "scrub":{"passes":0,"running":false,"progress":0,"lastCompletedAt":null},
+           "repairs":{"found":0,"repaired":0,"awaiting":0,"rebuiltFiles":0}}
+          """);
+      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+      page.locator(".nav >> text=Storage").click();
+
+      assertThat(page.locator("main")).containsText("not compared with another archive node");
+    }
+  }
 }
