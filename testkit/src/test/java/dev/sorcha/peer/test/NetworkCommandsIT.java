@@ -119,7 +119,8 @@ final class NetworkCommandsIT {
     output(0, "invite --name spare");
     network.await(() -> output(1, "invitations").contains("spare"));
 
-    assertThat(run(1, takeOver).err()).contains("the invitation for spare is withdrawn", "network remove NAME --data-dir");
+    assertThat(run(1, takeOver).err())
+        .contains("the invitation for spare is withdrawn", "network remove NAME --data-dir");
 
     output(1, "invite --name spare");
     assertThat(run(1, takeOver).err()).doesNotContain("withdrawn");
@@ -127,7 +128,8 @@ final class NetworkCommandsIT {
 
   @Test
   void authorityWithoutItsKeyIsToldHowToInstallACopy() throws Exception {
-    Path copy = Files.move(network.node(0).dataFolder().resolve("network/ca.key"), folder.resolve("copy"));
+    Path copy =
+        Files.move(network.node(0).dataFolder().resolve("network/ca.key"), folder.resolve("copy"));
     assertFails(0, "invite --name lab", REFUSED, "network take-over --key FILE");
 
     output(0, "take-over --key " + copy);

@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
       "",
       "Each node has its own key, data folder, store and sockets on loopback, with mutual TLS. The"
           + " demo contacts no other machine and removes its data at the end. Up to 50 nodes form a"
-          + " private network with a subscriber and an archive node, and the dashboard shows them" + " all.",
+          + " private network with a subscriber and an archive node, and the dashboard shows them"
+          + " all.",
       "",
       "In a terminal, single keys change the network: k kills a node, p starts a partition, h heals"
           + " it, f blocks or unblocks gRPC at a node, o takes a node offline or back online, +"

@@ -108,7 +108,8 @@ final class EightyColumnsTest {
     try (FakeNode node = new FakeNode(folder)) {
       node.look("\"history\":{\"phase\":\"fetching\",\"reached\":400,\"end\":1000}");
 
-      assertThat(assertFits(run("status"))).contains("history    fetching, 40 % done, 600 transactions to go");
+      assertThat(assertFits(run("status")))
+          .contains("history    fetching, 40 % done, 600 transactions to go");
     }
   }
 

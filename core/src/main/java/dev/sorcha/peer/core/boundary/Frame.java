@@ -267,7 +267,8 @@ public sealed interface Frame {
      * @param recent transactions that the receiver fetches like those of any peer. Both lists
      *     together have at most {@link #MAX_ANNOUNCED} entries
      * @param next sequence of the last delivery on this page
-     * @param end {@code next} plus the number of later deliveries. On an empty page, and from earlier releases, it is the largest sequence that the sender may have given
+     * @param end {@code next} plus the number of later deliveries. On an empty page, and from
+     *     earlier releases, it is the largest sequence that the sender may have given
      */
     record Page(long after, List<Announcement> old, List<Announcement> recent, long next, long end)
         implements History {

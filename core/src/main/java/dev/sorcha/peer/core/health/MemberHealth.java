@@ -71,20 +71,16 @@ public record MemberHealth(
                   "it runs an earlier release, has ShareSummary off, or has no stream"));
         }
       }
-      case SILENT ->
-          problems.add(
-              MemberProblemCode.SILENT.problem(
-                  "no sign of life" + since));
+      case SILENT -> problems.add(MemberProblemCode.SILENT.problem("no sign of life" + since));
       case GONE ->
           problems.add(
               MemberProblemCode.GONE.problem(
                   "its link broke without a goodbye; no sign of life" + since));
-      case LEFT ->
-          problems.add(
-              MemberProblemCode.LEFT.problem( "stopped" + since));
+      case LEFT -> problems.add(MemberProblemCode.LEFT.problem("stopped" + since));
       case UNVERIFIED ->
           problems.add(
-              MemberProblemCode.UNVERIFIED.problem(sharing ? Severity.WARNING : Severity.INFO,
+              MemberProblemCode.UNVERIFIED.problem(
+                  sharing ? Severity.WARNING : Severity.INFO,
                   "no sign of life has arrived since this node started"));
     }
     summary.ifPresent(aged -> problems.addAll(reported(aged.shared().summary(), state)));
@@ -99,7 +95,7 @@ public record MemberHealth(
     }
     List<String> stuck = summary.stuckSubscribers();
     if (!stuck.isEmpty()) {
-MemberProblemCode code = MemberProblemCode.SUBSCRIBER_STUCK;
+      MemberProblemCode code = MemberProblemCode.SUBSCRIBER_STUCK;
       problems.add(
           new Problem(
               code.word(),

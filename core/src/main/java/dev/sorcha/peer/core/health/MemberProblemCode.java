@@ -5,23 +5,42 @@ import java.util.Optional;
 
 /** The problems that a node reports about other members, in addition to their own findings. */
 public enum MemberProblemCode {
-  NO_SUMMARY("member.no-summary", Severity.INFO, "Shares no summary",
+  NO_SUMMARY(
+      "member.no-summary",
+      Severity.INFO,
+      "Shares no summary",
       "The member is online, but its health and figures are unknown.",
       "upgrade it, set ShareSummary to true on it, and let gRPC streams through to it"),
-  SILENT("member.silent", Severity.CRITICAL, "Cut off or frozen",
+  SILENT(
+      "member.silent",
+      Severity.CRITICAL,
+      "Cut off or frozen",
       "No reachable member has heard from it lately. Its figures are the last that it sent.",
       "check its machine and its connection, and run 'sorcha-peer health' there"),
-  GONE("member.gone", Severity.CRITICAL, "Crashed or unreachable",
+  GONE(
+      "member.gone",
+      Severity.CRITICAL,
+      "Crashed or unreachable",
       "Its link to this node broke without a goodbye, and no member has heard from it since.",
       "start it again; if it is lost, run 'sorcha-peer network remove NAME' on the authority"),
-  LEFT("member.left", Severity.WARNING, "Shut down",
+  LEFT(
+      "member.left",
+      Severity.WARNING,
+      "Shut down",
       "The member was stopped cleanly.",
       "start it again; if it is retired, run 'sorcha-peer network remove NAME' on the authority"),
-  UNVERIFIED("member.unverified", Severity.WARNING, "Not heard from",
+  UNVERIFIED(
+      "member.unverified",
+      Severity.WARNING,
+      "Not heard from",
       "The member was admitted, but has given no sign of life since this node started.",
       "start it, or run 'sorcha-peer health' there if it is running"),
-  SUBSCRIBER_STUCK("subscriber.stuck", Severity.WARNING, "A subscriber is stuck",
-      "Transactions are waiting for an application or sink that acknowledges nothing. The member's" + " own health check reports this about a minute later, as subscriber.lagging.",
+  SUBSCRIBER_STUCK(
+      "subscriber.stuck",
+      Severity.WARNING,
+      "A subscriber is stuck",
+      "Transactions are waiting for an application or sink that acknowledges nothing. The member's"
+          + " own health check reports this about a minute later, as subscriber.lagging.",
       "run 'sorcha-peer subscribers' on that member, then start the application or read its log");
 
   private final String word;
@@ -43,17 +62,29 @@ public enum MemberProblemCode {
   }
 
   /** The code in JSON and in commands. */
-  public String word() { return word; }
+  public String word() {
+    return word;
+  }
 
-  public Severity severity() { return severity; }
+  public Severity severity() {
+    return severity;
+  }
 
-  public String title() { return title; }
+  public String title() {
+    return title;
+  }
 
-  public String meaning() { return meaning; }
+  public String meaning() {
+    return meaning;
+  }
 
-  public String remedy() { return remedy; }
+  public String remedy() {
+    return remedy;
+  }
 
-  MemberHealth.Problem problem(String detail) { return problem(severity, detail); }
+  MemberHealth.Problem problem(String detail) {
+    return problem(severity, detail);
+  }
 
   MemberHealth.Problem problem(Severity shown, String detail) {
     return new MemberHealth.Problem(word, shown, title, detail);

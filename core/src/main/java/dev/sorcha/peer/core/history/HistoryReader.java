@@ -74,7 +74,9 @@ public final class HistoryReader {
     /** Transactions on all pages so far. */
     long listed;
 
-    /** Transactions after these pages. An earlier release includes the sequences that it skipped. */
+    /**
+     * Transactions after these pages. An earlier release includes the sequences that it skipped.
+     */
     long unlisted;
 
     /** Position up to which everything is saved, and perhaps not flushed. */

@@ -52,7 +52,9 @@ public record PeerName(String text, boolean certified) {
     return type == Character.NON_SPACING_MARK || type == Character.COMBINING_SPACING_MARK;
   }
 
-  /** Right-to-left letters are not safe: a terminal would reorder the ID and figures beside them. */
+  /**
+   * Right-to-left letters are not safe: a terminal would reorder the ID and figures beside them.
+   */
   private static boolean isSafe(int c) {
     if (c <= '~') {
       return c >= ' ' && c != '"' && c != '\'';
@@ -61,7 +63,10 @@ public record PeerName(String text, boolean certified) {
     boolean isHangulFiller = c == 0x115f || c == 0x1160 || c == 0x3164 || c == 0xffa0;
     boolean isKatakanaDot = c == 0x30fb;
     byte direction = Character.getDirectionality(c);
-    boolean keepsOrder = direction == Character.DIRECTIONALITY_LEFT_TO_RIGHT || direction == Character.DIRECTIONALITY_EUROPEAN_NUMBER;
-    return isKatakanaDot || (Character.isLetterOrDigit(c) && keepsOrder && !resemblesQuote && !isHangulFiller);
+    boolean keepsOrder =
+        direction == Character.DIRECTIONALITY_LEFT_TO_RIGHT
+            || direction == Character.DIRECTIONALITY_EUROPEAN_NUMBER;
+    return isKatakanaDot
+        || (Character.isLetterOrDigit(c) && keepsOrder && !resemblesQuote && !isHangulFiller);
   }
 }

@@ -51,7 +51,9 @@ public final class TextWidth {
     return isWide(c) ? 2 : 1;
   }
 
-  /** The main blocks with the East Asian Width "wide" or "fullwidth", which the JDK does not expose. */
+  /**
+   * The main blocks with the East Asian Width "wide" or "fullwidth", which the JDK does not expose.
+   */
   private static boolean isWide(int c) {
     return (c >= 0x1100 && c <= 0x115f)
         || (c >= 0x2e80 && c <= 0xa4cf)

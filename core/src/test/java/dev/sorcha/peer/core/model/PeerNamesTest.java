@@ -1,8 +1,8 @@
 package dev.sorcha.peer.core.model;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -46,14 +46,17 @@ final class PeerNamesTest {
 
   @Test
   void blankQuoteLikeAndRightToLeftLettersAndPilesOfMarksAreReplaced() {
-    assertThat(new PeerName("\u0301\u3164\u02ee\u201d\u05d0\u200b\ud800", true).shown()).isEqualTo("_______");
-    assertThat(new PeerName("a" + "\u0301".repeat(5), true).shown()).isEqualTo("a\u0301\u0301\u0301__");
+    assertThat(new PeerName("\u0301\u3164\u02ee\u201d\u05d0\u200b\ud800", true).shown())
+        .isEqualTo("_______");
+    assertThat(new PeerName("a" + "\u0301".repeat(5), true).shown())
+        .isEqualTo("a\u0301\u0301\u0301__");
   }
 
   @Test
   void nameIsShortenedByColumnsAndBetweenCharacters() {
     assertThat(new PeerName("𠮷".repeat(9) + "7", false).shown(14)).isEqualTo("\"𠮷𠮷...𠮷7\"?");
     String accented = "e\u0301";
-    assertThat(new PeerName(accented.repeat(11), true).shown(10)).isEqualTo(accented.repeat(3) + "..." + accented.repeat(3));
+    assertThat(new PeerName(accented.repeat(11), true).shown(10))
+        .isEqualTo(accented.repeat(3) + "..." + accented.repeat(3));
   }
 }

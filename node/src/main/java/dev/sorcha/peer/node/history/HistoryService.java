@@ -78,9 +78,7 @@ public final class HistoryService {
       List<Transaction> bodies = store.find(small);
       bodies.forEach(body -> withoutBody.remove(body.id()));
       return new Input.HistoryLoaded(
-          reader,
-          new HistoryPage(
-              after, bodies, List.copyOf(withoutBody.values()), next, end));
+          reader, new HistoryPage(after, bodies, List.copyOf(withoutBody.values()), next, end));
     } catch (StoreException busy) {
       return new Input.HistoryUnread(reader, after);
     }

@@ -1,8 +1,5 @@
 package dev.sorcha.peer.node.history;
 
-import java.util.SplittableRandom;
-import java.time.Instant;
-import dev.sorcha.peer.node.store.sequence.RestoredHistory;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,13 +16,16 @@ import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.store.sequence.RestoredHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,7 +91,11 @@ final class MissingTransactionsTest {
     try (TransactionStore store = open()) {
       Stream.of(1, 2).forEach(number -> keep(store, number));
     }
-    RestoredHistory.begin(folder, folder.resolve(TransactionStore.QUEUE_FILE), Instant.EPOCH, new SplittableRandom(1));
+    RestoredHistory.begin(
+        folder,
+        folder.resolve(TransactionStore.QUEUE_FILE),
+        Instant.EPOCH,
+        new SplittableRandom(1));
 
     try (TransactionStore store = open()) {
       Stream.of(3, 4).forEach(number -> keep(store, number));

@@ -162,8 +162,10 @@ final class LauncherTest {
   void largeBenchTouchesNoMemoryInAdvance() throws Exception {
     build();
 
-    assertThat(start(List.of(home + "/sorcha-peer", "bench", "--nodes", "100"))).containsSubsequence("/large-demo ", "-XX:-AlwaysPreTouch");
-    assertThat(start(List.of(home + "/sorcha-peer", "demo", "--nodes", "100"))).doesNotContain("-XX:-AlwaysPreTouch");
+    assertThat(start(List.of(home + "/sorcha-peer", "bench", "--nodes", "100")))
+        .containsSubsequence("/large-demo ", "-XX:-AlwaysPreTouch");
+    assertThat(start(List.of(home + "/sorcha-peer", "demo", "--nodes", "100")))
+        .doesNotContain("-XX:-AlwaysPreTouch");
   }
 
   private void build() throws IOException {

@@ -99,7 +99,8 @@ public final class Authority {
       throw new IOException(
           "network: the authority's key "
               + keyFile
-              + " is not here (bring it back, give a copy to 'network take-over --key FILE', or" + " run the command on the node that has it)");
+              + " is not here (bring it back, give a copy to 'network take-over --key FILE', or"
+              + " run the command on the node that has it)");
     }
     return withKey(network, root, keyFile, KeyReader.read(keyFile, password(passphrase)).keys());
   }

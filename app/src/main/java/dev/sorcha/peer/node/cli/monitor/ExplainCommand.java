@@ -1,9 +1,7 @@
 package dev.sorcha.peer.node.cli.monitor;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
-import dev.sorcha.peer.core.health.MemberProblemCode;
 import dev.sorcha.peer.core.health.FindingCode;
+import dev.sorcha.peer.core.health.MemberProblemCode;
 import dev.sorcha.peer.node.cli.command.Subcommand;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
@@ -11,11 +9,12 @@ import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.metrics.MetricReference;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -50,11 +49,16 @@ public final class ExplainCommand extends Subcommand {
   @Override
   protected int run() throws CommandFailed {
     if (code == null) {
-      Formats.table(catalog().sorted(Comparator.comparing(List::getFirst)).toList()).forEach(console()::print);
+      Formats.table(catalog().sorted(Comparator.comparing(List::getFirst)).toList())
+          .forEach(console()::print);
       return ExitCode.OK;
     }
     String wanted = code.strip().toLowerCase(Locale.ROOT);
-    List<List<String>> lines = FindingCode.of(wanted).map(ExplainCommand::lines).or(() -> MemberProblemCode.of(wanted).map(ExplainCommand::memberLines)).orElseGet(() -> metrics(wanted));
+    List<List<String>> lines =
+        FindingCode.of(wanted)
+            .map(ExplainCommand::lines)
+            .or(() -> MemberProblemCode.of(wanted).map(ExplainCommand::memberLines))
+            .orElseGet(() -> metrics(wanted));
     if (lines.isEmpty()) {
       throw new CommandFailed(
           ExitCode.NOT_FOUND,
@@ -70,16 +74,18 @@ public final class ExplainCommand extends Subcommand {
   /** Returns each code with its severity and title. */
   private static Stream<List<String>> catalog() {
     return Stream.concat(
-      Arrays.stream(FindingCode.values()).map(one -> List.of(one.word(), one.severity().word(), one.title())),
-      Arrays.stream(MemberProblemCode.values()).map(one -> List.of(one.word(), one.severity().word(), one.title())));
+        Arrays.stream(FindingCode.values())
+            .map(one -> List.of(one.word(), one.severity().word(), one.title())),
+        Arrays.stream(MemberProblemCode.values())
+            .map(one -> List.of(one.word(), one.severity().word(), one.title())));
   }
 
   private static List<List<String>> memberLines(MemberProblemCode found) {
     return List.of(
-      List.of(found.word(), found.title() + " (" + found.severity().word() + ")"),
-      List.of("means", found.meaning()),
-      List.of("fix", found.remedy() + "."),
-      List.of("shown", "by 'sorcha-peer network status' and the dashboard"));
+        List.of(found.word(), found.title() + " (" + found.severity().word() + ")"),
+        List.of("means", found.meaning()),
+        List.of("fix", found.remedy() + "."),
+        List.of("shown", "by 'sorcha-peer network status' and the dashboard"));
   }
 
   private static List<List<String>> lines(FindingCode found) {
@@ -135,7 +141,8 @@ public final class ExplainCommand extends Subcommand {
     List<String> parts =
         Arrays.stream(wanted.split("[^a-z]+")).filter(part -> part.length() > 3).toList();
     String words =
-        catalog().map(List::getFirst)
+        catalog()
+            .map(List::getFirst)
             .filter(word -> parts.stream().anyMatch(word::contains))
             .limit(3)
             .collect(Collectors.joining(" or "));

@@ -205,7 +205,12 @@ final class StatusRows {
               archive
                   ? "has not compared its history with another archive node"
                   : "waiting for an archive node";
-          case "fetching" -> "fetching, " + done(history) + " % done, " + Formats.count(history.end() - history.reached(), "transaction") + " to go";
+          case "fetching" ->
+              "fetching, "
+                  + done(history)
+                  + " % done, "
+                  + Formats.count(history.end() - history.reached(), "transaction")
+                  + " to go";
           case "complete" -> "complete";
           default -> phase;
         };

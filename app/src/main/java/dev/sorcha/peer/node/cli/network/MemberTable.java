@@ -33,7 +33,8 @@ final class MemberTable {
     // Names give way to the state of a member, but not to the free text of a removal.
     List<NetworkJson.Row> present = members.stream().filter(member -> !isRemoved(member)).toList();
     int stateWidth = present.stream().mapToInt(member -> state(member).length()).max().orElse(0);
-    int nameWidth = Math.clamp(NAME_AND_STATE_WIDTH - (long) stateWidth, MIN_NAME_WIDTH, NAME_WIDTH);
+    int nameWidth =
+        Math.clamp(NAME_AND_STATE_WIDTH - (long) stateWidth, MIN_NAME_WIDTH, NAME_WIDTH);
     return Formats.table(
             List.of("NAME", "ROLE", "ID", "EXPIRES", "STATE"),
             members,

@@ -176,7 +176,10 @@ final class NetworkJoinCommand extends NodeCommand {
       case MALFORMED -> new CommandFailed(ExitCode.USAGE, message);
       case REFUSED -> new CommandFailed(ExitCode.REFUSED, message);
       case UNREACHABLE ->
-          new CommandFailed(ExitCode.TRY_LATER, message + " (start that node and try again; if it is lost, ask for a new invitation)");
+          new CommandFailed(
+              ExitCode.TRY_LATER,
+              message
+                  + " (start that node and try again; if it is lost, ask for a new invitation)");
       case FOLDER_IN_USE -> new CommandFailed(ExitCode.TRY_LATER, message);
     };
   }

@@ -1,12 +1,11 @@
 package dev.sorcha.peer.node.cli.network;
 
-import java.util.stream.Stream;
-import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.api.model.InvitationJson;
 import dev.sorcha.peer.node.api.model.NetworkJson;
 import dev.sorcha.peer.node.api.model.RequestJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
     footer = {
       "Run it on one member while that node runs. The node checks the key and keeps a copy in its"
           + " data folder, as network/ca.key. No link is interrupted.",
-      "The previous authority's open invitations are withdrawn, because they work only with that" + " node. The command lists them, so that you can issue them again.",
+      "The previous authority's open invitations are withdrawn, because they work only with that"
+          + " node. The command lists them, so that you can issue them again.",
       "For an encrypted key, set SORCHA_PEER_CA_PASSPHRASE for this command. The copy stays"
           + " encrypted, so the node needs the same variable from its next start on."
     })
@@ -81,19 +82,29 @@ final class NetworkTakeOverCommand extends NodeCommand {
       case JSON -> console().print(response);
     }
     if (!wereOpen.isEmpty()) {
-      invitations("withdrawn").filter(invitation -> wereOpen.contains(invitation.id())).forEach(this::reportWithdrawn);
+      invitations("withdrawn")
+          .filter(invitation -> wereOpen.contains(invitation.id()))
+          .forEach(this::reportWithdrawn);
     }
     return ExitCode.OK;
   }
 
-  private Stream<InvitationJson.Invitation> invitations(String state) throws CommandFailed, NodeUnreachable {
-    return OptionalDetails.get(client(), "/api/v1/network/invitations", InvitationJson.Invitations.class).stream()
+  private Stream<InvitationJson.Invitation> invitations(String state)
+      throws CommandFailed, NodeUnreachable {
+    return OptionalDetails.get(
+            client(), "/api/v1/network/invitations", InvitationJson.Invitations.class)
+        .stream()
         .flatMap(all -> all.invitations().stream())
         .filter(invitation -> invitation.state().equals(state));
   }
 
   private void reportWithdrawn(InvitationJson.Invitation invitation) {
-    console().say("the invitation for " + Cells.text(invitation.name()) + " is withdrawn, because it works only with the previous authority; issue it again");
+    console()
+        .say(
+            "the invitation for "
+                + Cells.text(invitation.name())
+                + " is withdrawn, because it works only with the previous authority; issue it"
+                + " again");
   }
 
   private String readKey() throws CommandFailed {
@@ -119,7 +130,9 @@ final class NetworkTakeOverCommand extends NodeCommand {
                 + Cells.text(self.name())
                 + " is the authority of network "
                 + Cells.text(network.name()));
-    String advice = "if the previous authority is lost for good, remove it with 'sorcha-peer network remove" + " NAME'";
+    String advice =
+        "if the previous authority is lost for good, remove it with 'sorcha-peer network remove"
+            + " NAME'";
     console().say(hints().in(advice));
   }
 }

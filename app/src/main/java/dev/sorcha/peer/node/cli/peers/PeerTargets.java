@@ -108,7 +108,8 @@ final class PeerTargets {
     if (claimants.isEmpty()) {
       List<Target> similar = known.stream().filter(peer -> peer.resembles(text)).toList();
       if (!similar.isEmpty()) {
-        throw refusal(text, "only resembles these names (expected: an exact name, or an ID)", similar);
+        throw refusal(
+            text, "only resembles these names (expected: an exact name, or an ID)", similar);
       }
       throw new UsageException(
           "ID: '"

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.cli.monitor;
 
-import dev.sorcha.peer.core.health.MemberProblemCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.health.FindingCode;
+import dev.sorcha.peer.core.health.MemberProblemCode;
 import dev.sorcha.peer.node.cli.CommandRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +41,8 @@ final class ExplainCommandTest {
 
   @Test
   void withoutACodeListsAll() {
-    assertThat(CommandRun.of("explain").lines()).hasSize(FindingCode.values().length + MemberProblemCode.values().length);
+    assertThat(CommandRun.of("explain").lines())
+        .hasSize(FindingCode.values().length + MemberProblemCode.values().length);
   }
 
   @Test

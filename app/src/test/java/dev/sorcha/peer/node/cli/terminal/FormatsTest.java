@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node.cli.terminal;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,7 +50,8 @@ final class FormatsTest {
 
   @Test
   void wideCharactersTakeTwoColumns() {
-    assertThat(Formats.table(List.of(List.of("東京", "1"), List.of("lab", "2")))).containsExactly("東京  1", "lab   2");
+    assertThat(Formats.table(List.of(List.of("東京", "1"), List.of("lab", "2"))))
+        .containsExactly("東京  1", "lab   2");
     assertThat(Layout.cut("東".repeat(41))).isEqualTo("東".repeat(38) + "...");
     assertThat(Layout.wrap("東京 大阪", 8)).containsExactly("東京", "大阪");
   }
