@@ -213,7 +213,9 @@ public record NodeStatus(
     OFF("off"),
     /** No archive node has been read to the end. */
     WAITING("waiting"),
-    /** An archive node sends what this node lacks. */
+    /**
+     * An archive node sends what this node lacks, or its log is being compared for the first time.
+     */
     FETCHING("fetching"),
     /** This node had everything when it last reached the end of an archive node's log. */
     COMPLETE("complete");

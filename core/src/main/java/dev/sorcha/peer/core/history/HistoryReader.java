@@ -442,6 +442,11 @@ public final class HistoryReader {
     }
   }
 
+  /** The first comparison can take long even if gossip delivers everything ahead of it. */
+  private boolean showsProgress(Reading reading) {
+    return reading.isFetching || (!isComplete && reading.listed > 0);
+  }
+
   /**
    * Progress, for status pages.
    *
@@ -451,7 +456,7 @@ public final class HistoryReader {
     NodeStatus.HistoryPhase phase =
         !config.reads()
             ? NodeStatus.HistoryPhase.OFF
-            : current.filter(reading -> reading.isFetching).isPresent()
+            : current.filter(this::showsProgress).isPresent()
                 ? NodeStatus.HistoryPhase.FETCHING
                 : isComplete ? NodeStatus.HistoryPhase.COMPLETE : NodeStatus.HistoryPhase.WAITING;
     return new NodeStatus.History(

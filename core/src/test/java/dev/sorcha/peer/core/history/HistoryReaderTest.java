@@ -276,4 +276,15 @@ final class HistoryReaderTest {
     assertThat(reader.status(0).reached()).isEqualTo(1);
     assertThat(reader.status(0).end()).isEqualTo(4);
   }
+
+  @Test
+  void nodeThatComparesALogIsNotWaitingForAnArchive() {
+    here.add(ONE.id());
+    due(Duration.ZERO);
+    assertThat(phase()).isEqualTo(HistoryPhase.WAITING);
+
+    page(0, 1, ONE);
+
+    assertThat(phase()).isEqualTo(HistoryPhase.FETCHING);
+  }
 }
