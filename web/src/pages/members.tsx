@@ -48,7 +48,8 @@ function roles({ role, authority, summary }: MemberStatus): string {
 }
 
 function behind(summary: Summary): number {
-  return summary.behind + summary.historyRemaining;
+  // The two overlap, because an archive node's log also lists the recent transactions.
+  return Math.max(summary.behind, summary.historyRemaining);
 }
 
 /** A member with a low disk drops transactions without counting them. */

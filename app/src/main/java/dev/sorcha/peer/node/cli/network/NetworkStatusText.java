@@ -96,8 +96,8 @@ final class NetworkStatusText {
     if (member.problems().stream().anyMatch(problem -> problem.code().equals("disk.low"))) {
       return "?";
     }
-    // The cast saturates where a sum of longs would overflow.
-    return count((long) ((double) summary.behind() + summary.historyRemaining()));
+    // The two overlap, because an archive node's log also lists the recent transactions.
+    return count(Math.max(summary.behind(), summary.historyRemaining()));
   }
 
   /** Lists what most members have in common once, instead of in every row. */

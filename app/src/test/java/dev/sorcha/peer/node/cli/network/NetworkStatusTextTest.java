@@ -98,7 +98,7 @@ final class NetworkStatusTextTest {
     Problem stuck = new Problem("subscriber.stuck", "warning", "Stuck", "billing");
 
     assertThat(lines(member("lab", "online", 0, fetching, stuck)))
-        .contains("lab   0123456789  warning  0       503     49 GB  89 d  14 s");
+        .contains("lab   0123456789  warning  0       500     49 GB  89 d  14 s");
   }
 
   @Test
