@@ -65,6 +65,10 @@ public record NodeFolder(Path path) {
 
   /** Reads {@code node.json}, which a crashed node may have left behind. */
   public NodeInfo read() throws NodeUnreachable {
+    if (Files.isRegularFile(path)) {
+      throw new NodeUnreachable(
+          "--data-dir: " + path + " is a file (expected: a node's data folder)", false, null);
+    }
     try {
       return Document.parse(Files.readAllBytes(nodeFile()), NodeInfo.class).value();
     } catch (NoSuchFileException missing) {

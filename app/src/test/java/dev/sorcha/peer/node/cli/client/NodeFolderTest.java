@@ -154,6 +154,14 @@ final class NodeFolderTest {
     assertThat(new NodeFolder(folder).token(file)).isEqualTo("s3cret");
   }
 
+  @Test
+  void fileInPlaceOfTheFolderIsNamed() throws IOException {
+    CommandRun run = status(Files.createFile(folder.resolve("backup.tar")));
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+    assertThat(run.err()).contains("backup.tar is a file").doesNotContain("Exception");
+  }
+
   private void write(long pid, String start, int port) throws IOException {
     Path space = Path.of("/proc/self/ns/pid");
     assumeThat(space).exists();
