@@ -23,10 +23,11 @@ public final class TocUpdater {
     List<SegmentEntry> entries = segment.entries(from, to);
     List<Optional<Item>> found = toc.read(from, from + entries.size());
     List<Item> wanted = new ArrayList<>(entries.size());
+    HeadReader heads = new HeadReader(segment);
     boolean differs = false;
     for (int i = 0; i < entries.size(); i++) {
       Item present = found.get(i).orElse(null);
-      wanted.add(itemFor(segment, entries.get(i), present));
+      wanted.add(itemFor(segment, heads, entries.get(i), present));
       differs |= !wanted.getLast().equals(present);
     }
     if (differs) {
@@ -37,12 +38,13 @@ public final class TocUpdater {
   }
 
   /** Only an intact record outranks an intact item. */
-  private static Item itemFor(Segment segment, SegmentEntry entry, @Nullable Item present)
+  private static Item itemFor(
+      Segment segment, HeadReader heads, SegmentEntry entry, @Nullable Item present)
       throws IOException {
     boolean isLarge = entry.is(LogRecord.LARGE);
     boolean fits = present != null && present.entry().equals(entry);
     Optional<LogRecord> record =
-        isLarge ? segment.read(entry) : fits ? Optional.empty() : segment.head(entry);
+        isLarge ? segment.read(entry) : fits ? Optional.empty() : heads.head(entry);
     if (present != null
         && (record.isEmpty() || (fits && SegmentToc.stageOf(record.get()) == present.stage()))) {
       return present;

@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.store.log.LogRecord;
 import dev.sorcha.peer.node.store.log.Segment;
 import dev.sorcha.peer.node.store.log.SegmentEntry;
 import dev.sorcha.peer.node.store.log.SegmentFactory;
+import dev.sorcha.peer.node.store.log.SegmentToc;
 import dev.sorcha.peer.node.store.log.TransactionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -158,11 +159,17 @@ public final class Compaction {
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
     List<LogRecord> records = new ArrayList<>();
     int bytes = 0;
-    for (LogCursor at = new LogCursor(segment, 0); at.next(); ) {
+    // The table has the heads side by side, so pruned bodies need not be read from the disk.
+    List<Optional<SegmentToc.Item>> listed = List.of();
+    LogCursor at = new LogCursor(segment, 0);
+    for (int number = 0; at.next(); number++) {
+      if (number % LogPart.BLOCK == 0) {
+        listed = segment.toc().read(number, number + LogPart.BLOCK);
+      }
       if (horizon.hasBody(at.entry(), marks)) {
         records.add(intact(at));
       } else if (keptBytes(at.entry(), marks) > 0) {
-        at.head().map(LogRecord::pruned).ifPresent(records::add);
+        head(at, listed.get(number % LogPart.BLOCK)).map(LogRecord::pruned).ifPresent(records::add);
       }
       bytes += keptBytes(at.entry(), marks);
       if (bytes >= BUFFER) {
@@ -172,6 +179,13 @@ public final class Compaction {
       }
     }
     draft.append(records, false, buffer);
+  }
+
+  private static Optional<LogRecord> head(LogCursor at, Optional<SegmentToc.Item> listed)
+      throws IOException {
+    return listed.isPresent() && listed.get().entry().equals(at.entry())
+        ? Optional.of(listed.get().head())
+        : at.head();
   }
 
   /** A damaged record can be restored only at its offset, so its segment stays as it is. */
