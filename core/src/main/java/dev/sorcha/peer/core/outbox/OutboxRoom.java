@@ -16,9 +16,11 @@ final class OutboxRoom {
   private static final int MAX_COPIED = 100_000;
 
   /**
-   * Streams wait when this fraction of the outbox is in use, or half of the window if that is more.
+   * Streams wait when this fraction of the outbox is in use, or a third of the window if that is
+   * more. By default, so many bodies of 1 KiB fit into the credit of a peer in a network of three.
+   * Further ones would be announced and fetched, which costs several times as much as a push.
    */
-  private static final int BACKLOG_FRACTION = 5;
+  private static final int BACKLOG_FRACTION = 8;
 
   private OutboxConfig config;
   private final Entries entries;
@@ -96,7 +98,7 @@ final class OutboxRoom {
    * submitters, and each would need a database row and a read of its body from the disk.
    */
   boolean isBacklogged() {
-    return counted() >= Math.max(config.maxInFlight() / 2, config.maxEntries() / BACKLOG_FRACTION);
+    return counted() >= Math.max(config.maxInFlight() / 3, config.maxEntries() / BACKLOG_FRACTION);
   }
 
   /** Whether no submission waits for the disk or for its first copy. */

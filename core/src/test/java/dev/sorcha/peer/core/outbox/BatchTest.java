@@ -141,7 +141,7 @@ final class BatchTest {
 
   @Test
   void streamLeavesMostOfTheOutboxFreeUntilPeersStopAcknowledging() {
-    bench = new OutboxBench(OutboxConfig.DEFAULT.withMaxEntries(10).withMaxInFlight(2));
+    bench = new OutboxBench(OutboxConfig.DEFAULT.withMaxEntries(16).withMaxInFlight(2));
     bench.up(A);
     Transaction earlier = Transaction.of(new byte[] {9});
     bench.accepts(earlier);
