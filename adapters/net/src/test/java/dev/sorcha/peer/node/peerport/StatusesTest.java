@@ -110,4 +110,18 @@ final class StatusesTest {
                 .asRuntimeException())
         .kind();
   }
+
+  @Test
+  void detailOmitsTheNameOfTheNativeCall() {
+    for (String call :
+        new String[] {"finishConnect(..) failed", "finishConnect(..) failed with error(-111)"}) {
+      Status status =
+          Status.UNAVAILABLE
+              .withDescription("io exception")
+              .withCause(new ConnectException(call + ": Connection refused"));
+
+      assertThat(Statuses.failure(status.asException()).detail())
+          .isEqualTo("io exception: Connection refused");
+    }
+  }
 }

@@ -7,8 +7,10 @@ public final class ErrorText {
 
   private static final int MAX_DETAIL = 300;
 
-  /** gRPC appends the names of Netty's handlers to a failure. */
-  private static final Pattern PIPELINE = Pattern.compile("Channel Pipeline: \\[[^]]*]?");
+  /** gRPC adds the names of Netty's handlers to a failure, and Netty that of the native call. */
+  private static final Pattern INTERNALS =
+      Pattern.compile(
+          "Channel Pipeline: \\[[^]]*]?|\\b\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?:");
 
   private ErrorText() {}
 
@@ -17,7 +19,7 @@ public final class ErrorText {
   }
 
   public static String oneLine(String text) {
-    String line = PIPELINE.matcher(text).replaceAll("").replaceAll("\\s+", " ").strip();
+    String line = INTERNALS.matcher(text).replaceAll("").replaceAll("\\s+", " ").strip();
     return line.length() <= MAX_DETAIL ? line : line.substring(0, MAX_DETAIL) + "...";
   }
 }
