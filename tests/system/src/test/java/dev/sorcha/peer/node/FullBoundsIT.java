@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LinkId;
@@ -370,18 +371,33 @@ final class FullBoundsIT {
     }
     for (int i = 0; i < SLOW; i++) {
       Path other = root.resolve("slow-" + i % 8);
-      SlowPeer half = new SlowPeer(other, at);
+      SlowPeer half = connect(node, () -> new SlowPeer(other, at));
       peers.add(half);
       half.begin(1);
-      peers.add(SlowPeer.overRest(other, at));
+      peers.add(connect(node, () -> SlowPeer.overRest(other, at)));
+    }
+  }
+
+  /** Dials until there is room: a full peer port refuses connections until idle ones time out. */
+  private SlowPeer connect(NodeProcess node, Callable<SlowPeer> dial) throws Exception {
+    try {
+      return dial.call();
+    } catch (IOException full) {
+      try (HttpClient http = HttpClient.newHttpClient()) {
+        use(http, node).forEach((name, used) -> most.merge(name, used, Math::max));
+      }
+      return await()
+          .atMost(MAX_DURATION)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(dial, _ -> true);
     }
   }
 
   /** Fetches a large body, and requests it without reading it. The node ends such calls. */
   private void holdLarge(NodeProcess node, TxId large) throws Exception {
     PeerAddress at = PeerAddress.parse(node.peerAddress());
-    peers.add(SlowPeer.fetchingOverRest(root.resolve("rest"), at, large));
-    SlowPeer peer = new SlowPeer(root.resolve("deaf"), at);
+    peers.add(connect(node, () -> SlowPeer.fetchingOverRest(root.resolve("rest"), at, large)));
+    SlowPeer peer = connect(node, () -> new SlowPeer(root.resolve("deaf"), at));
     peers.add(peer);
     peer.request(large, 2);
     peer.requestChunks(large, 32);
@@ -390,8 +406,8 @@ final class FullBoundsIT {
   /** Begins large requests over HTTP/1.1. The node ends them for other peers. */
   private void holdRequests(NodeProcess node) throws Exception {
     for (int i = 0; i < 8; i++) {
-      peers.add(
-          SlowPeer.overRest(root.resolve("slow-" + i), PeerAddress.parse(node.peerAddress())));
+      Path key = root.resolve("slow-" + i);
+      peers.add(connect(node, () -> SlowPeer.overRest(key, PeerAddress.parse(node.peerAddress()))));
     }
   }
 
