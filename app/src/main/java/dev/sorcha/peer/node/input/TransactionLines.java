@@ -23,7 +23,7 @@ public final class TransactionLines {
   /** Longest line, because each line is in memory as a whole. */
   public static final int MAX_BYTES = 10 << 20;
 
-  private final InputStream in;
+  private final Buffer in;
   private final String name;
   private boolean begun;
   private long blank;
@@ -34,8 +34,27 @@ public final class TransactionLines {
    * @param name name of the text, for messages
    */
   public TransactionLines(InputStream in, String name) {
-    this.in = new BufferedInputStream(in, 65_536);
+    this.in = new Buffer(in);
     this.name = name;
+  }
+
+  private static final class Buffer extends BufferedInputStream {
+    Buffer(InputStream in) {
+      super(in, 65_536);
+    }
+
+    boolean hasTransaction() {
+      int start = pos;
+      for (int at = pos; at < count; at++) {
+        if (buf[at] == '\n') {
+          if (!isBlank(buf, start, at)) {
+            return true;
+          }
+          start = at + 1;
+        }
+      }
+      return false;
+    }
   }
 
   /** The text does not consist of transactions. The message has the remedy. */
@@ -82,12 +101,21 @@ public final class TransactionLines {
     for (Optional<byte[]> line = line(); line.isPresent(); line = line()) {
       byte[] bytes = line.get();
       carriageReturns |= bytes.length > 0 && bytes[bytes.length - 1] == '\r';
-      if (bytes.length > 1 || (bytes.length == 1 && bytes[0] != '\r')) {
+      if (!isBlank(bytes, 0, bytes.length)) {
         return line;
       }
       blank++;
     }
     return Optional.empty();
+  }
+
+  /** Whether {@link #next} has a transaction without waiting for further input. */
+  public boolean isNextBuffered() {
+    return in.hasTransaction();
+  }
+
+  private static boolean isBlank(byte[] bytes, int from, int to) {
+    return to == from || (to == from + 1 && bytes[from] == '\r');
   }
 
   /** Returns the number of skipped blank lines. */

@@ -141,6 +141,46 @@ final class ClientCommandsIT {
 
     assertThat(run.lines()).hasSize(2_000);
     assertThat(run.err()).contains("2000 accepted");
+    assertThat(node.submissions).hasValueLessThan(20);
+  }
+
+  @Test
+  void submitSendsNothingAfterALineThatIsTooLarge() {
+    node.refusalOf = line -> line.length() > 1 ? "TOO_LARGE" : "";
+
+    CommandRun run = submitLines("a\nb\nlong\nc\n");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+    assertThat(node.delivered()).extracting(ClientCommandsIT::text).containsExactly("a", "b");
+  }
+
+  @Test
+  void submitWaitsForRoomInAnOutboxThatItHasFilled() {
+    node.refusalOf = line -> !line.equals("a") && node.submissions.get() < 5 ? "QUEUE_FULL" : "";
+
+    assertThat(submitLines("a\nb\nc\n").exitCode()).isZero();
+    assertThat(node.delivered()).extracting(ClientCommandsIT::text).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void submitPrintsEveryAcceptedLineIfTheOutboxStaysFull() {
+    node.refusalOf = line -> line.equals("b") ? "QUEUE_FULL" : "";
+
+    CommandRun run = submitLines("a\nb\nc\n");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+    assertThat(run.lines()).containsExactly(hash("a") + "  1  new", hash("c") + "  2  new");
+  }
+
+  @Test
+  void submitWorksWithoutTheBatchRoute() {
+    node.hasBatchRoute = false;
+
+    assertThat(submitLines("a\nb\nc\n").lines()).hasSize(3);
+  }
+
+  private CommandRun submitLines(String input) {
+    return CommandRun.withInput(input, "submit", "--lines", "-", "--data-dir", node.folder());
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * A fake node with the documented API over a list. It has a folder with node.json and api.token
@@ -44,6 +47,14 @@ public final class FakeNode implements AutoCloseable {
       "\"network\":{\"active\":4,\"wanted\":5,\"departed\":0,\"partitionSigns\":[],"
           + "\"partitionSince\":null},\"discovery\":{\"phase\":\"initial\",\"round\":0,"
           + "\"lastRound\":null,\"lastSuccess\":null,\"nextRound\":null}";
+
+  /** The number of requests that submitted something. */
+  final AtomicInteger submissions = new AtomicInteger();
+
+  /** Returns the code with which a transaction is refused, or an empty text. */
+  volatile Function<String, String> refusalOf = _ -> "";
+
+  volatile boolean hasBatchRoute = true;
 
   /** Known peers. */
   final FakePeers peers = new FakePeers();
@@ -177,11 +188,34 @@ public final class FakeNode implements AutoCloseable {
       problem(exchange, Integer.parseInt(parts[0]), parts[1]);
       return;
     }
+    submissions.incrementAndGet();
+    if (!exchange.getRequestURI().getPath().endsWith("/batch")) {
+      Outcome outcome = outcomeOf(body);
+      json(exchange, outcome.status(), outcome.json());
+    } else if (hasBatchRoute) {
+      List<String> outcomes = new ArrayList<>();
+      for (ByteBuffer rest = ByteBuffer.wrap(body); rest.hasRemaining(); ) {
+        byte[] one = new byte[rest.getInt()];
+        rest.get(one);
+        outcomes.add(outcomeOf(one).json());
+      }
+      json(exchange, 200, "[" + String.join(",", outcomes) + "]");
+    } else {
+      problem(exchange, 405, "METHOD_NOT_ALLOWED");
+    }
+  }
+
+  private record Outcome(int status, String json) {}
+
+  private Outcome outcomeOf(byte[] body) {
+    String code = refusalOf.apply(new String(body, StandardCharsets.UTF_8));
+    if (!code.isEmpty()) {
+      return new Outcome(code.equals("TOO_LARGE") ? 413 : 429, "{\"code\":\"" + code + "\"}");
+    }
     TxId id = TxId.hash(body);
     Optional<Long> known = sequence(id);
     long sequence = known.isPresent() ? known.get() : deliver(body);
-    json(
-        exchange,
+    return new Outcome(
         known.isPresent() ? 200 : 202,
         String.format(
             Locale.ROOT,

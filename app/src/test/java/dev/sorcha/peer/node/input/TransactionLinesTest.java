@@ -24,6 +24,16 @@ final class TransactionLinesTest {
   }
 
   @Test
+  void blankAndUnfinishedLinesDoNotCountAsBuffered() throws IOException {
+    TransactionLines lines = lines("a\n\nb\n\r\n\nunfinished");
+
+    lines.next();
+    assertThat(lines.isNextBuffered()).isTrue();
+    lines.next();
+    assertThat(lines.isNextBuffered()).isFalse();
+  }
+
+  @Test
   void blankLinesAreSkipped() throws IOException {
     TransactionLines lines = lines("\n\r\na\n\n");
 

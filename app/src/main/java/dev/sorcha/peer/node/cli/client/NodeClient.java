@@ -122,8 +122,30 @@ public final class NodeClient implements AutoCloseable {
   }
 
   private Accepted submit(TxId id, Content body) throws NodeUnreachable, ApiProblem {
-    TransactionJson.Submitted response =
-        document(send("POST", submitPath, BYTES, body), TransactionJson.Submitted.class).value();
+    return accepted(id, json(send("POST", submitPath, BYTES, body)));
+  }
+
+  /** Submits transactions in one request. The outcome of each is empty unless it was accepted. */
+  public List<Optional<Accepted>> submitBatch(List<byte[]> bodies)
+      throws NodeUnreachable, ApiProblem {
+    ByteBuffer request =
+        ByteBuffer.allocate(bodies.stream().mapToInt(body -> Integer.BYTES + body.length).sum());
+    bodies.forEach(body -> request.putInt(body.length).put(body));
+    JsonNode response =
+        json(send("POST", "/api/v1/transactions/batch", BYTES, Content.of(request.array())));
+    List<Optional<Accepted>> outcomes = new ArrayList<>(bodies.size());
+    for (int i = 0; i < bodies.size(); i++) {
+      JsonNode outcome = response.path(i);
+      outcomes.add(
+          outcome.has("hash")
+              ? Optional.of(accepted(TxId.hash(bodies.get(i)), outcome))
+              : Optional.empty());
+    }
+    return outcomes;
+  }
+
+  private static Accepted accepted(TxId id, JsonNode json) throws ApiProblem {
+    TransactionJson.Submitted response = Document.of(json, TransactionJson.Submitted.class).value();
     if (!response.hash().equals(id.hex())) {
       throw new ApiProblem(
           502, "WRONG_ANSWER", "the node answered with another hash than that of the bytes", -1);

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Submits transactions to a node, one after the other. */
+/** Submits transactions to a node, in the order of the input. */
 @Command(
     name = "submit",
     description = "Submit transactions; each is on disk when its line is printed.",
@@ -134,11 +134,13 @@ public final class SubmitCommand extends NodeCommand {
       if (wanted != null && wanted.isCustody()) {
         client.requestCustody();
       }
+      // A batch cannot ask peers to acknowledge at once, which keeps a wait short.
+      LineSubmitter lineSubmitter = new LineSubmitter(client, wanted == null, this::accepted);
       for (Path path : files) {
         at = path.toString();
         try (InputStream in = InputFiles.open(console(), at)) {
           if (lines) {
-            submitLines(client, at, in);
+            submitLines(lineSubmitter, at, in);
           } else if (exported) {
             submitExported(client, at, in);
           } else {
@@ -186,13 +188,11 @@ public final class SubmitCommand extends NodeCommand {
     }
   }
 
-  private void submitLines(NodeClient client, String file, InputStream in)
+  private void submitLines(LineSubmitter submitter, String file, InputStream in)
       throws IOException, CommandFailed, NodeUnreachable, ApiProblem {
     TransactionLines reader = new TransactionLines(in, file);
     try {
-      for (Optional<byte[]> line = reader.next(); line.isPresent(); line = reader.next()) {
-        accepted(client.submit(line.get()));
-      }
+      submitter.submitAll(reader);
     } catch (TransactionLines.Refused refused) {
       String message = String.valueOf(refused.getMessage());
       throw new CommandFailed(
