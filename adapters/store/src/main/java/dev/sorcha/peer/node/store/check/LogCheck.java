@@ -41,7 +41,8 @@ final class LogCheck {
       "start the node: it fetches these transactions from its peers; without a peer that has them,"
           + " submit them again or import an export";
 
-  private static final String REWRITE = "start the node: it writes this again and loses nothing";
+  private static final String REWRITE =
+      "start the node and let it run: it writes this again in the background and loses nothing";
 
   /**
    * Which bodies the log must still have.

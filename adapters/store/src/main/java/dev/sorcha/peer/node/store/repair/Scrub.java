@@ -72,6 +72,9 @@ public final class Scrub {
   /** Whether this pass began in the middle of the log. */
   private boolean isPartial;
 
+  /** The segment whose damaged table this pass reported last. A table takes many slices. */
+  private long tableReported = -1;
+
   private volatile ScrubStatus status = new ScrubStatus(0, false, 0, Optional.empty());
   private long indexChecked = -1;
   private long watched;
@@ -246,6 +249,7 @@ public final class Scrub {
     position = 0;
     chunks = 0;
     indexChecked = -1;
+    tableReported = -1;
     return pause;
   }
 
@@ -255,7 +259,8 @@ public final class Scrub {
     if (part instanceof Segment segment && !segment.isCompacting()) {
       int from = segment.numberOf(first);
       int to = Math.min(from + records, segment.toc().listed());
-      if (from < to && TocUpdater.update(segment, from, to)) {
+      if (from < to && TocUpdater.update(segment, from, to) && tableReported != segment.first()) {
+        tableReported = segment.first();
         log.warn("{} was damaged and is written again: check the disk", segment.toc().file());
         damage.onFileRebuilt();
       }

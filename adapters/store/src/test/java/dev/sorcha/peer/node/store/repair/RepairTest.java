@@ -283,6 +283,24 @@ final class RepairTest {
   }
 
   @Test
+  void tableWithDamageInSeveralSlicesCountsAsOneFile() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, NO_SCRUB.withMaxSegmentBytes(1 << 20))) {
+      for (int i = 1; i <= 12; i++) {
+        open.keep(body(i, 128 << 10), ALICE);
+      }
+    }
+    SegmentToc toc = SegmentToc.of(segment(1));
+    for (int item = 1; item <= 4; item++) {
+      flip(toc.file(), item * SegmentToc.ITEM + 20);
+    }
+
+    try (OpenStore open = OpenStore.in(folder, CONFIG)) {
+      soon(() -> toc.read(4).isPresent());
+      assertThat(open.store.rebuiltFiles()).isEqualTo(1);
+    }
+  }
+
+  @Test
   void cutSegmentWithoutATableIsAGapThatNoRepairCloses() throws Exception {
     fill(25);
     deleteTables();
