@@ -21,14 +21,16 @@ import java.util.function.Supplier;
 /** Submits transactions, waits for their copies on other nodes, and reports their status. */
 public final class Submitter {
 
-  /** Unlike {@link CompletableFuture#orTimeout}, this wakes no thread for each call. */
+  /**
+   * Unlike {@link CompletableFuture#orTimeout}, this wakes its thread only for the earliest
+   * timeout.
+   */
   private static final ScheduledThreadPoolExecutor TIMEOUTS =
       new ScheduledThreadPoolExecutor(
-          0, Thread.ofPlatform().daemon().name("api-timeouts").factory());
+          1, Thread.ofPlatform().daemon().name("api-timeouts").factory());
 
   static {
     TIMEOUTS.setRemoveOnCancelPolicy(true);
-    TIMEOUTS.setKeepAliveTime(1, TimeUnit.MINUTES);
   }
 
   private final PeerId self;
