@@ -132,11 +132,11 @@ final class FullBoundsIT {
           "api_body_bytes",
           "api_connections",
           "api_exchanges",
+          "api_message_bytes",
           "api_streams",
           "api_uploads",
           "api_whole_body_bytes",
           "body_streams",
-          "copy_callers",
           "history_readers",
           "large_transactions",
           "reconciliation_rounds",
@@ -246,6 +246,9 @@ final class FullBoundsIT {
               System.out.printf(
                   Locale.ROOT, "%s %.0f of %.0f%n", name, used, limits.getOrDefault(name, 0.0)));
       assertThat(FILLED).allMatch(this::wasFull);
+      // Through the API, the window of the streams and the memory for calls are full long before
+      // this table.
+      assertThat(most.get("copy_callers")).isGreaterThan(4_096);
       assertThat(full).as("measurements with a full queue for the disk").isEqualTo(SECONDS);
       end();
       // Without requests, because a node returns the memory of its heap only at rest.

@@ -35,7 +35,7 @@ final class SlowApplications implements AutoCloseable {
   /** Streams of submissions that take a quarter of the places for callers that wait for copies. */
   private static final int WAITING_STREAMS = 4;
 
-  /** Connections whose single calls take most of the other places. */
+  /** Connections with more waiting calls than the memory for messages has room for. */
   private static final int WAITING_CONNECTIONS = 88;
 
   private static final int CALLS_PER_CONNECTION = 100;
@@ -87,9 +87,7 @@ final class SlowApplications implements AutoCloseable {
       parts.onNext(part);
       parts.onNext(part);
     }
-    for (int i = 0; i < WAITING_CONNECTIONS; i++) {
-      waiting.add(waitingCalls(i));
-    }
+
     // They have begun before the memory for bodies is in use.
     TimeUnit.SECONDS.sleep(2);
     for (int i = 0; i < WAITING_STREAMS; i++) {
@@ -117,6 +115,9 @@ final class SlowApplications implements AutoCloseable {
     requests.add(new Request("POST /api/v1/transactions/bundle", 1_000_000, 1));
     for (int i = 0; i < 163; i++) {
       requests.add(new Request("POST /api/v1/transactions", 60_000, 50_000));
+    }
+    for (int i = 0; i < WAITING_CONNECTIONS; i++) {
+      waiting.add(waitingCalls(i));
     }
     thread = Thread.ofPlatform().daemon().name("slow applications").start(this::run);
   }

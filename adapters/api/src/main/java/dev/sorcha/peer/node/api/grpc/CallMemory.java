@@ -44,6 +44,11 @@ final class CallMemory extends ServerStreamTracer.Factory implements ServerInter
   /** Bytes that a call takes from the shared memory at once. */
   private static final int STEP = 64 << 10;
 
+  /**
+   * An estimate of the heap that gRPC and the core keep for a waiting call, besides its message.
+   */
+  static final int WAITING_CALL_BYTES = 4 << 10;
+
   private final BodyMemory bodies;
   private final LongSupplier nanos;
   private final ByteBudget budget;
@@ -92,6 +97,17 @@ final class CallMemory extends ServerStreamTracer.Factory implements ServerInter
   static void reserve(int bytes) {
     if (!CALL.get().take(bytes)) {
       throw new ApiException(ErrorCode.BUSY, "no memory for an answer of " + bytes + " bytes");
+    }
+  }
+
+  /**
+   * Counts the current thread's call until its end, because it is about to wait for the core.
+   *
+   * @throws ApiException with BUSY if there is no memory for it
+   */
+  static void reserveForWaiting() {
+    if (!CALL.get().take(WAITING_CALL_BYTES)) {
+      throw new ApiException(ErrorCode.BUSY, "too many calls are waiting; try again later");
     }
   }
 

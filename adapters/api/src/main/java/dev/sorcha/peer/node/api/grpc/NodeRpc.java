@@ -73,7 +73,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -122,21 +125,26 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
     CopyWait wait;
     try {
       wait = NodeMessages.copyWait(request);
-    } catch (ApiException invalid) {
-      caller.onError(GrpcErrors.status(invalid).asException());
+      CallMemory.reserveForWaiting();
+    } catch (ApiException refused) {
+      caller.onError(GrpcErrors.status(refused).asException());
       return;
     }
-    // With a handler, a response to a cancelled call is dropped instead of throwing an exception.
-    ((ServerCallStreamObserver<SubmitResponse>) caller).setOnCancelHandler(() -> {});
+    // The core may keep a submission for long after its call was cancelled and stopped counting.
+    var open = new AtomicReference<>(Optional.of(caller));
+    ((ServerCallStreamObserver<SubmitResponse>) caller)
+        .setOnCancelHandler(() -> open.set(Optional.empty()));
     if (data.length > Frame.MAX_WHOLE) {
       Supplier<SubmitResult> result = uploads.start(data, source, wait);
       Thread.ofVirtual().name("grpc-api-upload").start(() -> respond(caller, result));
     } else {
       var pending = submitter.submitBatch(List.of(data), source, wait, false);
+      Supplier<SubmitResult> result =
+          () -> submitter.resultOf(submitter.awaitBatch(pending, wait), 0);
       submitter.whenDone(
           pending,
           wait,
-          () -> respond(caller, () -> submitter.resultOf(submitter.awaitBatch(pending, wait), 0)));
+          () -> Objects.requireNonNull(open.get()).ifPresent(it -> respond(it, result)));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
@@ -179,5 +180,27 @@ final class CallMemoryTest {
 
     assertThat(memory.held()).isZero();
     assertThat(bodies.used()).isZero();
+  }
+
+  @Test
+  void waitingCallsAreLimitedHoweverSmallTheirMessagesAre() {
+    List<Call> waiting = new ArrayList<>();
+
+    assertThatThrownBy(
+            () -> {
+              while (waiting.size() <= memory.limit() / CallMemory.WAITING_CALL_BYTES) {
+                waiting.add(new Call());
+                waiting
+                    .getLast()
+                    .tracer
+                    .filterContext(Context.ROOT)
+                    .run(CallMemory::reserveForWaiting);
+              }
+            })
+        .hasMessageContaining("too many calls");
+
+    assertThat(waiting).hasSizeGreaterThan(5_000);
+    waiting.forEach(call -> call.tracer.streamClosed(Status.OK));
+    assertThat(memory.held()).isZero();
   }
 }
