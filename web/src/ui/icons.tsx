@@ -66,11 +66,7 @@ export function Identicon({ id, size = 28 }: { id: string; size?: number }) {
   }
   return (
     <svg class="identicon" width={size} height={size} viewBox="-.6 -.6 6.2 6.2" aria-hidden="true" focusable="false">
-      <g fill={`hsl(${hue.toFixed(0)} 42% 48%)`}>
-        {cells.map(([x, y]) => (
-          <rect key={`${x}.${y}`} x={x} y={y} width="1.02" height="1.02" />
-        ))}
-      </g>
+      <path fill={`hsl(${hue.toFixed(0)} 42% 48%)`} d={cells.map(([x, y]) => `M${x} ${y}h1.02v1.02h-1.02z`).join('')} />
     </svg>
   );
 }

@@ -40,7 +40,7 @@ function hiding<R>(column: Column<R>): string {
 const ROW = 44;
 
 /** Rows rendered beyond the visible ones, on either side. */
-const BEYOND = 8;
+const BEYOND = 4;
 
 /** Length up to which a table is rendered completely. */
 const WHOLE = 80;
@@ -56,11 +56,29 @@ function compare(a: string | number | undefined, b: string | number | undefined,
   return down ? -order : order;
 }
 
+function Cells<R>({ table, row }: { table: Props<R>; row: R }) {
+  return (
+    <>
+      {table.columns.map((column) => (
+        <td key={column.id} class={`${column.end ? 'end' : ''} ${hiding(column)} ${column.hiddenTitle ? 'bare' : ''}`}>
+          {column.cell(row)}
+        </td>
+      ))}
+    </>
+  );
+}
+
+/** Scrolling does not change the table's properties, so it renders only the rows that come into view. */
+function MemoisedCells<R>({ table, row }: { table: Props<R>; row: R }) {
+  return useMemo(() => <Cells table={table} row={row} />, [table, row]);
+}
+
 /**
  * A table that renders only visible rows, so that 1,000 rows scroll like ten. While it has
  * the pointer or the focus, rows keep their places, so that none moves away from a click.
  */
-export function Table<R>({ label, columns, rows, id, sort, order: keptOrder, empty, chosen, onChoose }: Props<R>) {
+export function Table<R>(props: Props<R>) {
+  const { label, columns, rows, id, sort, order: keptOrder, empty, chosen, onChoose } = props;
   const [own, setOwn] = useState(sort ?? { by: '', down: false });
   const text = keptOrder?.value;
   const order = useMemo(() => (text === undefined ? own : { by: text.replace(/^-/, ''), down: text.startsWith('-') }), [text, own]);
@@ -166,11 +184,7 @@ export function Table<R>({ label, columns, rows, id, sort, order: keptOrder, emp
                 class={rowId === chosen ? 'chosen' : ''}
                 onClick={(event) => onChoose && !(event.target as Element).closest('a,button,input,label') && onChoose(row)}
               >
-                {columns.map((column) => (
-                  <td key={column.id} class={`${column.end ? 'end' : ''} ${hiding(column)} ${column.hiddenTitle ? 'bare' : ''}`}>
-                    {column.cell(row)}
-                  </td>
-                ))}
+                <MemoisedCells table={props} row={row} />
               </tr>
             );
           })}
