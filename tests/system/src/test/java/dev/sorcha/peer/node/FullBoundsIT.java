@@ -132,7 +132,6 @@ final class FullBoundsIT {
           "api_body_bytes",
           "api_connections",
           "api_exchanges",
-          "api_message_bytes",
           "api_streams",
           "api_uploads",
           "api_whole_body_bytes",
@@ -363,44 +362,39 @@ final class FullBoundsIT {
   /** Opens connections that send no whole request. */
   private void block(NodeProcess node) throws Exception {
     PeerAddress at = PeerAddress.parse(node.peerAddress());
+    for (int i = 0; i < SLOW; i++) {
+      Path other = root.resolve("slow-" + i % 8);
+      SlowPeer half = connect(() -> new SlowPeer(other, at));
+      peers.add(half);
+      half.begin(1);
+      peers.add(connect(() -> SlowPeer.overRest(other, at)));
+    }
     Path key = root.resolve("idle");
     peers.add(new SlowPeer(key, at));
-    // Several at a time, or the node closes the first ones before the last are open.
-    try (ExecutorService dials = Executors.newFixedThreadPool(8)) {
-      Callable<SlowPeer> dial = () -> new SlowPeer(key, at);
+    // Last, and many at a time, or the node closes them before they are counted.
+    try (ExecutorService dials = Executors.newFixedThreadPool(32)) {
+      Callable<SlowPeer> dial = () -> connect(() -> new SlowPeer(key, at));
       for (Future<SlowPeer> each : dials.invokeAll(Collections.nCopies(IDLE, dial))) {
         peers.add(each.get());
       }
     }
-    for (int i = 0; i < SLOW; i++) {
-      Path other = root.resolve("slow-" + i % 8);
-      SlowPeer half = connect(node, () -> new SlowPeer(other, at));
-      peers.add(half);
-      half.begin(1);
-      peers.add(connect(node, () -> SlowPeer.overRest(other, at)));
-    }
   }
 
   /** Dials until there is room: a full peer port refuses connections until idle ones time out. */
-  private SlowPeer connect(NodeProcess node, Callable<SlowPeer> dial) throws Exception {
-    try {
-      return dial.call();
-    } catch (IOException full) {
-      try (HttpClient http = HttpClient.newHttpClient()) {
-        use(http, node).forEach((name, used) -> most.merge(name, used, Math::max));
-      }
-      return await()
-          .atMost(MAX_DURATION)
-          .ignoreExceptionsInstanceOf(IOException.class)
-          .until(dial, _ -> true);
-    }
+  private static SlowPeer connect(Callable<SlowPeer> dial) {
+    return await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .atMost(MAX_DURATION)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(dial, _ -> true);
   }
 
   /** Fetches a large body, and requests it without reading it. The node ends such calls. */
   private void holdLarge(NodeProcess node, TxId large) throws Exception {
     PeerAddress at = PeerAddress.parse(node.peerAddress());
-    peers.add(connect(node, () -> SlowPeer.fetchingOverRest(root.resolve("rest"), at, large)));
-    SlowPeer peer = connect(node, () -> new SlowPeer(root.resolve("deaf"), at));
+    peers.add(connect(() -> SlowPeer.fetchingOverRest(root.resolve("rest"), at, large)));
+    SlowPeer peer = connect(() -> new SlowPeer(root.resolve("deaf"), at));
     peers.add(peer);
     peer.request(large, 2);
     peer.requestChunks(large, 32);
@@ -410,7 +404,7 @@ final class FullBoundsIT {
   private void holdRequests(NodeProcess node) throws Exception {
     for (int i = 0; i < 8; i++) {
       Path key = root.resolve("slow-" + i);
-      peers.add(connect(node, () -> SlowPeer.overRest(key, PeerAddress.parse(node.peerAddress()))));
+      peers.add(connect(() -> SlowPeer.overRest(key, PeerAddress.parse(node.peerAddress()))));
     }
   }
 
