@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.management.OperatingSystemMXBean;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.support.Checkout;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -46,7 +47,8 @@ final class ThroughputIT {
   @Test
   void submits() throws Exception {
     Path config = Files.writeString(root.resolve("peer.yaml"), OUTBOX_THAT_IS_NOT_FULL);
-    List<String> options = new ArrayList<>(List.of("-XX:+UseCompactObjectHeaders", "-Xmx384m"));
+    List<String> options =
+        new ArrayList<>(List.of("@" + Checkout.file("package/jvm/common"), "-Xmx384m"));
     Optional.ofNullable(System.getProperty("bench.jvm"))
         .ifPresent(more -> options.addAll(List.of(more.split(" "))));
     NodeProcess.Program program =
