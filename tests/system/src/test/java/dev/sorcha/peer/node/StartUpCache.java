@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.support.Checkout;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,25 +38,53 @@ final class StartUpCache {
     return chosen;
   }
 
-  /** Returns the program as the start script runs it: with its options, and a cache for them. */
+  /**
+   * Returns the program as the start script runs it. Its cache has the script's training, which
+   * makes it a quarter larger than that of an idle start.
+   */
   static synchronized NodeProcess.Program asLaunched() throws IOException {
-    Path file = FILE.resolveSibling("tests-launched.aot");
     if (launched == null) {
-      // The JVM silently ignores a cache of an earlier build, whatever the times of the jars say.
-      Files.deleteIfExists(file);
-      launched =
-          cached(NodeProcess.Program.AS_INSTALLED, file)
-              .orElseThrow(
-                  () -> new AssertionError("no start-up cache: run the test with mvn verify"));
+      NodeProcess.Program program =
+          NodeProcess.Program.AS_INSTALLED
+              .packaged()
+              .orElseThrow(() -> new AssertionError("no jars: run the test with mvn verify"));
+      launched = withCache(program, train(program));
     }
     return launched;
+  }
+
+  /** Makes a new cache every time, because the JVM silently ignores one of an earlier build. */
+  private static Path train(NodeProcess.Program program) throws IOException {
+    Path caches = FILE.resolveSibling("launched-caches");
+    Path log = FILE.resolveSibling("launched-caches.log");
+    ProcessBuilder script =
+        new ProcessBuilder(
+            "bash",
+            "-c",
+            ". package/launch.sh; . build/train.sh; train \"$@\"",
+            "train",
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            Checkout.file("package/jvm").toString(),
+            caches.toString());
+    script
+        .directory(Checkout.root().toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(log.toFile());
+    script.environment().put("CLASSPATH", program.classPath());
+    Process ended = script.start().onExit().orTimeout(2L * MAX_SECONDS, TimeUnit.SECONDS).join();
+    assertThat(ended.exitValue()).as("exit code of the training; see %s", log).isZero();
+    return caches.resolve("node.aot");
+  }
+
+  private static NodeProcess.Program withCache(NodeProcess.Program program, Path file) {
+    return program.with("-XX:AOTCache=" + file, "-Xlog:aot=off", "-Xlog:cds=off");
   }
 
   private static Optional<NodeProcess.Program> cached(NodeProcess.Program program, Path file)
       throws IOException {
     Optional<NodeProcess.Program> packaged = program.packaged();
     return packaged.isPresent() && isMade(packaged.get(), file)
-        ? Optional.of(packaged.get().with("-XX:AOTCache=" + file, "-Xlog:aot=off", "-Xlog:cds=off"))
+        ? Optional.of(withCache(packaged.get(), file))
         : Optional.empty();
   }
 
