@@ -97,7 +97,7 @@ public final class Engine {
           settings.sharesThreads()
               ? SharedThreads.forCore()
               : WorkerThread.own("peer-loop " + settings.name(), false),
-          work -> Thread.ofVirtual().name("history").start(work),
+          work -> Thread.ofPlatform().daemon().name("history").start(work),
           RandomGeneratorFactory.of("L64X128MixRandom").create(new SecureRandom().nextLong()));
     }
   }

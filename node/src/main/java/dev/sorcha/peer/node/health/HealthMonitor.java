@@ -39,7 +39,7 @@ final class HealthMonitor implements AutoCloseable {
     this.facts = facts;
     this.clock = clock;
     this.listener = listener;
-    this.thread = Thread.ofVirtual().name("health-watch").unstarted(this::run);
+    this.thread = Thread.ofPlatform().daemon().name("health-watch").unstarted(this::run);
   }
 
   void start() {

@@ -18,8 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Reads the store for transfers of history, each time on a virtual thread of its own. The core has
- * one read per reader of this node in progress, and a few look-ups of its own.
+ * Reads the store for transfers of history, each time on a thread of its own. The core has one read
+ * per reader of this node in progress, and a few look-ups of its own.
  */
 public final class HistoryService {
 

@@ -148,7 +148,8 @@ final class MembershipService extends PeerMembershipGrpc.PeerMembershipImplBase 
       answer.onError(UnaryInbox.busy("too many requests for certificates"));
       return;
     }
-    Thread.ofVirtual()
+    Thread.ofPlatform()
+        .daemon()
         .name("membership")
         .start(
             () -> {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 
 /** The API over HTTP, with or without TLS, with a token. {@code docs/api.md} is its reference. */
 public final class HttpApi implements AutoCloseable {
@@ -40,6 +41,7 @@ public final class HttpApi implements AutoCloseable {
         HttpListener.open(
             "api-port",
             binding,
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("api-", 0).factory()),
             names -> Optional.of(dashboard.authorizer(names)),
             routes -> Operations.register(routes, handlers));
     dashboard.start();

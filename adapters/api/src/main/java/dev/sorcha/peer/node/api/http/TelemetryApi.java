@@ -15,6 +15,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ public final class TelemetryApi implements AutoCloseable {
   /**
    * Binds and serves.
    *
-   * @param metrics supplies the page in Prometheus' text format, on a virtual thread
+   * @param metrics supplies the page in Prometheus' text format, and may block
    * @throws java.net.BindException if the port is in use; the message names the port and the remedy
    */
   public static TelemetryApi open(Binding binding, Supplier<String> metrics, HealthProbes health)
@@ -72,6 +73,9 @@ public final class TelemetryApi implements AutoCloseable {
         HttpListener.open(
             "telemetry-port",
             binding,
+            // Probes must answer even if a stalled disk blocks every carrier of virtual threads.
+            // The limit on connections bounds this pool.
+            Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("telemetry").factory()),
             names -> Optional.empty(),
             routes ->
                 ROUTES.forEach(

@@ -20,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,8 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP/1.1 listener with or without TLS (docs/adr/0006): Javalin's routes on a minimal Jetty,
- * behind a {@link RequestFilter}. Routes run on virtual threads and may block. Every refusal is
- * problem JSON, and no answer contains a stack trace.
+ * behind a {@link RequestFilter}. Routes may block. Every refusal is problem JSON, and no answer
+ * contains a stack trace.
  */
 public final class HttpListener implements AutoCloseable {
 
@@ -94,6 +93,7 @@ public final class HttpListener implements AutoCloseable {
    * Binds and serves.
    *
    * @param option name of the option that sets the port, for the message
+   * @param handlers runs the routes, and ends with the listener
    * @param authorizer creates the authorisation from the listener's names; empty if it serves no
    *     secrets
    * @param routes adds the routes
@@ -102,13 +102,13 @@ public final class HttpListener implements AutoCloseable {
   public static HttpListener open(
       String option,
       Binding binding,
+      ExecutorService handlers,
       Function<ListenerNames, Optional<ApiAuthorizer>> authorizer,
       Consumer<RoutesConfig> routes)
       throws IOException {
     ServerSocketChannel socket = bind(option, binding);
     int bound = socket.socket().getLocalPort();
-    ExecutorService handlers =
-        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("api-", 0).factory());
+
     try {
       ListenerNames names = new ListenerNames(binding, bound);
       RequestFilter filter =
@@ -191,8 +191,8 @@ public final class HttpListener implements AutoCloseable {
   }
 
   /**
-   * Creates a pool for the acceptor, the selector and two workers. Blocking code runs on virtual
-   * threads.
+   * Creates a pool for the acceptor, the selector and two workers. Blocking code runs on the given
+   * executor.
    */
   private static QueuedThreadPool threads(ExecutorService handlers) {
     QueuedThreadPool pool = new QueuedThreadPool(8, 2);

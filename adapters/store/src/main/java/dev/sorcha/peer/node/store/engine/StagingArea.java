@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /** Holds the chunks of an application's large body until it becomes a transaction. Thread-safe. */
 public final class StagingArea {
@@ -47,7 +48,12 @@ public final class StagingArea {
    * the number of concurrent writes.
    */
   public CompletableFuture<Boolean> stage(long stage, int first, List<Chunk> chunks) {
-    return CompletableFuture.supplyAsync(() -> write(stage, first, chunks), background);
+    try {
+      return CompletableFuture.supplyAsync(() -> write(stage, first, chunks), background);
+    } catch (RejectedExecutionException full) {
+      return CompletableFuture.failedFuture(
+          new StoreException("too many uploads wait for the disk; try again later", full));
+    }
   }
 
   private boolean write(long stage, int first, List<Chunk> chunks) {

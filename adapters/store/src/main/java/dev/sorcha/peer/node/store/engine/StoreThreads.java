@@ -13,11 +13,20 @@ import java.util.concurrent.TimeUnit;
 /**
  * The threads of a store. The lifetime test replaces them with steps in virtual time.
  *
+ * <p>None is a virtual thread: file I/O occupies its carrier, so a stalled disk would stop the
+ * APIs, too.
+ *
  * @param writer runs the {@link StoreWriter}
  * @param reader runs the reads of the {@link StoreReader}, one at a time
  * @param background runs work that the writer must not wait for, such as compaction
+ * @param staging writes the chunks of uploads, and rejects them when too many wait
  */
-record StoreThreads(WorkerRunner writer, ThreadPoolExecutor reader, Executor background) {
+record StoreThreads(
+    WorkerRunner writer, ThreadPoolExecutor reader, Executor background, Executor staging) {
+
+  /** Twice what the uploads of all APIs have in progress. Only abandoned uploads can fill it. */
+  private static final int MAX_WAITING_CHUNKS = 192;
+
   /** Real threads, which start when they get work. */
   static StoreThreads of(StoreConfig config) {
     ThreadFactory readers = Thread.ofPlatform().daemon().name("store-reader").factory();
@@ -26,6 +35,13 @@ record StoreThreads(WorkerRunner writer, ThreadPoolExecutor reader, Executor bac
         config.sharesThread() ? SharedThreads.forStore() : WorkerThread.own("store", true),
         new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(config.maxWaitingReads()), readers),
-        Thread::startVirtualThread);
+        work -> Thread.ofPlatform().daemon().name("store-background").start(work),
+        new ThreadPoolExecutor(
+            0,
+            1,
+            5,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING_CHUNKS),
+            Thread.ofPlatform().daemon().name("store-staging").factory()));
   }
 }

@@ -96,7 +96,7 @@ public final class TransactionStore implements AutoCloseable {
             reader, records, bodies, files.outbox, files.peersFile, config.heldIds(), sink);
     this.staging =
         new StagingArea(
-            files.stages, files.diskSpace, files.file, threads.background(), writes.turns::wake);
+            files.stages, files.diskSpace, files.file, threads.staging(), writes.turns::wake);
     this.subscribers = new SubscriberStore(writes.writer, reader, records, files.deliveries, sink);
     this.diskUsage = new DiskUsage(dataDir, queueFile, environment.nanos());
   }

@@ -60,7 +60,7 @@ public final class EventFile implements AutoCloseable {
   private final DeliveryRange deliveries = new DeliveryRange();
   private final ArrayDeque<LoggedEvent> recent = new ArrayDeque<>();
   private final BlockingQueue<LoggedEvent> unwritten = new ArrayBlockingQueue<>(RECENT);
-  private final Thread writer = Thread.ofVirtual().name("events").unstarted(this::write);
+  private final Thread writer = Thread.ofPlatform().daemon().name("events").unstarted(this::write);
 
   private EventFile(Database database) {
     this.database = database;

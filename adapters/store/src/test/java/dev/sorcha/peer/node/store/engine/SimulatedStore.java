@@ -59,7 +59,7 @@ public final class SimulatedStore {
             hardware::nanos,
             hardware::wallTime,
             _ -> hardware.usableBytes(),
-            _ -> new StoreThreads(writer, new Reads(hardware), hardware::later));
+            _ -> new StoreThreads(writer, new Reads(hardware), hardware::later, hardware::later));
     return new TransactionStore(dataDir, queueFile, config, sink, committed, machine);
   }
 

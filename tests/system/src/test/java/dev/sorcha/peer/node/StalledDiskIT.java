@@ -1,0 +1,73 @@
+package dev.sorcha.peer.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A disk that neither completes nor fails its writes, as during a snapshot. Needs Linux and root.
+ */
+@Tag("system")
+final class StalledDiskIT {
+
+  @TempDir Path root;
+
+  @Test
+  void nodeOnOneProcessorAnswersWhileAnUploadWaitsAndAcceptsItAfterwards() throws Exception {
+    assumeThat(LoopDisk.missing()).isEmpty();
+    Path config =
+        Files.writeString(
+            root.resolve("peer.yaml"),
+            "NetworkAddress: {StunServers: [], HttpLookupServices: [], PortMapping: false}");
+    try (LoopDisk disk = LoopDisk.make(root, 256L << 20);
+        NodeProcess node =
+            NodeProcess.run(
+                StartUpCache.program().with("-XX:ActiveProcessorCount=1"),
+                disk.folder().resolve("node"),
+                "--config",
+                config.toString());
+        HttpClient http = HttpClient.newHttpClient()) {
+      assertThat(node.isReady()).as(node.output()).isTrue();
+      List<String> pages =
+          List.of(
+              node.telemetry() + "/livez",
+              node.telemetry() + "/metrics",
+              node.api() + "/api/v1/status",
+              node.api() + "/api/v1/peers");
+      FutureTask<Integer> upload = new FutureTask<>(() -> node.submit(new byte[2 << 20]));
+
+      try (AutoCloseable _ = disk.stall()) {
+        Thread.startVirtualThread(upload);
+        for (int round = 0; round < 3; round++) {
+          TimeUnit.SECONDS.sleep(1);
+          for (String page : pages) {
+            HttpRequest request =
+                HttpRequest.newBuilder(URI.create(page))
+                    .header("Authorization", "Bearer " + node.token())
+                    .timeout(Duration.ofSeconds(10))
+                    .build();
+            assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+                .as(page)
+                .isEqualTo(200);
+          }
+        }
+        assertThat(upload).isNotDone();
+      }
+
+      assertThat(upload.get(30, TimeUnit.SECONDS)).isEqualTo(202);
+    }
+  }
+}
