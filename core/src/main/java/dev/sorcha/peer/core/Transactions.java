@@ -30,6 +30,7 @@ import dev.sorcha.peer.core.reconcile.Reconcile;
 import dev.sorcha.peer.core.transfer.Transfers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -286,9 +287,16 @@ final class Transactions {
     if (exclusions.isReadOnly(from)) {
       refuse(from, entries.stream().map(Pushed::claimed).toList(), wantsCustody, out);
     } else {
-      onUrgent(
-          from, entries.stream().filter(Pushed::urgent).map(Pushed::claimed).toList(), now, out);
-      entries.forEach(entry -> onPushed(from, entry, wantsCustody, now, out));
+      List<TxId> urgent = new ArrayList<>();
+      for (Pushed entry : entries) {
+        if (entry.urgent()) {
+          urgent.add(entry.claimed());
+        }
+      }
+      onUrgent(from, urgent, now, out);
+      for (Pushed entry : entries) {
+        onPushed(from, entry, wantsCustody, now, out);
+      }
     }
   }
 

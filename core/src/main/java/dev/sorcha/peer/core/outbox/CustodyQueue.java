@@ -287,8 +287,11 @@ public final class CustodyQueue {
 
   /** A peer announced the transaction. */
   public void onAnnounced(PeerId peer, TxId id, Instant now, Effects out) {
-    receipt(id).ifPresent(receipt -> receipt.announced(peer, now));
     Entry entry = entries.get(id);
+    Holders receipt = entry == null ? entries.released(id) : entry.receipt;
+    if (receipt != null) {
+      receipt.announced(peer, now);
+    }
     if (entry != null) {
       checkCustody(entry, now, out);
     }
@@ -307,7 +310,7 @@ public final class CustodyQueue {
     List<PeerId> reachable = around.reachable();
     for (TxId id : ids) {
       Entry entry = entries.get(id);
-      Holders receipt = entry == null ? receipt(id).orElse(null) : entry.receipt;
+      Holders receipt = entry == null ? entries.released(id) : entry.receipt;
       if (receipt == null) {
         continue;
       }

@@ -71,6 +71,11 @@ final class Entries {
     return Optional.ofNullable(entry == null ? receipts.get(id) : entry.receipt);
   }
 
+  /** The receipt of a transaction that recently left the outbox. */
+  @Nullable Holders released(TxId id) {
+    return receipts.get(id);
+  }
+
   /** A view of all entries, oldest first. */
   Collection<Entry> values() {
     return byId.values();

@@ -13,6 +13,9 @@ import dev.sorcha.peer.core.model.TxId;
  */
 public final class ShortIds {
 
+  /** The four words of an ID, and one for its length. */
+  private static final int WORDS = 5;
+
   private final long k0;
   private final long k1;
 
@@ -21,43 +24,45 @@ public final class ShortIds {
     this.k1 = k1;
   }
 
-  /** The short id. */
+  /**
+   * Returns the short ID. The state is in local variables, because a round hashes thousands of IDs
+   * at once.
+   */
   public long of(TxId id) {
-    long[] v = {
-      k0 ^ 0x736f6d6570736575L,
-      k1 ^ 0x646f72616e646f6dL,
-      k0 ^ 0x6c7967656e657261L,
-      k1 ^ 0x7465646279746573L
-    };
-    take(v, Long.reverseBytes(id.a()));
-    take(v, Long.reverseBytes(id.b()));
-    take(v, Long.reverseBytes(id.c()));
-    take(v, Long.reverseBytes(id.d()));
-    take(v, (long) TxId.BYTES << 56);
-    v[2] ^= 0xff;
-    for (int i = 0; i < 4; i++) {
-      round(v);
+    long v0 = k0 ^ 0x736f6d6570736575L;
+    long v1 = k1 ^ 0x646f72616e646f6dL;
+    long v2 = k0 ^ 0x6c7967656e657261L;
+    long v3 = k1 ^ 0x7465646279746573L;
+    for (int index = 0; index <= WORDS; index++) {
+      boolean isFinal = index == WORDS;
+      long word = word(id, index);
+      v3 ^= word;
+      v2 ^= isFinal ? 0xff : 0;
+      for (int rounds = isFinal ? 4 : 2; rounds > 0; rounds--) {
+        v0 += v1;
+        v2 += v3;
+        v1 = Long.rotateLeft(v1, 13) ^ v0;
+        v3 = Long.rotateLeft(v3, 16) ^ v2;
+        v0 = Long.rotateLeft(v0, 32) + v3;
+        v2 += v1;
+        v1 = Long.rotateLeft(v1, 17) ^ v2;
+        v3 = Long.rotateLeft(v3, 21) ^ v0;
+        v2 = Long.rotateLeft(v2, 32);
+      }
+      v0 ^= word;
     }
-    return v[0] ^ v[1] ^ v[2] ^ v[3];
+    return v0 ^ v1 ^ v2 ^ v3;
   }
 
-  private static void take(long[] v, long word) {
-    v[3] ^= word;
-    round(v);
-    round(v);
-    v[0] ^= word;
-  }
-
-  private static void round(long[] v) {
-    v[0] += v[1];
-    v[2] += v[3];
-    v[1] = Long.rotateLeft(v[1], 13) ^ v[0];
-    v[3] = Long.rotateLeft(v[3], 16) ^ v[2];
-    v[0] = Long.rotateLeft(v[0], 32);
-    v[2] += v[1];
-    v[0] += v[3];
-    v[1] = Long.rotateLeft(v[1], 17) ^ v[2];
-    v[3] = Long.rotateLeft(v[3], 21) ^ v[0];
-    v[2] = Long.rotateLeft(v[2], 32);
+  /** Returns a word of the padded message, or zero after its end. */
+  private static long word(TxId id, int index) {
+    return switch (index) {
+      case 0 -> Long.reverseBytes(id.a());
+      case 1 -> Long.reverseBytes(id.b());
+      case 2 -> Long.reverseBytes(id.c());
+      case 3 -> Long.reverseBytes(id.d());
+      case 4 -> (long) TxId.BYTES << 56;
+      default -> 0;
+    };
   }
 }
