@@ -49,11 +49,14 @@ public record Database(Path file, Schema schema, long maxPages) implements Conne
           new Setting("journal_size_limit", Long.toString(MAX_WAL_BYTES)),
           // An I/O error on mapped memory would kill the process.
           new Setting("mmap_size", "0"),
-          // KiB: enough for the rows of one busy checkpoint. The system caches repeated reads.
-          new Setting("cache_size", "-2048"),
+          // In KiB. The system caches repeated reads.
+          new Setting("cache_size", "-256"),
           new Setting("cell_size_check", "1"),
           new Setting("trusted_schema", "0"),
           new Setting("foreign_keys", "1"));
+
+  /** The cache of the queue's writer, which holds the rows of one busy checkpoint. */
+  private static final Setting CHECKPOINT_CACHE = new Setting("cache_size", "-2048");
 
   /** The queue file: 1 GiB, for a million dead letters and as many validation results. A guess. */
   public static Database ofQueue(Path file) {
@@ -87,7 +90,7 @@ public record Database(Path file, Schema schema, long maxPages) implements Conne
       throw new StoreException(
           file, "cannot be made", e, "make its folder writable, or choose another place");
     }
-    return open(schema::migrate);
+    return openForWriting(schema::migrate);
   }
 
   /** Opens a file read-only; {@link #openWriter} must have opened it before. */
@@ -102,7 +105,7 @@ public record Database(Path file, Schema schema, long maxPages) implements Conne
    */
   @Override
   public Connection reopenWriter() throws StoreException {
-    return open(
+    return openForWriting(
         on -> {
           requireIntact(on, file, "restart the node: it then saves all intact transactions");
           if (Sql.number(on, "PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
@@ -113,6 +116,16 @@ public record Database(Path file, Schema schema, long maxPages) implements Conne
 
   private interface Preparation {
     void on(Connection connection) throws SQLException, StoreException;
+  }
+
+  private Connection openForWriting(Preparation preparation) throws StoreException {
+    return open(
+        on -> {
+          preparation.on(on);
+          if (schema.equals(Schema.QUEUE)) {
+            apply(on, CHECKPOINT_CACHE);
+          }
+        });
   }
 
   private Connection open(Preparation preparation) throws StoreException {
