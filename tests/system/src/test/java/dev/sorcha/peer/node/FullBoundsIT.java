@@ -79,7 +79,7 @@ final class FullBoundsIT {
   private static final long UNFILLED_BYTES = 22_000_000;
 
   /** One survivor space of the heap is always empty. */
-  private static final long SURVIVOR_BYTES = 11_000_000;
+  private static final long SURVIVOR_BYTES = 7_000_000;
 
   /** Bodies of 64 KiB that peers send each second without a request, until the queue is full. */
   private static final int UNASKED = 200;
