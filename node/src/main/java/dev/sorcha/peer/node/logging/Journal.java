@@ -14,6 +14,8 @@ import dev.sorcha.peer.node.metrics.RepeatedRounds;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.events.EventFile;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -22,16 +24,20 @@ import java.util.function.Supplier;
 import org.slf4j.event.Level;
 
 /**
- * Distributes events: all of them to the log, a selection to the event log on disk. Thread-safe;
- * callers wait only for each other.
+ * Distributes events: nearly all of them to the log, a selection to the event log on disk.
+ * Thread-safe; callers wait only for each other.
  */
 public final class Journal {
+
+  /** A low or failed disk refuses every transaction, and their lines would fill the log's disk. */
+  private static final Duration STORAGE_FAILURE_INTERVAL = Duration.ofSeconds(10);
 
   private final EventLog log = new EventLog();
   private final RepeatedRounds rounds = new RepeatedRounds();
   private final EventThinner thinner = new EventThinner();
   private final Optional<EventFile> file;
   private final InstantSource clock;
+  private volatile Instant nextStorageFailure = Instant.MIN;
 
   /**
    * @param file empty for a node without local listeners
@@ -64,6 +70,13 @@ public final class Journal {
   public void published(NodeEvent event) {
     if (rounds.knows(event)) {
       return;
+    }
+    if (event instanceof NodeEvent.StorageFailed) {
+      Instant now = clock.instant();
+      if (now.isBefore(nextStorageFailure)) {
+        return;
+      }
+      nextStorageFailure = now.plus(STORAGE_FAILURE_INTERVAL);
     }
     log.publish(event);
     if (file.isPresent()) {
