@@ -3,6 +3,7 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,6 +61,23 @@ final class FullDiskIT {
   }
 
   @Test
+  void suddenlyFullDiskKeepsTheStoreOpenAndRefusesEverySizeWithDiskLow() throws Exception {
+    try (Nodes nodes = new Nodes(disk.orElseThrow())) {
+      PeerNode node = nodes.start(nodes.settings("aspen").with(it -> it.localListeners = true));
+      // This writes the reserve. The next write usually precedes the next check of the free space.
+      assertThat(Nodes.submit(node, Nodes.transaction(100, 1))).isInstanceOf(Report.Accepted.class);
+      fill(disk.get().resolve("another-program"));
+
+      for (int size : new int[] {100_000, 2 << 20}) {
+        assertThat(Nodes.submit(node, Nodes.transaction(size, 1)))
+            .isInstanceOfSatisfying(
+                Report.Refused.class,
+                it -> assertThat(it.code()).isEqualTo(Report.Refusal.DISK_LOW));
+      }
+    }
+  }
+
+  @Test
   void nodeRecoversFromAFullDiskWithoutLosses() throws Exception {
     Path data = disk.orElseThrow().resolve("node");
     SubmitLog log = new SubmitLog();
@@ -78,6 +96,7 @@ final class FullDiskIT {
           long before = System.nanoTime();
           assertThat(submitters.submit(randomBytes(random))).isEqualTo(507);
           assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(REFUSED_WITHIN);
+          assertThat(alone.submit(new byte[2 << 20])).as("a large transaction").isEqualTo(507);
           fill(disk.get().resolve("another-program"));
           assertThat(submitters.submit(randomBytes(random))).isEqualTo(507);
         }

@@ -8,7 +8,9 @@ import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -91,7 +93,13 @@ public final class Backend {
     return write.exceptionallyCompose(
         failure ->
             CompletableFuture.failedFuture(
-                new IllegalStateException(Errors.messageOf(failure), failure)));
+                new IllegalStateException(Errors.messageOf(unwrap(failure)), failure)));
+  }
+
+  private static Throwable unwrap(Throwable failure) {
+    return failure instanceof CompletionException
+        ? Objects.requireNonNullElse(failure.getCause(), failure)
+        : failure;
   }
 
   interface Read<T> {

@@ -33,6 +33,8 @@ public final class Submitter {
     TIMEOUTS.setRemoveOnCancelPolicy(true);
   }
 
+  static final String DISK_LOW_DETAIL = "the disk is nearly full; free disk space";
+
   private final PeerId self;
   private final Backend backend;
   private final ApiCallObserver observer;
@@ -61,8 +63,20 @@ public final class Submitter {
     }
     long stage = backend.store().staging().newStage();
     return Backend.write(backend.store().staging().stage(stage, 0, Chunk.allOf(transaction)))
-        .thenCompose(_ -> submitStaged(transaction.id(), transaction.size(), stage, application))
+        .handle(
+            (_, failure) ->
+                failure == null
+                    ? submitStaged(transaction.id(), transaction.size(), stage, application)
+                    : notStaged(transaction.id(), failure))
+        .thenCompose(outcome -> outcome)
         .whenComplete((_, _) -> backend.store().staging().dropStage(stage));
+  }
+
+  private CompletableFuture<Report.OfSubmission> notStaged(TxId id, Throwable failure) {
+    return isDiskLow()
+        ? CompletableFuture.completedFuture(
+            new Report.Refused(id, Report.Refusal.DISK_LOW, DISK_LOW_DETAIL))
+        : CompletableFuture.failedFuture(failure);
   }
 
   /** Submits up to 1 MiB like {@link #submit}, and asks peers to flush their copies at once. */
@@ -257,6 +271,10 @@ public final class Submitter {
         .traceparent()
         .filter(value -> !value.isEmpty() && value.length() <= ApiCallObserver.MAX_TRACEPARENT)
         .ifPresent(value -> observer.called(id, value));
+  }
+
+  boolean isDiskLow() {
+    return backend.store().status().diskLow();
   }
 
   Backend backend() {

@@ -134,11 +134,21 @@ public final class Upload implements AutoCloseable {
     hash.add(complete);
     chunkLength = 0;
     while (pendingChunks.size() >= MAX_PENDING_CHUNKS) {
-      backend.await(pendingChunks.remove());
+      awaitOldestChunk();
     }
     pendingChunks.add(
         Backend.write(backend.store().staging().stage(stage, chunkIndex, List.of(complete))));
     chunkIndex++;
+  }
+
+  private void awaitOldestChunk() {
+    try {
+      backend.await(pendingChunks.remove());
+    } catch (ApiException failure) {
+      throw submitter.isDiskLow()
+          ? new ApiException(ErrorCode.DISK_LOW, Submitter.DISK_LOW_DETAIL)
+          : failure;
+    }
   }
 
   /** Submits the complete body. Waits for the fsync, and then for copies if they are wanted. */
@@ -168,7 +178,7 @@ public final class Upload implements AutoCloseable {
       writeChunk();
     }
     while (!pendingChunks.isEmpty()) {
-      backend.await(pendingChunks.remove());
+      awaitOldestChunk();
     }
     TxId id = hash.end();
     submitter.trace(id, source);

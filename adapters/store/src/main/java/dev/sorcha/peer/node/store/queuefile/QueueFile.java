@@ -233,6 +233,10 @@ public final class QueueFile implements AutoCloseable {
     } catch (StoreException | IOException e) {
       log.error("cannot reopen the transaction store ({}): {}", attempt, e.getMessage());
       close();
+      if (displaced.isEmpty() && diskSpace.isFull() && diskSpace.isTight()) {
+        // Reopening copies the WAL into the database, which needs space.
+        diskSpace.release();
+      }
       return false;
     }
   }

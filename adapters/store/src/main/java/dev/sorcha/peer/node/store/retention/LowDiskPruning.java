@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides how far to prune while the disk is low: as far as it takes to make room, and not at all
@@ -30,6 +32,8 @@ final class LowDiskPruning {
 
   /** Time between two calculations, each of which may read all indexes. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private static final Logger log = LoggerFactory.getLogger(LowDiskPruning.class);
 
   private final TransactionLog transactions;
   private final OutboxState outbox;
@@ -62,8 +66,15 @@ final class LowDiskPruning {
       // The last check may be older than the last compaction.
       diskSpace.check();
       long shortfall = diskSpace.shortfallBytes();
+      long previous = through;
       // The margin keeps the next few transactions from making the disk low again.
       through = shortfall == 0 ? 0 : find(shortfall, diskSpace.latest().neededBytes() / 2);
+      if (through > previous) {
+        log.warn(
+            "the disk lacks {} bytes, so the node deletes its oldest transactions early; free disk"
+                + " space",
+            shortfall);
+      }
     }
     return through;
   }
