@@ -172,7 +172,7 @@ final class HealthIT {
           elm,
           said ->
               said.contains("DEGRADED")
-                  .contains("[dead-letters.present]", "1 submission did not reach the network")
+                  .contains("[dead-letters.present]", "1 submission did not reach enough peers")
                   .contains("'sorcha-peer dead --data-dir "));
       assertThat(CommandRun.of(elm, "dead").out()).contains("larger than it carries");
       assertThat(CommandRun.of(elm, "dead", "discard", "--all").exitCode()).isZero();

@@ -43,8 +43,8 @@ public enum FindingCode {
       Severity.CRITICAL,
       Duration.ZERO,
       "Database cannot be written",
-      "Every write fails, and the node refuses submissions. It tries to open the file again by"
-          + " itself.",
+      "Writes fail or hang, so the node accepts no submissions. It recovers by itself when the"
+          + " disk works again.",
       "check the log, the disk and the permissions of the data folder",
       List.of("disk.low", "storage.stopped", "storage.displaced")),
   STORAGE_DISPLACED(
@@ -392,7 +392,7 @@ public enum FindingCode {
       "dead-letters.present",
       Severity.WARNING,
       Duration.ZERO,
-      "Submissions that no peer took",
+      "Submissions that too few peers took",
       "They are kept with their reason. The node does not retry them by itself.",
       "'sorcha-peer dead' shows the reason of each; then 'sorcha-peer dead retry --all', or"
           + " 'sorcha-peer dead export' and 'sorcha-peer dead discard --all'",

@@ -132,7 +132,8 @@ public final class MachineRules {
 
   private static Finding failed() {
     return new Finding(
-        FindingCode.STORAGE_FAILED, "the database could not be written, and submissions fail");
+        FindingCode.STORAGE_FAILED,
+        "the database could not be written or the disk hangs, so submissions fail");
   }
 
   private static Optional<Finding> certificate(Facts facts) {

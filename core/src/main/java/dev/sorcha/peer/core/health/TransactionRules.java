@@ -61,7 +61,7 @@ public final class TransactionRules {
       found.add(
           new Finding(
               FindingCode.DEAD_LETTERS,
-              Text.count(queue.dead(), "submission") + " did not reach the network"));
+              Text.count(queue.dead(), "submission") + " did not reach enough peers"));
     }
     int suspended = facts.storage().suspended();
     if (suspended > 0) {

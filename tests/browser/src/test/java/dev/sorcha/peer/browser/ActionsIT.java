@@ -162,7 +162,7 @@ final class ActionsIT {
     STAGE.open(page, "health");
     Locator finding = page.locator("[data-finding='dead-letters.present']");
     assertThat(finding).containsText("What to do");
-    assertThat(page.locator(".verdict")).containsText("no peer took");
+    assertThat(page.locator(".verdict")).containsText("too few peers took");
 
     STAGE.open(page, "queue");
     page.locator(".tabs >> text=Dead letters").click();

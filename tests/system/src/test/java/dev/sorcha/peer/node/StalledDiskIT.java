@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,10 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class StalledDiskIT {
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(25);
+
   @TempDir Path root;
 
   @Test
-  void nodeOnOneProcessorAnswersWhileAnUploadWaitsAndAcceptsItAfterwards() throws Exception {
+  void nodeOnOneProcessorKeepsAnsweringReportsTheStallAndRecovers() throws Exception {
     assumeThat(LoopDisk.missing()).isEmpty();
     Path config =
         Files.writeString(
@@ -51,23 +54,28 @@ final class StalledDiskIT {
 
       try (AutoCloseable _ = disk.stall()) {
         Thread.startVirtualThread(upload);
-        for (int round = 0; round < 3; round++) {
-          TimeUnit.SECONDS.sleep(1);
-          for (String page : pages) {
-            HttpRequest request =
-                HttpRequest.newBuilder(URI.create(page))
-                    .header("Authorization", "Bearer " + node.token())
-                    .timeout(Duration.ofSeconds(10))
-                    .build();
-            assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
-                .as(page)
-                .isEqualTo(200);
-          }
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> status(http, node, node.telemetry() + "/readyz") == 503);
+        for (String page : pages) {
+          assertThat(status(http, node, page)).as(page).isEqualTo(200);
         }
+        await()
+            .untilAsserted(() -> assertThat(node.get("/api/v1/health")).contains("storage.failed"));
         assertThat(upload).isNotDone();
       }
 
       assertThat(upload.get(30, TimeUnit.SECONDS)).isEqualTo(202);
+      await().until(() -> status(http, node, node.telemetry() + "/readyz") == 200);
     }
+  }
+
+  private static int status(HttpClient http, NodeProcess node, String page) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(page))
+            .header("Authorization", "Bearer " + node.token())
+            .timeout(TIMEOUT)
+            .build();
+    return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
   }
 }

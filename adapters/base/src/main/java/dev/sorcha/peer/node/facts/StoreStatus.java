@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param suspended named subscribers whose delivery is paused until it is resumed
  * @param filterRate estimated false-positive rate of the worst Bloom filter, 0 to 1
  * @param diskLow DISK_LOW: the node accepts nothing new until there is space
- * @param failed STORAGE_FAILED: every save fails until the file can be reopened
+ * @param failed STORAGE_FAILED: every save fails until the file can be reopened, or the disk is
+ *     stalled
  * @param disk the disk of the database
  * @param displaced the file that was deleted or replaced while this node runs; the store has then
  *     failed

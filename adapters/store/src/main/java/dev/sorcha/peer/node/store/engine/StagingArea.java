@@ -20,6 +20,7 @@ public final class StagingArea {
   private final QueueFile file;
   private final Executor background;
   private final Runnable wakeStore;
+  private final StallTimer stallTimer = new StallTimer();
 
   StagingArea(
       StagingFiles stages,
@@ -66,12 +67,20 @@ public final class StagingArea {
     }
     try {
       for (int i = 0; i < chunks.size(); i++) {
+        stallTimer.start();
         stages.write(stage, first + i, chunks.get(i));
       }
       return true;
     } catch (IOException e) {
       throw new CompletionException(new StoreException("not saved: " + e, e));
+    } finally {
+      stallTimer.stop();
     }
+  }
+
+  /** Whether a chunk has been waiting for the disk for too long. */
+  boolean isStalled() {
+    return stallTimer.isStalled();
   }
 
   /** Deletes a staging file, unless it has become a transaction. */

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * @param writer runs the {@link StoreWriter}
  * @param reader runs the reads of the {@link StoreReader}, one at a time
  * @param background runs work that the writer must not wait for, such as compaction
- * @param staging writes the chunks of uploads, and rejects them when too many wait
+ * @param staging writes the chunks of uploads one at a time, and rejects them when too many wait
  */
 record StoreThreads(
     WorkerRunner writer, ThreadPoolExecutor reader, Executor background, Executor staging) {

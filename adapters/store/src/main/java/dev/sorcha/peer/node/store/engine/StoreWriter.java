@@ -41,6 +41,7 @@ public final class StoreWriter implements AutoCloseable {
   private record Waiting(long changes, CompletableFuture<Boolean> answer) {}
 
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private final StallTimer stallTimer = new StallTimer();
   private final Turns turns;
   private final SaveQueue saves;
   private final Retention retention;
@@ -93,6 +94,11 @@ public final class StoreWriter implements AutoCloseable {
   /** Completes with the defect that ended the store thread. */
   CompletableFuture<Throwable> failure() {
     return failure;
+  }
+
+  /** Whether the store thread has been waiting for the disk for too long. */
+  boolean isStalled() {
+    return stallTimer.isStalled();
   }
 
   /** Adds a change; never blocks. */
@@ -168,7 +174,9 @@ public final class StoreWriter implements AutoCloseable {
   private long turn() {
     try {
       if (!saves.isDrained()) {
+        stallTimer.start();
         work();
+        stallTimer.stop();
         // On a shared thread changes gather anyway, while it works for other stores.
         Duration pause = sharesThread ? Duration.ZERO : saves.gather();
         return pause.isZero() ? timeoutNanos() : pause.toNanos();

@@ -353,7 +353,10 @@ public final class TransactionStore implements AutoCloseable {
         writes.retention.suspended(),
         records.falsePositiveRate(),
         files.diskSpace.isLow(),
-        writes.writer.failure().isDone() || !files.file.isOpen(),
+        writes.writer.failure().isDone()
+            || !files.file.isOpen()
+            || writes.writer.isStalled()
+            || staging.isStalled(),
         files.diskSpace.latest(),
         files.file.displaced(),
         files.lostThrough);
