@@ -62,21 +62,18 @@ public final class Submitter {
       return backend.ask(replyTo -> new Input.Submitted(transaction, application, replyTo));
     }
     long stage = backend.store().staging().newStage();
-    return Backend.write(backend.store().staging().stage(stage, 0, Chunk.allOf(transaction)))
-        .handle(
-            (_, failure) ->
-                failure == null
-                    ? submitStaged(transaction.id(), transaction.size(), stage, application)
-                    : notStaged(transaction.id(), failure))
-        .thenCompose(outcome -> outcome)
+    CompletableFuture<Boolean> staged =
+        Backend.write(backend.store().staging().stage(stage, 0, Chunk.allOf(transaction)));
+    return staged
+        .thenCompose(_ -> submitStaged(transaction.id(), transaction.size(), stage, application))
+        .exceptionallyCompose(
+            failure ->
+                staged.isCompletedExceptionally() && isDiskLow()
+                    ? CompletableFuture.completedFuture(
+                        new Report.Refused(
+                            transaction.id(), Report.Refusal.DISK_LOW, DISK_LOW_DETAIL))
+                    : CompletableFuture.failedFuture(failure))
         .whenComplete((_, _) -> backend.store().staging().dropStage(stage));
-  }
-
-  private CompletableFuture<Report.OfSubmission> notStaged(TxId id, Throwable failure) {
-    return isDiskLow()
-        ? CompletableFuture.completedFuture(
-            new Report.Refused(id, Report.Refusal.DISK_LOW, DISK_LOW_DETAIL))
-        : CompletableFuture.failedFuture(failure);
   }
 
   /** Submits up to 1 MiB like {@link #submit}, and asks peers to flush their copies at once. */
