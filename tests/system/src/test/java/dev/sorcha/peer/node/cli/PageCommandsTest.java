@@ -54,7 +54,7 @@ final class PageCommandsTest {
       Map.of("TIME", "5m", "SECONDS", "5", "N", "5", "SCENARIO", "halves");
 
   /** Of programs that are not this project's. */
-  private static final Set<String> FOREIGN = Set.of("--http1.1");
+  private static final Set<String> FOREIGN = Set.of("--http1.1", "--enable-native-access");
 
   /** Commands, each after the page that has it. */
   static Set<String> commands() throws IOException {
