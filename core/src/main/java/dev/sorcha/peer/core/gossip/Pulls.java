@@ -33,6 +33,9 @@ import java.util.Optional;
  *   <li>At the limit of announcers per transaction, those that have not failed stay, and of these
  *       the first in keyed order. Rationale: a crowd that announces first must not shut out the one
  *       that serves.
+ *   <li>The announcers after the first share one more limit, which is as high as that of
+ *       transactions. At that limit, rule 6 applies to every transaction. Rationale: peers that
+ *       announce the same invented IDs must not multiply the memory of each.
  *   <li>Peers that recently failed to serve are asked last. Rationale: nine of ten announcers that
  *       never serve would cost their silence for every transaction.
  *   <li>A slow peer gets fewer requests at once: half as many after each failure, one more after
@@ -83,6 +86,9 @@ public final class Pulls {
   private final LinkedHashMap<PeerId, PeerSide> peers = new LinkedHashMap<>();
   private int inFlight;
 
+  /** The announcers of all entries together. */
+  private int announcements;
+
   /** Transactions that wait for a push before they are requested. */
   private final ArrayDeque<Rest> resting = new ArrayDeque<>();
 
@@ -124,9 +130,10 @@ public final class Pulls {
 
   /** State per peer: its announcements, its queue, and its requests in flight. */
   private static final class PeerSide {
-    final Few<TxId> announced = new Few<>();
+    /** The number of entries that have this peer as an announcer. */
+    int announced;
 
-    /** A subset of {@link #announced}. */
+    /** Those of them that this peer can be asked for. */
     final Few<TxId> waiting = new Few<>();
 
     int inFlight;
@@ -168,15 +175,21 @@ public final class Pulls {
     if (side == null) {
       return;
     }
-    for (TxId id : side.announced) {
-      Entry entry = entry(id);
+    announcements -= side.announced;
+    // Peers rarely leave, and an index by peer would take a sixth of the memory of this table.
+    List<Entry> announced =
+        entries.values().stream()
+            .filter(entry -> entry.announcers.containsKey(peer))
+            .limit(side.announced)
+            .toList();
+    for (Entry entry : announced) {
       entry.announcers.remove(peer);
       entry.asked.remove(peer);
       if (entry.requested.equals(Optional.of(peer))) {
         release(entry);
       }
       if (entry.announcers.isEmpty() && !entry.arrived) {
-        entries.remove(id);
+        entries.remove(entry.id);
       } else if (entry.requested.isEmpty() && !entry.arrived) {
         queueNext(entry);
       }
@@ -206,32 +219,38 @@ public final class Pulls {
       }
       return Taken.WANTED;
     }
-    if (side.announced.size() >= config.announcedPerPeer()
+    if (side.announced >= config.announcedPerPeer()
         || (entry == null && entries.size() >= config.announcedTotal())) {
       return Taken.IGNORED;
     }
     if (entry == null) {
       entry = new Entry(what.id(), what.sizeBytes(), now);
       entries.put(what.id(), entry);
-    } else if (entry.announcers.size() >= config.announcersKept() && !makeRoom(entry, peer)) {
+    } else if (!hasRoomForAnnouncer(entry) && !makeRoom(entry, peer)) {
       return Taken.WANTED;
     }
     entry.announcers.put(peer, wantsCustody);
-    side.announced.add(what.id());
+    side.announced++;
+    announcements++;
     // The peer may have been asked and then displaced by another announcer: it is not asked again.
     if (!entry.arrived && entry.requested.isEmpty() && !entry.asked.containsKey(peer)) {
       if (!askFrom.isAfter(now)) {
-        side.waiting.add(what.id());
+        side.waiting.add(entry.id);
         worthALook = true;
       } else if (!entry.rests && !entry.queued) {
         entry.rests = true;
         resting.add(new Rest(entry, askFrom));
       } else if (!entry.rests) {
-        side.waiting.add(what.id());
+        side.waiting.add(entry.id);
         worthALook = true;
       }
     }
     return Taken.WANTED;
+  }
+
+  private boolean hasRoomForAnnouncer(Entry entry) {
+    return entry.announcers.size() < config.announcersKept()
+        && announcements - entries.size() < config.announcedTotal();
   }
 
   /** Displaces the least useful announcer, which may be the newcomer. */
@@ -256,9 +275,14 @@ public final class Pulls {
       return false;
     }
     entry.announcers.remove(worst);
-    side(worst).announced.remove(entry.id);
-    side(worst).waiting.remove(entry.id);
+    withdraw(side(worst), entry.id);
     return true;
+  }
+
+  private void withdraw(PeerSide side, TxId id) {
+    side.waiting.remove(id);
+    side.announced--;
+    announcements--;
   }
 
   /** When the next transaction has waited long enough for a push, or for a peer's pause. */
@@ -414,7 +438,7 @@ public final class Pulls {
   /** Whether further announcements of this peer are ignored. */
   public boolean isFullOf(PeerId peer) {
     PeerSide side = peers.get(peer);
-    return side != null && side.announced.size() >= config.announcedPerPeer();
+    return side != null && side.announced >= config.announcedPerPeer();
   }
 
   /** Whether this peer announced the transaction as its own submission. */
@@ -482,8 +506,7 @@ public final class Pulls {
     for (PeerId peer : entry.announcers.keys()) {
       PeerSide side = peers.get(peer);
       if (side != null) {
-        side.announced.remove(id);
-        side.waiting.remove(id);
+        withdraw(side, id);
         if (entry.announcers.get(peer).orElse(false)) {
           wantCustody.add(peer);
         }

@@ -96,6 +96,22 @@ final class PullsTest {
   }
 
   @Test
+  void peersThatAnnounceTheSameIdsShareOneLimitUntilTheyLeave() {
+    Pulls small = pullsWith(bounds(10, 10, 1, 1, 16), A, B, C);
+    List<TxId> ids = IntStream.range(0, 10).mapToObj(i -> id(i)).toList();
+    for (PeerId peer : List.of(A, B, C)) {
+      ids.forEach(id -> announces(small, peer, id));
+    }
+    assertThat(ids).allSatisfy(id -> assertThat(small.announcersOf(id)).hasSize(2));
+
+    small.onPeerDown(A);
+    for (PeerId peer : List.of(B, C)) {
+      ids.forEach(id -> announces(small, peer, id));
+    }
+    assertThat(ids).allSatisfy(id -> assertThat(small.announcersOf(id)).containsOnly(B, C));
+  }
+
+  @Test
   void asksEachSilentAnnouncerOnce() {
     announces(A, id(1));
     announces(B, id(1));

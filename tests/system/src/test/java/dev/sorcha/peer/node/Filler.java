@@ -31,6 +31,9 @@ record Filler(List<TxId> bodies, TxId large, int known, boolean deaf, AtomicInte
   /** Actions among this many turns, of 50 ms each. */
   private static final int SELDOM = 2_000;
 
+  /** All peers draw from this many IDs, so that each ID gets several announcers. */
+  private static final int INVENTED_IDS = 80_000;
+
   @Override
   public void attacks(HostilePeer self, LinkId link) {
     if (deaf) {
@@ -76,7 +79,10 @@ record Filler(List<TxId> bodies, TxId large, int known, boolean deaf, AtomicInte
 
   private static List<Announcement> invented(int count, long sizeBytes) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
-    return Stream.generate(() -> new Announcement(new TxId(random.nextLong(), 1, 2, 3), sizeBytes))
+    return Stream.generate(
+            () ->
+                new Announcement(
+                    new TxId(random.nextLong(INVENTED_IDS), sizeBytes, 2, 3), sizeBytes))
         .limit(count)
         .toList();
   }
