@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.peerport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.sorcha.peer.node.peerport.codec.RestContent;
 import dev.sorcha.peer.node.peerport.codec.RestJson;
 import dev.sorcha.peer.wire.transaction.TransactionResponse;
 import java.util.LinkedHashMap;
@@ -19,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 record RestAnswer(
     int status,
     String contentType,
-    ByteString content,
+    RestContent content,
     Map<String, String> headers,
     Handover handover) {
 
@@ -28,8 +29,12 @@ record RestAnswer(
   private static final String PROBLEM = "application/problem+json";
   private static final JsonMapper MAPPER = new JsonMapper();
 
+  private RestAnswer(int status, String contentType, ByteString content) {
+    this(status, contentType, RestContent.of(content), Map.of(), new Handover());
+  }
+
   static RestAnswer of(Message message) {
-    return new RestAnswer(200, JSON, RestJson.of(message), Map.of(), new Handover());
+    return new RestAnswer(200, JSON, RestJson.of(message));
   }
 
   /** An answer with a body above 1 MiB in JSON. */
@@ -38,13 +43,12 @@ record RestAnswer(
   }
 
   static RestAnswer octets(ByteString bytes) {
-    return new RestAnswer(200, OCTETS, bytes, Map.of(), new Handover());
+    return new RestAnswer(200, OCTETS, bytes);
   }
 
   /** An answer with part of a body. */
   static RestAnswer part(ByteString bytes, String contentRange) {
-    return new RestAnswer(206, OCTETS, bytes, Map.of(), new Handover())
-        .with("content-range", contentRange);
+    return new RestAnswer(206, OCTETS, bytes).with("content-range", contentRange);
   }
 
   /** An error in the format of RFC 9457. */
@@ -55,7 +59,7 @@ record RestAnswer(
     problem.put("status", status);
     problem.put("detail", detail);
     ByteString json = ByteString.copyFromUtf8(MAPPER.writeValueAsString(problem));
-    return new RestAnswer(status, PROBLEM, json, Map.of(), new Handover());
+    return new RestAnswer(status, PROBLEM, json);
   }
 
   /** The detail of an error in the format of RFC 9457, or the whole text. */

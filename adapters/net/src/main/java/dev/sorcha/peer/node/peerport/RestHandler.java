@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.peerport;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.sorcha.peer.core.boundary.Caller;
 import dev.sorcha.peer.core.boundary.Exclusion;
@@ -11,20 +10,18 @@ import dev.sorcha.peer.node.memory.ByteBudget;
 import dev.sorcha.peer.node.peerport.codec.ErrorText;
 import dev.sorcha.peer.node.peerport.codec.Gzip;
 import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
+import dev.sorcha.peer.node.peerport.codec.RestContent;
 import dev.sorcha.peer.node.peerport.codec.SocketAddresses;
 import dev.sorcha.peer.node.peerport.limits.PeerMemory;
 import dev.sorcha.peer.node.peerport.limits.PortLimits;
 import dev.sorcha.peer.node.peerport.limits.RequestBytes;
 import dev.sorcha.peer.node.peerport.limits.RequestClock;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -36,7 +33,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
@@ -44,7 +40,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
-import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -277,14 +272,14 @@ final class RestHandler extends ChannelDuplexHandler {
   }
 
   private void answer(ChannelHandlerContext context, RestAnswer answer, boolean gzip) {
-    ByteString content = answer.content();
+    RestContent content = answer.content();
     boolean compressed = false;
     if (gzip && Gzip.isWorthTrying(content.size()) && content.size() <= limits.contentBytes()) {
-      byte[] smaller = Gzip.compressed(content.toByteArray());
+      byte[] smaller = Gzip.compressed(content.joined().toByteArray());
       compressed = Gzip.saves(content.size(), smaller.length);
       if (compressed) {
         traffic.countCompression(content.size(), smaller.length);
-        content = UnsafeByteOperations.unsafeWrap(smaller);
+        content = RestContent.of(UnsafeByteOperations.unsafeWrap(smaller));
       }
     }
     HttpResponse response =
@@ -305,33 +300,21 @@ final class RestHandler extends ChannelDuplexHandler {
     unread.update();
     boolean last = ending;
     HttpUtil.setKeepAlive(response, !last);
-    // The listener must not keep the content, of which TLS has a copy.
-    Handover handover = answer.handover();
+
     var _ =
-        write(context, response, head ? ByteString.EMPTY : content)
+        RestWriter.write(context, response, head ? RestContent.EMPTY : content)
             .addListener(
                 written -> {
                   busy = false;
                   unread.update();
                   bytes.release();
-                  handover.end(written.isSuccess());
-                  if (last || ending) {
+                  answer.handover().end(written.isSuccess());
+                  if (last || ending || !written.isSuccess()) {
                     end(context);
                   } else {
                     context.channel().config().setAutoRead(true);
                   }
                 });
-  }
-
-  /** Writes the content in its parts: a large one is never in one array. */
-  private static ChannelFuture write(
-      ChannelHandlerContext context, HttpResponse response, ByteString content) {
-    var _ = context.write(response);
-    for (ByteBuffer part : content.asReadOnlyByteBufferList()) {
-      ByteBuf copy = context.alloc().buffer(part.remaining()).writeBytes(part);
-      var _ = context.write(new DefaultHttpContent(copy));
-    }
-    return context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
   }
 
   @Override

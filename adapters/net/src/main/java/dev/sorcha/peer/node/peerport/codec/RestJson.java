@@ -7,6 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.util.JsonFormat;
 import dev.sorcha.peer.wire.transaction.TransactionResponse;
 import java.util.Base64;
+import java.util.stream.Stream;
 
 /** Converts messages to and from JSON by protobuf's own mapping; unknown fields are ignored. */
 public final class RestJson {
@@ -17,9 +18,6 @@ public final class RestJson {
 
   /** The beginning of a body in JSON. No other value of its message contains a quote. */
   private static final String DATA = "\"transactionData\":\"";
-
-  /** Bytes to encode at a time: a multiple of three, so that only the last part has padding. */
-  private static final int PART = 48 << 10;
 
   private RestJson() {}
 
@@ -36,16 +34,22 @@ public final class RestJson {
    * Returns the same text as {@link #of}, in parts. That method needs several copies of it: 60 MB
    * for a body of 10 MiB.
    */
-  public static ByteString ofLarge(TransactionResponse message) {
+  public static RestContent ofLarge(TransactionResponse message) {
     String envelope = of(message.toBuilder().clearTransactionData().build()).toStringUtf8();
     int inside = envelope.indexOf(DATA) + DATA.length();
-    ByteString body = message.getTransactionData();
-    ByteString json = ByteString.copyFromUtf8(envelope.substring(0, inside));
-    for (int from = 0; from < body.size(); from += PART) {
-      byte[] part = body.substring(from, Math.min(body.size(), from + PART)).toByteArray();
-      json = json.concat(UnsafeByteOperations.unsafeWrap(Base64.getEncoder().encode(part)));
-    }
-    return json.concat(ByteString.copyFromUtf8(envelope.substring(inside)));
+    ByteString before = ByteString.copyFromUtf8(envelope.substring(0, inside));
+    ByteString after = ByteString.copyFromUtf8(envelope.substring(inside));
+    RestContent body = RestContent.of(message.getTransactionData());
+    return new RestContent(
+        before.size() + 4 * Math.ceilDiv(body.size(), 3) + after.size(),
+        () ->
+            Stream.concat(
+                Stream.concat(Stream.of(before), body.parts().get().map(RestJson::base64)),
+                Stream.of(after)));
+  }
+
+  private static ByteString base64(ByteString part) {
+    return UnsafeByteOperations.unsafeWrap(Base64.getEncoder().encode(part.toByteArray()));
   }
 
   /** Fills a message from JSON. */

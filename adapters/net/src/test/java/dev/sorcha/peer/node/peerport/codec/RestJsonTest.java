@@ -19,9 +19,10 @@ final class RestJsonTest {
     TransactionResponse message =
         OriginalMessages.response(TxId.hash(body), ByteString.copyFrom(body));
 
-    ByteString json = RestJson.ofLarge(message);
+    RestContent json = RestJson.ofLarge(message);
 
-    assertThat(json).isEqualTo(RestJson.of(message));
-    assertThat(json.asReadOnlyByteBufferList()).allMatch(part -> part.remaining() <= 65 << 10);
+    assertThat(json.joined()).isEqualTo(RestJson.of(message));
+    assertThat(json.size()).isEqualTo(RestJson.of(message).size());
+    assertThat(json.parts().get()).allMatch(part -> part.size() <= 65 << 10);
   }
 }
