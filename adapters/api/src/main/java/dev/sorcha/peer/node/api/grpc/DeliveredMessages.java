@@ -41,6 +41,9 @@ final class DeliveredMessages {
   private final Semaphore largeBodyPermits;
   private final BodyMemory memory;
 
+  /** A body is in memory twice while the transport copies it, so whole large bodies take turns. */
+  private final Object copying = new Object();
+
   DeliveredMessages(DeliveryReader reader, BodyMemory memory) {
     this.reader = reader;
     this.maxLargeBodyMiB =
@@ -120,7 +123,10 @@ final class DeliveredMessages {
       largeBodyPermits.acquire(size);
       try (ByteBudget.Lease lease = memory.lease()) {
         memory.acquire(lease, bytes);
-        send(message.setData(chunks(id, 0, chunks)), out);
+        synchronized (copying) {
+          out.write(message.clone().setData(chunks(id, 0, chunks)).build());
+        }
+        out.await();
       } finally {
         largeBodyPermits.release(size);
       }
