@@ -21,7 +21,8 @@ import java.util.function.Consumer;
  * services define it. The bodies are in memory, so all such answers share one limit.
  *
  * <p>A body counts as memory of peers before its first chunk is read. Slow peers thus give way
- * before it takes their place, and the two limits do not add up.
+ * before it takes their place, and the two limits do not add up. The transport then copies it, for
+ * which there is no room beside a nearly full write queue.
  */
 final class WholeBodies {
 
@@ -78,7 +79,7 @@ final class WholeBodies {
 
   private void begin(Caller caller, TxId id, Manifest manifest, CompletableFuture<Found> answer) {
     int size = manifest.sizeBytes();
-    if (held.addAndGet(size) > PortLimits.WHOLE_BODIES_BYTES) {
+    if (held.addAndGet(size) > PortLimits.WHOLE_BODIES_BYTES || memory.isDiskBehind()) {
       held.addAndGet(-size);
       answer.complete(busy(size));
       return;

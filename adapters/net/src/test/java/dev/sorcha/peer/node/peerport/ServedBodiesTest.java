@@ -57,7 +57,8 @@ final class ServedBodiesTest {
       };
 
   private long nanos;
-  private final PeerMemory memory = new PeerMemory(24 << 20, () -> 0, () -> nanos);
+  private long savingBytes;
+  private final PeerMemory memory = new PeerMemory(24 << 20, () -> savingBytes, () -> nanos);
 
   @Test
   void slowPeerGivesWayBeforeALargeBodyIsRead() {
@@ -100,6 +101,19 @@ final class ServedBodiesTest {
     assertThat(bodies.read(PEER, ID).join()).isInstanceOf(WholeBodies.Found.Busy.class);
 
     ((WholeBodies.Found.Whole) first).over().accept(false);
+    assertThat(bodies.read(PEER, ID).join()).isInstanceOf(WholeBodies.Found.Whole.class);
+  }
+
+  @Test
+  void bodyInOneMessageIsRefusedUntilTheDiskCatchesUp() {
+    Chunk chunk = Chunk.of(new byte[Chunk.SIZE]);
+    WholeBodies bodies =
+        new WholeBodies(CORE, (id, place, found) -> found.accept(Optional.of(chunk)), memory);
+    savingBytes = 24 << 20;
+    assertThat(bodies.read(PEER, ID).join()).isInstanceOf(WholeBodies.Found.Busy.class);
+    assertThat(bodies.held()).isZero();
+
+    savingBytes--;
     assertThat(bodies.read(PEER, ID).join()).isInstanceOf(WholeBodies.Found.Whole.class);
   }
 

@@ -13,8 +13,7 @@ import java.util.function.LongSupplier;
  * time is evicted. A fast peer may occupy as much, but only briefly.
  *
  * <p>Half of the bytes that wait for the disk also count against the limit, because the default
- * heap cannot hold a full write queue as well. Peers always keep half of the limit, which is enough
- * for a body of the default maximum size.
+ * heap cannot hold a full write queue as well. Peers always keep half of the limit.
  */
 public final class PeerMemory {
 
@@ -41,6 +40,11 @@ public final class PeerMemory {
   /** Bytes that count against the limit. */
   public long held() {
     return budget.held() + Math.min(budget.limit() / 2, savingBytes.getAsLong() / 2);
+  }
+
+  /** Whether the bytes that wait for the disk take their whole half of the limit. */
+  public boolean isDiskBehind() {
+    return savingBytes.getAsLong() >= budget.limit();
   }
 
   /**

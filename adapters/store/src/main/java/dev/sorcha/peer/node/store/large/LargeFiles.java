@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.model.RunningHash;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.disk.DiskFiles;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,7 +25,8 @@ import java.util.TreeSet;
  * the log assigns files to transactions (docs/adr/0020).
  *
  * <p>The newest chunks are also in memory: peers and applications request most of them right after
- * their arrival. Reading and hashing them again took a fifth of the work for a body of 2 MiB.
+ * their arrival. Reading and hashing them again took a fifth of the work for a body of 2 MiB. They
+ * give way when the heap is nearly full.
  *
  * <p>Thread-safe.
  */
@@ -39,7 +41,7 @@ public final class LargeFiles {
   private record ChunkKey(long stage, int index) {}
 
   private final Path folder;
-  private final SequencedMap<ChunkKey, Chunk> recent = new LinkedHashMap<>();
+  private final SequencedMap<ChunkKey, SoftReference<Chunk>> recent = new LinkedHashMap<>();
 
   private LargeFiles(Path folder) {
     this.folder = folder;
@@ -69,7 +71,7 @@ public final class LargeFiles {
       DiskFiles.write(file, chunk.buffer(), (long) index * Chunk.SIZE);
     }
     synchronized (recent) {
-      recent.put(new ChunkKey(stage, index), chunk);
+      recent.put(new ChunkKey(stage, index), new SoftReference<>(chunk));
       if (recent.size() > MAX_RECENT) {
         recent.pollFirstEntry();
       }
@@ -85,7 +87,8 @@ public final class LargeFiles {
   /** Reads a chunk of this size without checking its hash. */
   public Chunk read(long stage, int index, int size) throws IOException {
     synchronized (recent) {
-      Chunk chunk = recent.get(new ChunkKey(stage, index));
+      SoftReference<Chunk> cached = recent.get(new ChunkKey(stage, index));
+      Chunk chunk = cached == null ? null : cached.get();
       if (chunk != null) {
         return chunk;
       }
