@@ -270,12 +270,12 @@ final class FullBoundsIT {
       assertThat(most.get(LIVE))
           .isLessThan((double) (heapBytes() - SURVIVOR_BYTES - UNFILLED_BYTES));
       assertThat(after).isLessThan(before * 5 / 4);
-      assertThat(Duration.ofNanos(slowest)).isLessThan(Duration.ofSeconds(1));
       assertThat(TABLES.keySet()).allMatch(this::wasFull);
       assertThat("recent_body_bytes").matches(this::wasFull);
       assertThat(most.get("inputs")).isLessThan(limits.get("inputs"));
       assertThat(left).containsEntry("announcements", 0.0);
       assertThat(answered).isLessThan(Duration.ofSeconds(1));
+      assertThat(Duration.ofNanos(slowest)).isLessThan(Duration.ofSeconds(1));
     }
   }
 
