@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.store;
 
 import java.sql.SQLException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,12 @@ public final class StoreException extends Exception {
 
   private static final long serialVersionUID = 1L;
 
+  private static final String FREE_SPACE = "free some space on its disk, and keep the node's files";
+
+  /** Java has no exception for a full disk, so only the message tells. */
+  private static final Pattern DISK_FULL =
+      Pattern.compile("No space left on device|Disk quota exceeded|SQLITE_FULL");
+
   public StoreException(String message) {
     super(message);
   }
@@ -19,11 +26,20 @@ public final class StoreException extends Exception {
     super(message, cause);
   }
 
-  /** The message {@code subject problem (detail); remedy}. An exception as detail is the cause. */
+  /**
+   * The message {@code subject problem (detail); remedy}. An exception as detail is the cause. A
+   * full disk has a remedy of its own.
+   */
   public StoreException(Object subject, String problem, Object detail, String remedy) {
     super(
-        "%s %s (%s); %s".formatted(subject, problem, inOneLine(detail), remedy),
+        "%s %s (%s); %s"
+            .formatted(
+                subject, problem, inOneLine(detail), isDiskFull(detail) ? FREE_SPACE : remedy),
         detail instanceof Throwable cause ? cause : null);
+  }
+
+  private static boolean isDiskFull(Object detail) {
+    return DISK_FULL.matcher(inOneLine(detail)).find();
   }
 
   public static StoreException unreadable(Object subject, Exception cause) {
