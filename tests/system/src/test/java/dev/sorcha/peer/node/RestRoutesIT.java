@@ -289,6 +289,13 @@ final class RestRoutesIT {
   }
 
   @Test
+  void anErrorAfterAHeadRequestHasItsBody() throws Exception {
+    send(to("/api/v1/peers/ping").HEAD());
+    JsonNode error = json(send(to("/api/v1/peers/ping").header("x", "y".repeat(9_000))));
+    assertThat(error.path("status").asInt()).isEqualTo(431);
+  }
+
+  @Test
   void aRequestOverALimitIsRefused() throws Exception {
     assertThat(get("/" + "a".repeat(5_000)).statusCode()).isEqualTo(414);
     assertThat(send(to("/api/v1/peers/ping").header("x", "y".repeat(9_000))).statusCode())

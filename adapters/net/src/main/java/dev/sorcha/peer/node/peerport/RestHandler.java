@@ -188,6 +188,7 @@ final class RestHandler extends ChannelDuplexHandler {
       return;
     }
     busy = true;
+    head = request.method().equals(HttpMethod.HEAD);
     clock.stop();
     context.channel().config().setAutoRead(false);
     ending |= !HttpUtil.isKeepAlive(request);
@@ -196,7 +197,7 @@ final class RestHandler extends ChannelDuplexHandler {
       answer(context, unreadable(request.decoderResult().cause()), false);
       return;
     }
-    head = request.method().equals(HttpMethod.HEAD);
+
     if (refusal(request) instanceof Refused refused) {
       ending = true;
       RestAnswer forbidden =
@@ -295,17 +296,23 @@ final class RestHandler extends ChannelDuplexHandler {
     if (!authorizer.network().isEmpty()) {
       response.headers().set(NetworkHeader.NAME, authorizer.network());
     }
-    long size = head ? 0 : content.size();
+    long size = head ? 0 : content.heldBytes();
     PeerMemory.Holder unread = memory.holder(() -> busy ? size : 0, () -> end(context));
     unread.update();
     boolean last = ending;
-    HttpUtil.setKeepAlive(response, !last);
+    // A client of HTTP/1.0 must be told that the connection stays open.
+    response
+        .headers()
+        .set(
+            HttpHeaderNames.CONNECTION,
+            last ? HttpHeaderValues.CLOSE : HttpHeaderValues.KEEP_ALIVE);
 
     var _ =
         RestWriter.write(context, response, head ? RestContent.EMPTY : content)
             .addListener(
                 written -> {
                   busy = false;
+                  head = false;
                   unread.update();
                   bytes.release();
                   answer.handover().end(written.isSuccess());

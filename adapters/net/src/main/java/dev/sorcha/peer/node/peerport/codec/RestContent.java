@@ -10,8 +10,9 @@ import java.util.stream.Stream;
  * neither the encoded nor the encrypted form of a large body is ever in memory as a whole.
  *
  * @param size the bytes of all parts together
+ * @param heldBytes the memory that the content occupies until it is written
  */
-public record RestContent(int size, Supplier<Stream<ByteString>> parts) {
+public record RestContent(int size, int heldBytes, Supplier<Stream<ByteString>> parts) {
 
   public static final RestContent EMPTY = of(ByteString.EMPTY);
 
@@ -22,6 +23,7 @@ public record RestContent(int size, Supplier<Stream<ByteString>> parts) {
   public static RestContent of(ByteString bytes) {
     int size = bytes.size();
     return new RestContent(
+        size,
         size,
         () ->
             IntStream.iterate(0, from -> from < size, from -> from + PART_BYTES)

@@ -42,6 +42,7 @@ public final class RestJson {
     RestContent body = RestContent.of(message.getTransactionData());
     return new RestContent(
         before.size() + 4 * Math.ceilDiv(body.size(), 3) + after.size(),
+        body.heldBytes(),
         () ->
             Stream.concat(
                 Stream.concat(Stream.of(before), body.parts().get().map(RestJson::base64)),

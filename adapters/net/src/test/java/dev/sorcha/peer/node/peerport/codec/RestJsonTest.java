@@ -23,6 +23,7 @@ final class RestJsonTest {
 
     assertThat(json.joined()).isEqualTo(RestJson.of(message));
     assertThat(json.size()).isEqualTo(RestJson.of(message).size());
+    assertThat(json.heldBytes()).isEqualTo(sizeBytes);
     assertThat(json.parts().get()).allMatch(part -> part.size() <= 65 << 10);
   }
 }
