@@ -18,13 +18,18 @@ import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes delivered transactions to gRPC subscriptions. A message without bytes gives the reason:
  * the caller did not request them, or the node has pruned them.
  */
 final class DeliveredMessages {
+
+  private static final Logger log = LoggerFactory.getLogger(DeliveredMessages.class);
 
   /**
    * The minimum of {@link #maxLargeBodyMiB}: two stalled readers with 10 MiB each delay the others.
@@ -120,7 +125,7 @@ final class DeliveredMessages {
     } else {
       int size = 1 + (chunks - 1) / CHUNKS_OF_PART;
       long bytes = (long) chunks * Chunk.SIZE;
-      largeBodyPermits.acquire(size);
+      awaitPermits(id, size);
       try (ByteBudget.Lease lease = memory.lease()) {
         memory.acquire(lease, bytes);
         synchronized (copying) {
@@ -130,6 +135,16 @@ final class DeliveredMessages {
       } finally {
         largeBodyPermits.release(size);
       }
+    }
+  }
+
+  private void awaitPermits(TxId id, int mebibytes) throws InterruptedException {
+    while (!largeBodyPermits.tryAcquire(mebibytes, CallMemory.STALLED_SECONDS, TimeUnit.SECONDS)) {
+      log.warn(
+          "the delivery of {} is waiting, because other gRPC subscribers have not read {} MiB of"
+              + " large transactions; stop them, or subscribe with in_parts",
+          id.hex(),
+          largeBodyMiB());
     }
   }
 

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.api.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.BodyPrefetcher;
@@ -67,7 +68,7 @@ final class GrpcDeliveries {
             while (true) {
               List<Delivered> rows = feed.next(IDLE_TIMEOUT);
               try {
-                write(rows, caller, send, feed, request);
+                write(rows, caller, send, flush, feed, request);
               } finally {
                 // The rows before an error belong to the reader, whose cursor must reach the gap.
                 flush.run();
@@ -137,6 +138,7 @@ final class GrpcDeliveries {
       List<Delivered> rows,
       ServerCallStreamObserver<?> caller,
       Consumer<SubscribeResponse> send,
+      Runnable flush,
       Feed feed,
       SubscribeRequest request)
       throws InterruptedException {
@@ -144,6 +146,10 @@ final class GrpcDeliveries {
     for (int i = 0; i < rows.size(); i++) {
       GrpcStream.awaitReady(caller);
       Delivered row = rows.get(i);
+      if (row.sizeBytes() > Frame.MAX_WHOLE) {
+        // A large body may wait for memory, and the rows before it must not wait with it.
+        flush.run();
+      }
       if (feed.sending(row)) {
         int index = i;
         messages.write(

@@ -73,7 +73,7 @@ final class GrpcStream {
 
   private static void run(ServerCallStreamObserver<?> caller, OpenStreams.Writer writer) {
     try {
-      writer.write();
+      OpenStreams.writeInterruptibly(writer);
     } catch (InterruptedException ended) {
       end(
           caller,

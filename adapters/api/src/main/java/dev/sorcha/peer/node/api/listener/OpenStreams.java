@@ -43,11 +43,25 @@ public final class OpenStreams {
     writers.put(self, grant);
     try {
       if (!closing) {
-        writer.write();
+        writeInterruptibly(writer);
       }
     } finally {
       writers.remove(self);
       slots.release();
+    }
+  }
+
+  /** Runs a writer. An interrupt that ends a read of the store is not an error of the store. */
+  public static void writeInterruptibly(Writer writer) throws InterruptedException {
+    try {
+      writer.write();
+    } catch (IllegalStateException failure) {
+      if (Thread.interrupted()) {
+        InterruptedException ended = new InterruptedException("the stream was ended");
+        ended.initCause(failure);
+        throw ended;
+      }
+      throw failure;
     }
   }
 

@@ -66,6 +66,7 @@ final class GrpcStreamsIT {
   private static final int MAX = 3 << 20;
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final BodyMemory memory = new BodyMemory(MAX);
   private volatile boolean ready = true;
   private ApiToken token;
   private GrpcApi api;
@@ -106,11 +107,7 @@ final class GrpcStreamsIT {
     token = ApiToken.loadOrCreate(dataDir);
     api =
         GrpcApi.open(
-            node.services(),
-            node.tokens(token),
-            ApiTestNode.loopback(0),
-            new BodyMemory(MAX),
-            () -> ready);
+            node.services(), node.tokens(token), ApiTestNode.loopback(0), memory, () -> ready);
     channel = NettyChannelBuilder.forTarget("127.0.0.1:" + api.port()).usePlaintext().build();
   }
 
@@ -165,6 +162,20 @@ final class GrpcStreamsIT {
                 assertThat(answers.end().getDescription()).startsWith("BAD_REQUEST: ");
               });
     }
+  }
+
+  @Test
+  void deliveriesBeforeALargeOneDoNotWaitForItsMemory() throws Exception {
+    node.deliver(new byte[1]);
+    node.deliver(new byte[MAX]);
+    Answers<SubscribeBatchResponse> answers = new Answers<>();
+    try (var all = memory.lease()) {
+      memory.acquire(all, memory.limit());
+      withToken(NodeServiceGrpc.newStub(channel))
+          .subscribeBatches(SubscribeRequest.getDefaultInstance(), answers);
+      assertThat(answers.next().getDeliveries(0).getSize()).isEqualTo(1);
+    }
+    assertThat(answers.next().getDeliveries(0).getData().size()).isEqualTo(MAX);
   }
 
   private static SubmitRequest of(String text) {
