@@ -89,15 +89,27 @@ final class Transactions {
 
   // The store.
 
-  /** A transaction from a peer is on disk. */
-  void onKept(TxId id, boolean flushed, Instant now, Effects out) {
+  /**
+   * A transaction from a peer is on disk.
+   *
+   * <p>An archive's store knows more IDs than gossip, so gossip may fetch an old transaction again.
+   * If it offered that as its newest, archives would pass it around for ever, and other nodes would
+   * deliver it again.
+   */
+  void onKept(Input.Kept kept, Instant now, Effects out) {
+    TxId id = kept.id();
+    boolean isOld =
+        kept.laterSequences() >= gossip.seen().maxOffered() && !gossip.holdings().isSeen(id);
     gossip.onKept(id);
-    if (flushed) {
+    if (kept.flushed()) {
       gossip.acks().onFlushed();
     }
     large.onKept(id, now, out);
+    if (isOld) {
+      gossip.seen().gone(id);
+    }
     backfill.onKept(id, now, out);
-    if (flushed) {
+    if (kept.flushed()) {
       backfill.onFlushed(now, out);
     }
     reconcile.onKnown(id, now, out);

@@ -1,15 +1,19 @@
 package dev.sorcha.peer.core;
 
 import static dev.sorcha.peer.core.Samples.START;
+import static dev.sorcha.peer.core.Samples.has;
 import static dev.sorcha.peer.core.Samples.info;
+import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +42,24 @@ final class ForgottenIdsTest {
     startsWith(CAPACITY, i -> minutesAgo(CAPACITY - i), Optional.empty());
 
     assertThat(offeredTo(node.peerUp(1))).isEqualTo(held.subList(60, 100));
+  }
+
+  @Test
+  void oldTransactionThatOnlyTheStoreRecognisesIsNotOfferedAgain() {
+    startsWith(0, _ -> START, Optional.empty());
+    PeerId source = node.peerUp(1);
+
+    fetchesAgain(source, tx("old"), 40);
+    fetchesAgain(source, tx("recent"), 39);
+
+    assertThat(offeredTo(node.peerUp(2))).containsExactly(has(tx("recent")));
+  }
+
+  private void fetchesAgain(PeerId source, Transaction body, long laterSequences) {
+    node.announces(source, body);
+    node.written();
+    node.serves(source, body);
+    node.happens(new Input.Kept(body.id(), true, true, laterSequences));
   }
 
   @Test

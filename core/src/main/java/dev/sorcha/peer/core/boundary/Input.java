@@ -357,8 +357,14 @@ public sealed interface Input {
    *
    * @param flushed whether its fsync has returned, too; otherwise a {@link Flushed} follows
    * @param already whether the intact bytes were already on disk
+   * @param laterSequences if the store knew the ID, how many sequences it has assigned since then
    */
-  record Kept(TxId id, boolean flushed, boolean already) implements OfStore {
+  record Kept(TxId id, boolean flushed, boolean already, long laterSequences) implements OfStore {
+
+    /** A commit of the newest transaction. */
+    public Kept(TxId id, boolean flushed, boolean already) {
+      this(id, flushed, already, 0);
+    }
 
     /** A commit whose fsync has returned. */
     public Kept(TxId id) {

@@ -109,13 +109,18 @@ public final class SeenSet {
     offeredFrom = number;
   }
 
-  /**
-   * The number of the oldest ID that is offered to peers. Only the newest two fifths of the
-   * capacity are: a node that fetches the oldest of them offers it for as long again, and others
-   * must still recognise it then. By default they cover an hour of 100 transactions a second.
-   */
+  /** The number of the oldest ID that is offered to peers. */
   public long offeredFrom() {
-    return Math.max(offeredFrom, added - Math.ceilDiv(2L * capacity, 5));
+    return Math.max(offeredFrom, added - maxOffered());
+  }
+
+  /**
+   * Only the newest two fifths of the capacity are offered: a node that fetches the oldest of them
+   * offers it for as long again, and others must still recognise it then. By default they cover an
+   * hour of 100 transactions a second.
+   */
+  public long maxOffered() {
+    return Math.ceilDiv(2L * capacity, 5);
   }
 
   /** The IDs among the last {@code max} that are offered and can be served, newest first. */

@@ -259,7 +259,8 @@ final class WriteBatch {
     }
     isPromised |= record.is(LogRecord.OWN | LogRecord.LARGE);
     if (!record.is(LogRecord.OWN)) {
-      answers.add(() -> kept(record, already));
+      long laterSequences = Math.max(0, log.last() - stored.sequence());
+      answers.add(() -> kept(record, already, laterSequences));
     } else if (sequence.isEmpty()) {
       submitted.add(fresh.getLast());
       answers.add(() -> new Input.Accepted(id, record.sequence(), true));
@@ -290,11 +291,11 @@ final class WriteBatch {
     return Optional.empty();
   }
 
-  private Input.OfStore kept(LogRecord record, boolean already) {
+  private Input.OfStore kept(LogRecord record, boolean already, long laterSequences) {
     if (record.is(LogRecord.LARGE)) {
       stages.end(record.id());
     }
-    return new Input.Kept(record.id(), !log.isUnflushed(), already);
+    return new Input.Kept(record.id(), !log.isUnflushed(), already, laterSequences);
   }
 
   /** Answers the submission of a known transaction that was not in the outbox. */

@@ -94,13 +94,14 @@ final class RandomChangesTest {
     if (isNew || wasPending) {
       assertThat(already).isEqualTo(wasPending);
     }
-    assertThat(answer)
-        .isEqualTo(
-            isOwn
-                ? new Input.Accepted(body.id(), sequence, !already, !wasPending)
-                : new Input.Kept(body.id(), true, already));
     if (isOwn) {
+      assertThat(answer).isEqualTo(new Input.Accepted(body.id(), sequence, !already, !wasPending));
       pending.add(body);
+    } else {
+      // Bytes that come back after pruning use up sequences without a delivery.
+      long later = isNew ? 0 : ((Input.Kept) answer).laterSequences();
+      assertThat(later).isGreaterThanOrEqualTo(open.store.lastSequence() - sequence);
+      assertThat(answer).isEqualTo(new Input.Kept(body.id(), true, already, later));
     }
   }
 

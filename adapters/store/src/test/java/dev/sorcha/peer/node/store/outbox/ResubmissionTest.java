@@ -103,8 +103,9 @@ final class ResubmissionTest {
       open.keep(ONE, ALICE);
       assertThat(open.answerTo(keep)).isEqualTo(new Input.Kept(ONE.id(), true, true));
       prune(open);
+      long later = open.store.lastSequence() - 1;
 
-      assertThat(open.answerTo(keep)).isEqualTo(new Input.Kept(ONE.id(), true, false));
+      assertThat(open.answerTo(keep)).isEqualTo(new Input.Kept(ONE.id(), true, false, later));
       assertThat(open.committed).filteredOn(it -> it.id().equals(ONE.id())).hasSize(1);
     }
   }
