@@ -34,7 +34,7 @@ final class SoakNode implements AutoCloseable {
           "PeerService__NetworkAddress__PortMapping", "false",
           "PeerService__TransactionDistribution__TransactionCacheTTL", "300s",
           "PeerService__Retention__OwnAge", "600s",
-          "SORCHA_PEER_OPTS", "-Xms248m -Xmx248m -XX:+AlwaysPreTouch");
+          "SORCHA_PEER_OPTS", "-Xms244m -Xmx244m -XX:+AlwaysPreTouch");
 
   private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
