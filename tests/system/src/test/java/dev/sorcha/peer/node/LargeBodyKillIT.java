@@ -125,8 +125,10 @@ final class LargeBodyKillIT {
     List<NodeProcess> others = nodes.subList(2, NODES);
     Transaction large = Nodes.transaction(SIZE, 1);
     List<Long> before = new ArrayList<>();
+    List<Long> residentBefore = new ArrayList<>();
     for (NodeProcess node : others) {
       before.add(received(node));
+      residentBefore.add(mostResident(node));
     }
     // Submits at two nodes, so that one source survives.
     try (ExecutorService both = Executors.newFixedThreadPool(2)) {
@@ -154,23 +156,29 @@ final class LargeBodyKillIT {
     double seconds = (System.nanoTime() - killed) / 1e9;
     long mostReceived = 0;
     long mostResident = 0;
+    long maxGrowth = 0;
     for (int i = 0; i < others.size(); i++) {
       mostReceived = Math.max(mostReceived, received(others.get(i)) - before.get(i));
-      mostResident = Math.max(mostResident, mostResident(others.get(i)));
+      long resident = mostResident(others.get(i));
+      mostResident = Math.max(mostResident, resident);
+      maxGrowth = Math.max(maxGrowth, resident - residentBefore.get(i));
     }
     System.out.printf(
         Locale.ROOT,
         "killed after %.1f s, when %d of 18 had it; all %.1f s later; at most %,d bytes received"
-            + " (%.2f chunks over the body), %d MB resident%n",
+            + " (%.2f chunks over the body), %d MiB resident, %d MiB more than before%n",
         (killed - submitted) / 1e9,
         had,
         seconds,
         mostReceived,
         (mostReceived - SIZE) / (double) CHUNK,
-        mostResident >> 20);
+        mostResident >> 20,
+        maxGrowth >> 20);
     assertThat(had).isLessThan(others.size());
     // A chunk in flight when the source was killed, the manifest, frames, and other messages.
     assertThat(mostReceived).isLessThan(SIZE + 3 * CHUNK);
-    assertThat(mostResident).isLessThan(200L << 20);
+    assertThat(mostResident).isLessThan(500_000_000);
+    // A node serves the body to many peers without a copy for each of them.
+    assertThat(maxGrowth).isLessThan(2L * SIZE);
   }
 }
