@@ -97,16 +97,23 @@ final class Assembly {
     } catch (StageException failed) {
       throw new StartException(failed);
     } catch (StoreException failed) {
-      throw new StartException(new StageException("store", StageException.TEMPORARY, failed));
+      throw new StartException(storeFailure(failed));
     } catch (IOException failed) {
       throw new StartException(
-          new StageException("identity", StageException.CONFIGURATION, failed));
+          StoreException.ifDiskFull(settings.dataDir(), failed)
+              .map(Assembly::storeFailure)
+              .orElseGet(
+                  () -> new StageException("identity", StageException.CONFIGURATION, failed)));
     } finally {
       // This also runs after a bug, because the data folder must not stay locked.
       if (!started) {
         parts.close();
       }
     }
+  }
+
+  private static StageException storeFailure(StoreException cause) {
+    return new StageException("store", StageException.TEMPORARY, cause);
   }
 
   private Self identify() throws StageException, StartException, StoreException, IOException {

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.sorcha.peer.core.boundary.Report;
 import java.net.InetAddress;
@@ -44,6 +45,20 @@ class StartIT {
           .contains(Long.toString(ProcessHandle.current().pid()));
     }
     assertThat(Nodes.submit(first, Nodes.transaction(10, 1))).isInstanceOf(Report.Accepted.class);
+  }
+
+  @Test
+  void aFullDiskIsATemporaryFailureWithItsRemedy() throws Exception {
+    Path full = Path.of("/dev/full");
+    assumeThat(full).exists();
+    nodes.start("elm").close();
+    Files.createSymbolicLink(root.resolve("elm/node.json.new"), full);
+
+    assertThatThrownBy(() -> nodes.start("elm"))
+        .isInstanceOfSatisfying(
+            StartException.class, failed -> assertThat(failed.exitCode()).isEqualTo(75))
+        .hasMessageContaining(root.resolve("elm").toString())
+        .hasMessageContaining("free some space");
   }
 
   @Test

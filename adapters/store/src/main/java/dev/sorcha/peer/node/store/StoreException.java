@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.store;
 
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,13 @@ public final class StoreException extends Exception {
 
   private static boolean isDiskFull(Object detail) {
     return DISK_FULL.matcher(inOneLine(detail)).find();
+  }
+
+  /** Describes a failed write if its cause is a full disk. */
+  public static Optional<StoreException> ifDiskFull(Object subject, Exception cause) {
+    return isDiskFull(cause)
+        ? Optional.of(new StoreException(subject, "cannot be written", cause, FREE_SPACE))
+        : Optional.empty();
   }
 
   public static StoreException unreadable(Object subject, Exception cause) {
