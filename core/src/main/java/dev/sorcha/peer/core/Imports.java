@@ -107,6 +107,11 @@ final class Imports {
     answerIfDone(batch, out);
   }
 
+  /** Whether an import waits for the commit of this transaction. */
+  boolean isSaving(TxId id) {
+    return saving.containsKey(id);
+  }
+
   /** A chunk is on disk. */
   void onStaged(TxId id, Effects out) {
     Staging body = staging.get(id);

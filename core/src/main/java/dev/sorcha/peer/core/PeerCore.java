@@ -322,7 +322,7 @@ public final class PeerCore {
   }
 
   private void onKept(Input.Kept kept, Instant now, Effects out) {
-    transactions.onKept(kept, now, out);
+    transactions.onKept(kept, imports.isSaving(kept.id()), now, out);
     imports.onKept(kept.id(), kept.flushed(), kept.already(), out);
   }
 

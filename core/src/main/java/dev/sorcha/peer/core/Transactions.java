@@ -95,11 +95,16 @@ final class Transactions {
    * <p>An archive's store knows more IDs than gossip, so gossip may fetch an old transaction again.
    * If it offered that as its newest, archives would pass it around for ever, and other nodes would
    * deliver it again.
+   *
+   * @param isImported whether it comes from a file, in which case the operator decides what is
+   *     offered
    */
-  void onKept(Input.Kept kept, Instant now, Effects out) {
+  void onKept(Input.Kept kept, boolean isImported, Instant now, Effects out) {
     TxId id = kept.id();
     boolean isOld =
-        kept.laterSequences() >= gossip.seen().maxOffered() && !gossip.holdings().isSeen(id);
+        !isImported
+            && kept.laterRecords() >= gossip.seen().maxOffered()
+            && !gossip.holdings().isSeen(id);
     gossip.onKept(id);
     if (kept.flushed()) {
       gossip.acks().onFlushed();

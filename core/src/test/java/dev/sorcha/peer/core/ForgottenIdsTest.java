@@ -55,11 +55,11 @@ final class ForgottenIdsTest {
     assertThat(offeredTo(node.peerUp(2))).containsExactly(has(tx("recent")));
   }
 
-  private void fetchesAgain(PeerId source, Transaction body, long laterSequences) {
+  private void fetchesAgain(PeerId source, Transaction body, long laterRecords) {
     node.announces(source, body);
     node.written();
     node.serves(source, body);
-    node.happens(new Input.Kept(body.id(), true, true, laterSequences));
+    node.happens(new Input.Kept(body.id(), true, true, laterRecords));
   }
 
   @Test

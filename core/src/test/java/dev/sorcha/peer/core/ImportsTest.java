@@ -94,6 +94,14 @@ final class ImportsTest {
   }
 
   @Test
+  void oldTransactionIsListedOnceAnImportOffersIt() {
+    PeerId neighbour = node.peerUp(1);
+    imports(true, ONE);
+    node.happens(new Input.Kept(ONE.id(), true, true, 2_000_000));
+    assertThat(listedFor(neighbour)).containsExactly(has(ONE));
+  }
+
+  @Test
   void failureNamesItsReason() {
     imports(true, ONE, TWO);
     node.happens(new Input.Kept(ONE.id()));

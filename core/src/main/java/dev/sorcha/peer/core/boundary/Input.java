@@ -357,9 +357,9 @@ public sealed interface Input {
    *
    * @param flushed whether its fsync has returned, too; otherwise a {@link Flushed} follows
    * @param already whether the intact bytes were already on disk
-   * @param laterSequences if the store knew the ID, how many sequences it has assigned since then
+   * @param laterRecords if the store knew the ID, how many records follow its first one
    */
-  record Kept(TxId id, boolean flushed, boolean already, long laterSequences) implements OfStore {
+  record Kept(TxId id, boolean flushed, boolean already, long laterRecords) implements OfStore {
 
     /** A commit of the newest transaction. */
     public Kept(TxId id, boolean flushed, boolean already) {

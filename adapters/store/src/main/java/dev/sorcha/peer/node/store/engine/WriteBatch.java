@@ -259,8 +259,8 @@ final class WriteBatch {
     }
     isPromised |= record.is(LogRecord.OWN | LogRecord.LARGE);
     if (!record.is(LogRecord.OWN)) {
-      long laterSequences = Math.max(0, log.last() - stored.sequence());
-      answers.add(() -> kept(record, already, laterSequences));
+      long laterRecords = sequence.isEmpty() ? 0 : log.reads().recordsAfter(sequence.get());
+      answers.add(() -> kept(record, already, laterRecords));
     } else if (sequence.isEmpty()) {
       submitted.add(fresh.getLast());
       answers.add(() -> new Input.Accepted(id, record.sequence(), true));
@@ -291,11 +291,11 @@ final class WriteBatch {
     return Optional.empty();
   }
 
-  private Input.OfStore kept(LogRecord record, boolean already, long laterSequences) {
+  private Input.OfStore kept(LogRecord record, boolean already, long laterRecords) {
     if (record.is(LogRecord.LARGE)) {
       stages.end(record.id());
     }
-    return new Input.Kept(record.id(), !log.isUnflushed(), already, laterSequences);
+    return new Input.Kept(record.id(), !log.isUnflushed(), already, laterRecords);
   }
 
   /** Answers the submission of a known transaction that was not in the outbox. */

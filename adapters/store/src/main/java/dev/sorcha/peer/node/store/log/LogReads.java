@@ -283,6 +283,23 @@ public final class LogReads implements AutoCloseable {
         });
   }
 
+  /**
+   * Counts the records that the segments have after a position, without a scan. The difference of
+   * two positions would not do, because a restore skips many. Store thread only.
+   */
+  public long recordsAfter(long position) throws IOException {
+    long count = 0;
+    for (LogPart part : parts.descendingMap().values()) {
+      if (part instanceof Segment segment) {
+        count += segment.count();
+        if (segment.first() <= position) {
+          return count - segment.countThrough(position);
+        }
+      }
+    }
+    return count;
+  }
+
   private Optional<LogRecord> deliverable(LogCursor at) throws IOException {
     SegmentEntry entry = at.entry();
     if (!horizon.hasBody(entry)) {

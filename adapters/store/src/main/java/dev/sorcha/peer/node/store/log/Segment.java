@@ -140,7 +140,7 @@ public final class Segment implements LogPart {
 
   /** The number of a record within this segment. */
   public int numberOf(SegmentEntry entry) throws IOException {
-    return query(all -> all.countThrough(entry.position() - 1));
+    return countThrough(entry.position() - 1);
   }
 
   /** The highest position; 0 without records. */
@@ -151,6 +151,11 @@ public final class Segment implements LogPart {
   /** Number of records. */
   public int count() {
     return index.count();
+  }
+
+  /** Number of records up to a position. */
+  int countThrough(long position) throws IOException {
+    return query(it -> it.countThrough(position));
   }
 
   @Override

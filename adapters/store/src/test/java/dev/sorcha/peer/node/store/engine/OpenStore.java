@@ -125,7 +125,7 @@ public final class OpenStore implements AutoCloseable {
   /** Hides fsyncs, whose time matters only to {@link FlushedTest}. */
   private static void said(Input input, Queue<Input> said) {
     if (input instanceof Input.Kept kept) {
-      said.add(new Input.Kept(kept.id(), true, kept.already(), kept.laterSequences()));
+      said.add(new Input.Kept(kept.id(), true, kept.already(), kept.laterRecords()));
     } else if (!(input instanceof Input.Flushed)) {
       said.add(input);
     }

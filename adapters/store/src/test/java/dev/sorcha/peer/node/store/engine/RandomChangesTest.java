@@ -98,9 +98,9 @@ final class RandomChangesTest {
       assertThat(answer).isEqualTo(new Input.Accepted(body.id(), sequence, !already, !wasPending));
       pending.add(body);
     } else {
-      // Bytes that come back after pruning use up sequences without a delivery.
-      long later = isNew ? 0 : ((Input.Kept) answer).laterSequences();
-      assertThat(later).isGreaterThanOrEqualTo(open.store.lastSequence() - sequence);
+      // Bytes that come back after pruning have a second record.
+      long later = isNew ? 0 : ((Input.Kept) answer).laterRecords();
+      assertThat(later).isGreaterThanOrEqualTo(all.size() - 1L - all.indexOf(body));
       assertThat(answer).isEqualTo(new Input.Kept(body.id(), true, already, later));
     }
   }

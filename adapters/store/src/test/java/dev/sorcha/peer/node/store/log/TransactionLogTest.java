@@ -123,6 +123,19 @@ final class TransactionLogTest {
 
   /** In the order of the log, and in another. */
   @Test
+  void skippedPositionsDoNotCountAsLaterRecords() throws Exception {
+    try (TransactionLog log = open()) {
+      fill(log, 1, 70);
+      log.skipThrough(1_000_000);
+      fill(log, 1_000_001, 1_000_005);
+
+      assertThat(log.reads().recordsAfter(1)).isEqualTo(74);
+      assertThat(log.reads().recordsAfter(70)).isEqualTo(5);
+      assertThat(log.reads().recordsAfter(1_000_005)).isZero();
+    }
+  }
+
+  @Test
   void readsManyWithoutUnknownAndPrunedOnes() throws Exception {
     try (TransactionLog log = open()) {
       fill(log, 1, 100);
