@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { millis, plural } from '../format';
 import { labelOf, nameOf, PeerName } from '../names';
 import type { Hops, Trace } from '../types';
@@ -32,7 +32,8 @@ function useStill(): boolean {
 function useReplay(isStill: boolean) {
   const [place, setPlace] = useState(1);
   const [playing, setPlaying] = useState(false);
-  useEffect(() => {
+  // A plain effect is cleaned up after the next frame, which would move a stopped replay once more.
+  useLayoutEffect(() => {
     if (!playing || isStill) {
       return;
     }

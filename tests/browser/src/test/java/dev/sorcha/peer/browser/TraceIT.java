@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The way of a transaction: who told whom, and the same again from its beginning. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
@@ -79,6 +81,34 @@ final class TraceIT {
         .hasAttribute(
             VALUE, Pattern.compile(".*: 5 of 5 .*"), new HasAttributeOptions().setTimeout(20_000));
     assertThat(page.locator("button[aria-label='Replay']")).isVisible();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Pause the replay", "Next hop"})
+  void stoppedReplayDoesNotMoveInTheNextFrames(String button) throws Exception {
+    Page page = STAGE.signedIn();
+    STAGE.open(page, "propagation/" + submitted());
+    assertThat(hops(page)).hasCount(5);
+
+    // This runs in the page, because a frame can pass between two calls from the test.
+    Object moved =
+        page.evaluate(
+            """
+            async button => {
+              const click = async label => document.querySelector(`button[aria-label='${label}']`).click();
+              const place = () => parseFloat(document.querySelector('.hops').style.getPropertyValue('--place'));
+              const frame = () => new Promise(requestAnimationFrame);
+              await click('Replay');
+              while (place() === 0) await frame();
+              await click(button);
+              const stopped = place();
+              for (let i = 0; i < 3; i++) await frame();
+              return place() - stopped;
+            }
+            """,
+            button);
+
+    assertThat(moved).isEqualTo(0);
   }
 
   @Test
