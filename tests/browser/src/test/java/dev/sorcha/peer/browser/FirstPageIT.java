@@ -48,16 +48,15 @@ final class FirstPageIT {
           """)
   void ownTransactionsAreAnsweredForInWords(
       int waiting, long age, String reason, int refused, String value, String note) {
-    try (BrowserContext context = STAGE.context()) {
-      String own = submissions(waiting, age, reason == null ? "" : reason, refused);
-      Page page =
-          MockedNode.signedIn(
-              STAGE, context, MockedNode.with(MockedNode.live("alder", PEERS), "submissions", own));
-      Locator tile = page.locator(".tile", new Page.LocatorOptions().setHasText("My transactions"));
+    BrowserContext context = STAGE.context();
+    String own = submissions(waiting, age, reason == null ? "" : reason, refused);
+    Page page =
+        MockedNode.signedIn(
+            STAGE, context, MockedNode.with(MockedNode.live("alder", PEERS), "submissions", own));
+    Locator tile = page.locator(".tile", new Page.LocatorOptions().setHasText("My transactions"));
 
-      assertThat(tile.locator(".tile-value")).hasText(value);
-      assertThat(tile.locator(".tile-note")).containsText(note);
-    }
+    assertThat(tile.locator(".tile-value")).hasText(value);
+    assertThat(tile.locator(".tile-note")).containsText(note);
   }
 
   @Test
@@ -74,18 +73,17 @@ final class FirstPageIT {
         MockedNode.with(MockedNode.live("alder", silent), "answering", "2")
             .replace("\"state\":\"degraded\"", "\"state\":\"online\"")
             .replace("],\"removed\":[]", gone);
-    try (BrowserContext context = STAGE.context()) {
-      Page page = MockedNode.signedIn(STAGE, context, live);
+    BrowserContext context = STAGE.context();
+    Page page = MockedNode.signedIn(STAGE, context, live);
 
-      assertThat(page.locator(".tile").first()).containsText("2 of 3 peers answer");
-      assertThat(page.locator("tbody")).containsText("Silent 1");
-      Locator row = page.locator("tr[data-row='" + MockedNode.id(77) + "']");
-      assertThat(row).containsText("Gone 3 min");
-      assertThat(row).containsText("next try in");
-      page.locator(".tabs >> text=Gone").click();
-      assertThat(page.locator("tbody tr[data-row]")).hasCount(1);
-      MockedNode.picture(page, "gone-peer");
-    }
+    assertThat(page.locator(".tile").first()).containsText("2 of 3 peers answer");
+    assertThat(page.locator("tbody")).containsText("Silent 1");
+    Locator row = page.locator("tr[data-row='" + MockedNode.id(77) + "']");
+    assertThat(row).containsText("Gone 3 min");
+    assertThat(row).containsText("next try in");
+    page.locator(".tabs >> text=Gone").click();
+    assertThat(page.locator("tbody tr[data-row]")).hasCount(1);
+    MockedNode.picture(page, "gone-peer");
   }
 
   @Test
@@ -98,16 +96,15 @@ final class FirstPageIT {
             .replace(
                 "\"ways\":[]",
                 "\"ways\":[{\"protocol\":\"Rest\",\"tries\":0,\"worked\":0,\"latencyMs\":6.3}]");
-    try (BrowserContext context = STAGE.context()) {
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
+    BrowserContext context = STAGE.context();
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
 
-      Locator row = page.locator("tbody tr[data-row]").first();
-      assertThat(row.locator("[title='measured 9 min ago']")).hasCount(1);
-      row.locator("a.peer-link").click();
-      assertThat(page.locator(".facts").first()).containsText("measured 9 min ago");
-      // An untried transport has no count of tries.
-      assertThat(page.locator("tbody tr").first()).hasText("REST\u2013\u20136.3 ms");
-    }
+    Locator row = page.locator("tbody tr[data-row]").first();
+    assertThat(row.locator("[title='measured 9 min ago']")).hasCount(1);
+    row.locator("a.peer-link").click();
+    assertThat(page.locator(".facts").first()).containsText("measured 9 min ago");
+    // An untried transport has no count of tries.
+    assertThat(page.locator("tbody tr").first()).hasText("REST\u2013\u20136.3 ms");
   }
 
   private static String absent(String presence, int minutes) {
@@ -122,12 +119,11 @@ final class FirstPageIT {
         PEERS
             .replaceFirst("\"state\":\"failing\"", absent("gone", 599))
             .replaceFirst("\"state\":\"online\"", absent("silent", 59));
-    try (BrowserContext context = STAGE.context()) {
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
+    BrowserContext context = STAGE.context();
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
 
-      assertThat(page.locator("tbody")).containsText("Silent 59 min");
-      org.assertj.core.api.Assertions.assertThat(MockedNode.cutChips(page)).isEqualTo(List.of());
-    }
+    assertThat(page.locator("tbody")).containsText("Silent 59 min");
+    org.assertj.core.api.Assertions.assertThat(MockedNode.cutChips(page)).isEqualTo(List.of());
   }
 
   @Test
@@ -136,16 +132,14 @@ final class FirstPageIT {
         "[{\"code\":\"a\",\"severity\":\"warning\",\"title\":\"Cut off from a part of the"
             + " network\",\"cause\":\"c\","
             + "\"remedy\":\"r\",\"meaning\":\"m\",\"since\":1,\"consequenceOf\":[],\"under\":null}]";
-    try (BrowserContext context = STAGE.context()) {
-      Page page =
-          MockedNode.signedIn(
-              STAGE,
-              context,
-              MockedNode.live("alder", PEERS)
-                  .replace("\"findings\":[]", "\"findings\":" + finding));
+    BrowserContext context = STAGE.context();
+    Page page =
+        MockedNode.signedIn(
+            STAGE,
+            context,
+            MockedNode.live("alder", PEERS).replace("\"findings\":[]", "\"findings\":" + finding));
 
-      assertThat(page.locator(".verdict")).containsText("Cut off from a part of the network");
-    }
+    assertThat(page.locator(".verdict")).containsText("Cut off from a part of the network");
   }
 
   /** Answers with samples of 20 seconds. Only the last one brought bytes. */
@@ -169,63 +163,59 @@ final class FirstPageIT {
 
   @Test
   void legendShowsTheMeanOfTenSeconds() {
-    try (BrowserContext context = STAGE.context()) {
-      history(context, 100_000);
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", PEERS));
+    BrowserContext context = STAGE.context();
+    history(context, 100_000);
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", PEERS));
 
-      assertThat(page.locator(".legend").first()).containsText("in 10 KB/s");
-    }
+    assertThat(page.locator(".legend").first()).containsText("in 10 KB/s");
   }
 
   @Test
   void axisOfAnIdleNodeHasDifferentLabels() {
-    try (BrowserContext context = STAGE.context()) {
-      history(context, 0);
-      context.addInitScript(
-          """
-          window.drawn = [];
-          const draw = CanvasRenderingContext2D.prototype.fillText;
-          CanvasRenderingContext2D.prototype.fillText = function (text, ...place) {
-            window.drawn.push(text);
-            draw.call(this, text, ...place);
-          };
-          """);
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    BrowserContext context = STAGE.context();
+    history(context, 0);
+    context.addInitScript(
+        """
+        window.drawn = [];
+        const draw = CanvasRenderingContext2D.prototype.fillText;
+        CanvasRenderingContext2D.prototype.fillText = function (text, ...place) {
+          window.drawn.push(text);
+          draw.call(this, text, ...place);
+        };
+        """);
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
 
-      page.waitForFunction("drawn.some(text => text.endsWith('B/s'))");
-      org.assertj.core.api.Assertions.assertThat(page.evaluate("drawn.includes('1 B/s')"))
-          .isEqualTo(false);
-    }
+    page.waitForFunction("drawn.some(text => text.endsWith('B/s'))");
+    org.assertj.core.api.Assertions.assertThat(page.evaluate("drawn.includes('1 B/s')"))
+        .isEqualTo(false);
   }
 
   @Test
   void aNodeWithoutPeersShowsHowToStartAnother() {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context,
-          "address",
-          "{\"advertised\":\"192.0.2.7:5001\",\"verdict\":\"unknown\",\"reason\":\"\",\"fix\":\"\"}");
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("six", ""));
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "address",
+        "{\"advertised\":\"192.0.2.7:5001\",\"verdict\":\"unknown\",\"reason\":\"\",\"fix\":\"\"}");
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("six", ""));
 
-      assertThat(page.locator(".empty .command code"))
-          .hasText("sorcha-peer run --bootstrap 192.0.2.7:5001");
-      assertThat(page.locator(".tiles")).not().containsText("wanted");
-    }
+    assertThat(page.locator(".empty .command code"))
+        .hasText("sorcha-peer run --bootstrap 192.0.2.7:5001");
+    assertThat(page.locator(".tiles")).not().containsText("wanted");
   }
 
   @Test
   void aMissedTargetIsNoFaultOfAHealthyNode() {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context,
-          "scoreboard",
-          "{\"criteria\":[{\"code\":\"SC-004\",\"title\":\"Latency\",\"target\":\"under 500"
-              + " ms\",\"verdict\":\"fail\",\"measured\":\"838 ms\",\"how\":\"h\"}]}");
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", PEERS));
-      page.navigate(STAGE.network().origin() + "/admin/targets");
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "scoreboard",
+        "{\"criteria\":[{\"code\":\"SC-004\",\"title\":\"Latency\",\"target\":\"under 500"
+            + " ms\",\"verdict\":\"fail\",\"measured\":\"838 ms\",\"how\":\"h\"}]}");
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", PEERS));
+    page.navigate(STAGE.network().origin() + "/admin/targets");
 
-      assertThat(page.locator(".scores")).containsText("Missed");
-      assertThat(page.locator(".scores .bad")).hasCount(0);
-    }
+    assertThat(page.locator(".scores")).containsText("Missed");
+    assertThat(page.locator(".scores .bad")).hasCount(0);
   }
 }

@@ -34,96 +34,92 @@ final class ManyPeersIT {
 
   @Test
   void aThousandPeersScrollAndSortWithoutLag() {
-    try (BrowserContext context = STAGE.context()) {
-      Page page =
-          MockedNode.signedIn(
-              STAGE, context, MockedNode.live("alder", MockedNode.peers(1_000, "")));
-      assertThat(page.locator("table").first()).hasAttribute("aria-rowcount", "1001");
-      assertThat(page.locator("tbody tr").count()).isLessThan(80);
+    BrowserContext context = STAGE.context();
+    Page page =
+        MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(1_000, "")));
+    assertThat(page.locator("table").first()).hasAttribute("aria-rowcount", "1001");
+    assertThat(page.locator("tbody tr").count()).isLessThan(80);
 
-      Busy busy = Busy.watch(page);
-      Object scrolled =
-          page.evaluate(
-              """
-              async () => {
-                const box = document.querySelector('.table-box');
-                for (let i = 0; i < 120; i++) {
-                  box.scrollTop += 360;
-                  await new Promise(requestAnimationFrame);
-                }
-                return box.scrollTop;
+    Busy busy = Busy.watch(page);
+    Object scrolled =
+        page.evaluate(
+            """
+            async () => {
+              const box = document.querySelector('.table-box');
+              for (let i = 0; i < 120; i++) {
+                box.scrollTop += 360;
+                await new Promise(requestAnimationFrame);
               }
-              """);
-      double frame = busy.millis() / 120;
-      page.evaluate(
-          """
-          async () => {
-            document.querySelectorAll('.sort')[1].click();
-            await new Promise(requestAnimationFrame);
-            await new Promise(requestAnimationFrame);
-          }
-          """);
-      double sorting = busy.millis();
-      System.out.printf(
-          Locale.ROOT,
-          "1,000 peers: the page works %.1f ms for a frame of scrolling, %.1f ms to sort%n",
-          frame,
-          sorting);
-      assertThat(((Number) Objects.requireNonNull(scrolled)).doubleValue()).isGreaterThan(40_000);
-      // Thirty frames a second, each half a screen further than the one before.
-      assertThat(frame).isLessThan(33);
-      assertThat(sorting).isLessThan(100);
+              return box.scrollTop;
+            }
+            """);
+    double frame = busy.millis() / 120;
+    page.evaluate(
+        """
+        async () => {
+          document.querySelectorAll('.sort')[1].click();
+          await new Promise(requestAnimationFrame);
+          await new Promise(requestAnimationFrame);
+        }
+        """);
+    double sorting = busy.millis();
+    System.out.printf(
+        Locale.ROOT,
+        "1,000 peers: the page works %.1f ms for a frame of scrolling, %.1f ms to sort%n",
+        frame,
+        sorting);
+    assertThat(((Number) Objects.requireNonNull(scrolled)).doubleValue()).isGreaterThan(40_000);
+    // Thirty frames a second, each half a screen further than the one before.
+    assertThat(frame).isLessThan(33);
+    assertThat(sorting).isLessThan(100);
 
-      page.evaluate("document.querySelector('.table-box').scrollTop = 0");
-      page.locator("input[type=search]").fill("10.0.3.");
-      assertThat(page.locator("table").first()).hasAttribute("aria-rowcount", "251");
-    }
+    page.evaluate("document.querySelector('.table-box').scrollTop = 0");
+    page.locator("input[type=search]").fill("10.0.3.");
+    assertThat(page.locator("table").first()).hasAttribute("aria-rowcount", "251");
   }
 
   @Test
   void aThousandMembersCanBeFoundAndTheirPartitionIsDrawn() {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(context, "network/status", MockedMembers.status(1_000, 150, "site"));
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
-      assertThat(page.locator(".attention li")).hasCount(100);
-      MockedNode.look(page, "thousand-first");
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(context, "network/status", MockedMembers.status(1_000, 150, "site"));
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    assertThat(page.locator(".attention li")).hasCount(100);
+    MockedNode.look(page, "thousand-first");
 
-      page.locator("text=50 more members").click();
-      assertThat(page.locator("table")).hasAttribute("aria-rowcount", "151");
-      page.locator(".tabs >> text=All").click();
-      assertThat(page.locator("table")).hasAttribute("aria-rowcount", "1001");
-      assertThat(page.locator("tbody tr").count()).isLessThan(80);
-      MockedNode.look(page, "thousand-members");
+    page.locator("text=50 more members").click();
+    assertThat(page.locator("table")).hasAttribute("aria-rowcount", "151");
+    page.locator(".tabs >> text=All").click();
+    assertThat(page.locator("table")).hasAttribute("aria-rowcount", "1001");
+    assertThat(page.locator("tbody tr").count()).isLessThan(80);
+    MockedNode.look(page, "thousand-members");
 
-      Busy busy = Busy.watch(page);
-      page.locator(".nav >> text=Topology").click();
-      assertThat(page.locator(".member-dot")).hasCount(1_000);
-      System.out.printf(Locale.ROOT, "1,000 members: drawn in %.0f ms%n", busy.millis());
-      assertThat(page.locator(".island-title"))
-          .hasText(new String[] {"Reachable: 850 members", "Unreachable: 150 members"});
-      MockedNode.picture(page, "thousand-topology");
+    Busy busy = Busy.watch(page);
+    page.locator(".nav >> text=Topology").click();
+    assertThat(page.locator(".member-dot")).hasCount(1_000);
+    System.out.printf(Locale.ROOT, "1,000 members: drawn in %.0f ms%n", busy.millis());
+    assertThat(page.locator(".island-title"))
+        .hasText(new String[] {"Reachable: 850 members", "Unreachable: 150 members"});
+    MockedNode.picture(page, "thousand-topology");
 
-      page.locator(".graph a[data-member='" + MockedMembers.id(777) + "']").click();
-      assertThat(page.locator("tbody .peer-name")).hasText("site-777");
-    }
+    page.locator(".graph a[data-member='" + MockedMembers.id(777) + "']").click();
+    assertThat(page.locator("tbody .peer-name")).hasText("site-777");
   }
 
   @Test
   void memberListShowsNoFigureThatItCannotKnow() {
-    try (BrowserContext context = STAGE.context()) {
-      String status =
-          MockedMembers.status(2, 1, "site")
-              .replace("member.silent", "disk.low")
-              .replace("\"certificateUntil\":null", "\"certificateUntil\":253402300799000");
-      MockedNode.answer(context, "network/status", status);
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    BrowserContext context = STAGE.context();
+    String status =
+        MockedMembers.status(2, 1, "site")
+            .replace("member.silent", "disk.low")
+            .replace("\"certificateUntil\":null", "\"certificateUntil\":253402300799000");
+    MockedNode.answer(context, "network/status", status);
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
 
-      page.locator(".nav >> text=Members").click();
+    page.locator(".nav >> text=Members").click();
 
-      assertThat(page.locator("tbody time")).hasText(new String[] {"never", "never"});
-      assertThat(page.locator("tbody tr:has-text('site-1') span[title^=Unknown]")).hasText("?");
-      assertThat(page.locator("tbody span[title^=Unknown]")).hasCount(1);
-    }
+    assertThat(page.locator("tbody time")).hasText(new String[] {"never", "never"});
+    assertThat(page.locator("tbody tr:has-text('site-1') span[title^=Unknown]")).hasText("?");
+    assertThat(page.locator("tbody span[title^=Unknown]")).hasCount(1);
   }
 
   /** How long the page's thread has worked: what else runs on the machine does not count. */
@@ -161,97 +157,91 @@ final class ManyPeersIT {
 
   @Test
   void addressesAreSortedByTheirNumbers() {
-    try (BrowserContext context = STAGE.context()) {
-      Page page =
-          MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(30, "")));
-      page.locator(".sort", new Page.LocatorOptions().setHasText("Address")).click();
+    BrowserContext context = STAGE.context();
+    Page page =
+        MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(30, "")));
+    page.locator(".sort", new Page.LocatorOptions().setHasText("Address")).click();
 
-      assertThat(page.locator("tbody td:nth-child(2)").allInnerTexts())
-          .startsWith("10.0.0.0:5001", "10.0.0.1:5001", "10.0.0.2:5001")
-          .containsSubsequence("10.0.0.9:5001", "10.0.0.10:5001");
-    }
+    assertThat(page.locator("tbody td:nth-child(2)").allInnerTexts())
+        .startsWith("10.0.0.0:5001", "10.0.0.1:5001", "10.0.0.2:5001")
+        .containsSubsequence("10.0.0.9:5001", "10.0.0.10:5001");
   }
 
   @Test
   void markupFromPeersIsText() {
-    try (BrowserContext context = STAGE.context(Chromium.look(1_280, ColorScheme.DARK))) {
-      String finding =
-          """
-          {"code":"net.degraded","severity":"warning","title":"%1$s","cause":"%1$s","remedy":"%1$s",
-           "meaning":"%1$s","since":1,"consequenceOf":[],"under":null}
-          """
-              .formatted(MARKUP);
-      MockedNode.answer(
-          context, "health", "{\"verdict\":\"degraded\",\"findings\":[" + finding + "]}");
-      String letter =
-          """
-          {"hash":"%1$s","sequence":1,"size":4,"acceptedAt":1,"attempts":5,"firstAttempt":1,
-           "lastAttempt":1,"reason":"%2$s","retried":0,"stage":"queued","custody":0,
-           "nextAttempt":null,"lastReason":"%2$s"}
-          """
-              .formatted("a".repeat(64), MARKUP);
-      MockedNode.answer(
-          context,
-          "dead-letters?*",
-          "{\"total\":1,\"next\":null,\"deadLetters\":[" + letter + "]}");
-      MockedNode.answer(
-          context,
-          "queue?*",
-          "{\"waiting\":1,\"capacity\":9,\"bytes\":1,\"inFlight\":0,\"oldest\":1,\"deadLetters\":1,"
-              + "\"next\":null,\"entries\":["
-              + letter
-              + "]}");
-      MockedNode.answer(
-          context,
-          "config",
-          "{\"settings\":[{\"key\":\"k\",\"value\":\"%1$s\",\"origin\":\"%1$s\",\"fallback\":\"\"}]}"
-              .formatted(MARKUP));
-      MockedNode.answer(
-          context,
-          "bans",
-          "{\"bans\":[{\"id\":\"%s\",\"address\":\"%2$s\",\"reason\":\"%2$s\",\"since\":1,\"until\":null,\"byOperator\":true}]}"
-              .formatted(MockedNode.id(0), MARKUP));
-      MockedNode.answer(
-          context,
-          "log-level",
-          "{\"level\":\"%1$s\",\"usual\":\"%1$s\",\"until\":1}".formatted(MARKUP));
-      MockedNode.answer(context, "transactions/*/status", letter);
-      MockedNode.answer(context, "transactions/*/trace", trace(MARKUP));
-      MockedNode.answer(
-          context,
-          "transactions/*/hops",
-          "{\"hops\":[],\"silent\":[\"" + MockedNode.id(2) + "\"]}");
-      MockedNode.answer(context, "network/status", MockedMembers.status(4, 2, MARKUP));
-      MockedNode.answer(context, "subscribers", StoragePagesIT.subscribers(MARKUP));
-      Page page =
-          MockedNode.signedIn(STAGE, context, MockedNode.live(MARKUP, MockedNode.peers(3, MARKUP)));
+    BrowserContext context = STAGE.context(Chromium.look(1_280, ColorScheme.DARK));
+    String finding =
+        """
+        {"code":"net.degraded","severity":"warning","title":"%1$s","cause":"%1$s","remedy":"%1$s",
+         "meaning":"%1$s","since":1,"consequenceOf":[],"under":null}
+        """
+            .formatted(MARKUP);
+    MockedNode.answer(
+        context, "health", "{\"verdict\":\"degraded\",\"findings\":[" + finding + "]}");
+    String letter =
+        """
+        {"hash":"%1$s","sequence":1,"size":4,"acceptedAt":1,"attempts":5,"firstAttempt":1,
+         "lastAttempt":1,"reason":"%2$s","retried":0,"stage":"queued","custody":0,
+         "nextAttempt":null,"lastReason":"%2$s"}
+        """
+            .formatted("a".repeat(64), MARKUP);
+    MockedNode.answer(
+        context, "dead-letters?*", "{\"total\":1,\"next\":null,\"deadLetters\":[" + letter + "]}");
+    MockedNode.answer(
+        context,
+        "queue?*",
+        "{\"waiting\":1,\"capacity\":9,\"bytes\":1,\"inFlight\":0,\"oldest\":1,\"deadLetters\":1,"
+            + "\"next\":null,\"entries\":["
+            + letter
+            + "]}");
+    MockedNode.answer(
+        context,
+        "config",
+        "{\"settings\":[{\"key\":\"k\",\"value\":\"%1$s\",\"origin\":\"%1$s\",\"fallback\":\"\"}]}"
+            .formatted(MARKUP));
+    MockedNode.answer(
+        context,
+        "bans",
+        "{\"bans\":[{\"id\":\"%s\",\"address\":\"%2$s\",\"reason\":\"%2$s\",\"since\":1,\"until\":null,\"byOperator\":true}]}"
+            .formatted(MockedNode.id(0), MARKUP));
+    MockedNode.answer(
+        context,
+        "log-level",
+        "{\"level\":\"%1$s\",\"usual\":\"%1$s\",\"until\":1}".formatted(MARKUP));
+    MockedNode.answer(context, "transactions/*/status", letter);
+    MockedNode.answer(context, "transactions/*/trace", trace(MARKUP));
+    MockedNode.answer(
+        context, "transactions/*/hops", "{\"hops\":[],\"silent\":[\"" + MockedNode.id(2) + "\"]}");
+    MockedNode.answer(context, "network/status", MockedMembers.status(4, 2, MARKUP));
+    MockedNode.answer(context, "subscribers", StoragePagesIT.subscribers(MARKUP));
+    Page page =
+        MockedNode.signedIn(STAGE, context, MockedNode.live(MARKUP, MockedNode.peers(3, MARKUP)));
 
-      for (String name :
-          List.of(
-              "peers",
-              "peers/" + MockedNode.id(0),
-              "topology",
-              "topology?view=own",
-              "members",
-              "subscribers",
-              "queue",
-              "events",
-              "events/1",
-              "health",
-              "config",
-              "propagation",
-              "propagation/" + "a".repeat(64))) {
-        page.navigate(STAGE.network().origin() + "/admin/" + name);
-        page.locator("main").waitFor();
-        page.locator(".who-name >> text=<script>").waitFor();
-        page.waitForTimeout(400);
+    for (String name :
+        List.of(
+            "peers",
+            "peers/" + MockedNode.id(0),
+            "topology",
+            "topology?view=own",
+            "members",
+            "subscribers",
+            "queue",
+            "events",
+            "events/1",
+            "health",
+            "config",
+            "propagation",
+            "propagation/" + "a".repeat(64))) {
+      page.navigate(STAGE.network().origin() + "/admin/" + name);
+      page.locator("main").waitFor();
+      page.locator(".who-name >> text=<script>").waitFor();
+      page.waitForTimeout(400);
 
-        assertThat(page.locator("main img, main script, main b, header img").count())
-            .as(name)
-            .isZero();
-        assertThat(page.evaluate("window.owned === undefined")).as(name).isEqualTo(true);
-        assertThat(page.title()).contains("<script>");
-      }
+      assertThat(page.locator("main img, main script, main b, header img").count())
+          .as(name)
+          .isZero();
+      assertThat(page.evaluate("window.owned === undefined")).as(name).isEqualTo(true);
+      assertThat(page.title()).contains("<script>");
     }
   }
 

@@ -99,46 +99,44 @@ final class NetworkPageIT {
     "390, DARK",
   })
   void registerIsReadableAndFitsTheScreen(int width, ColorScheme theme) {
-    try (BrowserContext context = STAGE.context(Chromium.look(width, theme))) {
-      MockedNode.answer(context, "network", network("ca", self(), true, ""));
-      register(context);
-      Page page =
-          MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(4, "")));
-      page.navigate(STAGE.network().origin() + "/admin/network");
-      String suffix = "-" + theme.name().toLowerCase(Locale.ROOT) + "-" + width;
+    BrowserContext context = STAGE.context(Chromium.look(width, theme));
+    MockedNode.answer(context, "network", network("ca", self(), true, ""));
+    register(context);
+    Page page =
+        MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(4, "")));
+    page.navigate(STAGE.network().origin() + "/admin/network");
+    String suffix = "-" + theme.name().toLowerCase(Locale.ROOT) + "-" + width;
 
-      assertThat(page.locator("tbody tr[data-row]")).hasCount(4);
-      MockedNode.look(page, "network-members" + suffix);
-      page.locator(".tabs >> text=Removed").click();
-      assertThat(page.locator("tbody")).containsText("laptop stolen");
-      assertThat(page.locator("tbody")).containsText("changed its key");
-      MockedNode.look(page, "network-removed" + suffix);
-      page.locator(".tabs >> text=Invitations").click();
-      assertThat(page.locator("tbody tr[data-row]")).hasCount(4);
-      assertThat(page.locator("button[title=Withdraw]")).hasCount(1);
-      MockedNode.look(page, "network-invitations" + suffix);
-      page.locator("button:text-is('Invite')").click();
-      MockedNode.look(page, "network-invite" + suffix);
-    }
+    assertThat(page.locator("tbody tr[data-row]")).hasCount(4);
+    MockedNode.look(page, "network-members" + suffix);
+    page.locator(".tabs >> text=Removed").click();
+    assertThat(page.locator("tbody")).containsText("laptop stolen");
+    assertThat(page.locator("tbody")).containsText("changed its key");
+    MockedNode.look(page, "network-removed" + suffix);
+    page.locator(".tabs >> text=Invitations").click();
+    assertThat(page.locator("tbody tr[data-row]")).hasCount(4);
+    assertThat(page.locator("button[title=Withdraw]")).hasCount(1);
+    MockedNode.look(page, "network-invitations" + suffix);
+    page.locator("button:text-is('Invite')").click();
+    MockedNode.look(page, "network-invite" + suffix);
   }
 
   @Test
   void ordinaryMemberListsAllMembersAndOffersNoChanges() {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(context, "network", network("ca", self(), false, ""));
-      register(context);
-      Page page =
-          MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(4, "")));
-      page.navigate(STAGE.network().origin() + "/admin/network");
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(context, "network", network("ca", self(), false, ""));
+    register(context);
+    Page page =
+        MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(4, "")));
+    page.navigate(STAGE.network().origin() + "/admin/network");
 
-      assertThat(page.locator("tbody tr[data-row]")).hasCount(4);
-      assertThat(page.locator(".facts").first()).containsText("lab-2 0000000000 10.0.0.");
-      assertThat(page.locator("tbody button, button:text-is('Invite')")).hasCount(0);
-      MockedNode.look(page, "network-of-a-member");
-      page.locator(".tabs >> text=Invitations").click();
-      assertThat(page.locator("tbody")).containsText("0 of 5 used");
-      assertThat(page.locator("tbody button")).hasCount(0);
-    }
+    assertThat(page.locator("tbody tr[data-row]")).hasCount(4);
+    assertThat(page.locator(".facts").first()).containsText("lab-2 0000000000 10.0.0.");
+    assertThat(page.locator("tbody button, button:text-is('Invite')")).hasCount(0);
+    MockedNode.look(page, "network-of-a-member");
+    page.locator(".tabs >> text=Invitations").click();
+    assertThat(page.locator("tbody")).containsText("0 of 5 used");
+    assertThat(page.locator("tbody button")).hasCount(0);
   }
 
   @Test
@@ -154,19 +152,18 @@ final class NetworkPageIT {
 
   @Test
   void networkThatBecomesPrivateListsPeersWithoutACertificate() {
-    try (BrowserContext context = STAGE.context()) {
-      String stranger = "{\"id\":\"%s\",\"address\":\"10.0.0.2:5001\"}".formatted(MockedNode.id(2));
-      MockedNode.answer(context, "network", network("open", self(), false, stranger));
-      MockedNode.answer(context, "network/members", "{\"members\":[]}");
-      Page page =
-          MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(4, "")));
-      page.navigate(STAGE.network().origin() + "/admin/network");
+    BrowserContext context = STAGE.context();
+    String stranger = "{\"id\":\"%s\",\"address\":\"10.0.0.2:5001\"}".formatted(MockedNode.id(2));
+    MockedNode.answer(context, "network", network("open", self(), false, stranger));
+    MockedNode.answer(context, "network/members", "{\"members\":[]}");
+    Page page =
+        MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(4, "")));
+    page.navigate(STAGE.network().origin() + "/admin/network");
 
-      assertThat(page.locator(".groups li")).containsText(MockedNode.id(2).substring(0, 10));
-      assertThat(page.locator("main")).containsText("sorcha-peer network close --data-dir /data");
-      assertThat(page.locator("main")).containsText("has not received the member list");
-      MockedNode.picture(page, "network-opening");
-    }
+    assertThat(page.locator(".groups li")).containsText(MockedNode.id(2).substring(0, 10));
+    assertThat(page.locator("main")).containsText("sorcha-peer network close --data-dir /data");
+    assertThat(page.locator("main")).containsText("has not received the member list");
+    MockedNode.picture(page, "network-opening");
   }
 
   @ParameterizedTest
@@ -179,13 +176,12 @@ final class NetworkPageIT {
           ca   | nodes with a certificate of a trusted authority
           """)
   void networkWithoutAnAuthorityOfItsOwnShowsWhomTheNodeAccepts(String trust, String words) {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(context, "network", network(trust, "null", false, ""));
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
-      page.navigate(STAGE.network().origin() + "/admin/network");
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(context, "network", network(trust, "null", false, ""));
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.navigate(STAGE.network().origin() + "/admin/network");
 
-      assertThat(page.locator(".facts")).containsText(words);
-      assertThat(page.locator("main table")).hasCount(0);
-    }
+    assertThat(page.locator(".facts")).containsText(words);
+    assertThat(page.locator("main table")).hasCount(0);
   }
 }

@@ -22,75 +22,71 @@ final class OldDataIT {
 
   @Test
   void aNodeThatStopsTurnsItsPageRed() {
-    try (BrowserContext context = STAGE.context()) {
-      Page page =
-          MockedNode.signedIn(
-              STAGE, context, MockedNode.live("alder", MockedNode.peers(3, ""), "/srv/my node"));
-      assertThat(page.locator(".verdict")).not().containsText("No answer");
+    BrowserContext context = STAGE.context();
+    Page page =
+        MockedNode.signedIn(
+            STAGE, context, MockedNode.live("alder", MockedNode.peers(3, ""), "/srv/my node"));
+    assertThat(page.locator(".verdict")).not().containsText("No answer");
 
-      context.route("**/api/v1/**", Route::abort);
+    context.route("**/api/v1/**", Route::abort);
 
-      assertThat(page.locator(".verdict.bad"))
-          .hasText(Pattern.compile("No answer from this node since \\d\\d:\\d\\d:\\d\\d"));
-      assertThat(page).hasTitle("(!) alder does not answer");
-      assertThat(page.locator(".old-note"))
-          .containsText("Is it running? sorcha-peer status --data-dir '/srv/my node'");
-      assertThat(page.locator("main.old")).isVisible();
-      org.assertj.core.api.Assertions.assertThat(Axe.violations(page)).isEmpty();
-      MockedNode.picture(page, "node-stopped");
+    assertThat(page.locator(".verdict.bad"))
+        .hasText(Pattern.compile("No answer from this node since \\d\\d:\\d\\d:\\d\\d"));
+    assertThat(page).hasTitle("(!) alder does not answer");
+    assertThat(page.locator(".old-note"))
+        .containsText("Is it running? sorcha-peer status --data-dir '/srv/my node'");
+    assertThat(page.locator("main.old")).isVisible();
+    org.assertj.core.api.Assertions.assertThat(Axe.violations(page)).isEmpty();
+    MockedNode.picture(page, "node-stopped");
 
-      context.unroute("**/api/v1/**");
-      MockedNode.live(context, MockedNode.live("alder", MockedNode.peers(3, "")));
-      assertThat(page.locator(".verdict")).not().containsText("No answer");
-      assertThat(page.locator("main.old")).hasCount(0);
-    }
+    context.unroute("**/api/v1/**");
+    MockedNode.live(context, MockedNode.live("alder", MockedNode.peers(3, "")));
+    assertThat(page.locator(".verdict")).not().containsText("No answer");
+    assertThat(page.locator("main.old")).hasCount(0);
   }
 
   @Test
   void streamWithDataIsReopenedWithoutGrowingPauses() {
-    try (BrowserContext context = STAGE.context()) {
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    BrowserContext context = STAGE.context();
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
 
-      // Growing pauses would reach five seconds.
-      for (int i = 0; i < 6; i++) {
-        page.waitForRequest(
-            "**/api/v1/live", new Page.WaitForRequestOptions().setTimeout(4_000), () -> {});
-      }
+    // Growing pauses would reach five seconds.
+    for (int i = 0; i < 6; i++) {
+      page.waitForRequest(
+          "**/api/v1/live", new Page.WaitForRequestOptions().setTimeout(4_000), () -> {});
     }
   }
 
   @Test
   void titleOfAHiddenPageHasNoFigures() {
-    try (BrowserContext context = STAGE.context()) {
-      context.clock().install();
-      Page page =
-          MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(3, "")));
-      assertThat(page).hasTitle(Pattern.compile(".*3/3 alder.*"));
+    BrowserContext context = STAGE.context();
+    context.clock().install();
+    Page page =
+        MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(3, "")));
+    assertThat(page).hasTitle(Pattern.compile(".*3/3 alder.*"));
 
-      page.evaluate(
-          """
-          Object.defineProperty(document, 'hidden', { value: true });
-          document.dispatchEvent(new Event('visibilitychange'));
-          """);
-      context.clock().fastForward(31_000);
+    page.evaluate(
+        """
+        Object.defineProperty(document, 'hidden', { value: true });
+        document.dispatchEvent(new Event('visibilitychange'));
+        """);
+    context.clock().fastForward(31_000);
 
-      assertThat(page).hasTitle("alder \u00b7 Peers");
-    }
+    assertThat(page).hasTitle("alder \u00b7 Peers");
   }
 
   @Test
   void aBusyCoreIsSaidWithItsAge() {
-    try (BrowserContext context = STAGE.context()) {
-      Page page =
-          MockedNode.signedIn(
-              STAGE,
-              context,
-              MockedNode.live("alder", MockedNode.peers(3, ""))
-                  .replace("\"status\":", "\"statusAt\":1,\"status\":"));
+    BrowserContext context = STAGE.context();
+    Page page =
+        MockedNode.signedIn(
+            STAGE,
+            context,
+            MockedNode.live("alder", MockedNode.peers(3, ""))
+                .replace("\"status\":", "\"statusAt\":1,\"status\":"));
 
-      assertThat(page.locator(".old-note")).containsText("The node is overloaded");
-      assertThat(page.locator(".verdict")).not().containsText("No answer");
-    }
+    assertThat(page.locator(".old-note")).containsText("The node is overloaded");
+    assertThat(page.locator(".verdict")).not().containsText("No answer");
   }
 
   @Test

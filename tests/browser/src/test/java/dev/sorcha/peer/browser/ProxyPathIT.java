@@ -21,20 +21,19 @@ final class ProxyPathIT {
   @Test
   void pagesAndLinksKeepThePath() {
     String dashboard = STAGE.network().origin() + SmallNetwork.PATH_PREFIX + "/admin/";
-    try (BrowserContext context = STAGE.context()) {
-      Page page = context.newPage();
-      page.navigate(
-          STAGE.network().signInLink().replace("/admin/", SmallNetwork.PATH_PREFIX + "/admin/"));
-      Chromium.awaitLive(page);
-      assertThat(page.locator("a[href^='/admin/']")).hasCount(0);
+    BrowserContext context = STAGE.context();
+    Page page = context.newPage();
+    page.navigate(
+        STAGE.network().signInLink().replace("/admin/", SmallNetwork.PATH_PREFIX + "/admin/"));
+    Chromium.awaitLive(page);
+    assertThat(page.locator("a[href^='/admin/']")).hasCount(0);
 
-      page.locator("a[href$='/admin/events']").first().click();
-      assertThat(page).hasURL(dashboard + "events");
+    page.locator("a[href$='/admin/events']").first().click();
+    assertThat(page).hasURL(dashboard + "events");
 
-      page.reload();
-      Chromium.awaitLive(page);
-      page.goBack();
-      assertThat(page).hasURL(dashboard + "peers");
-    }
+    page.reload();
+    Chromium.awaitLive(page);
+    page.goBack();
+    assertThat(page).hasURL(dashboard + "peers");
   }
 }

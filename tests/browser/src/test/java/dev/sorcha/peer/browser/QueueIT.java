@@ -29,26 +29,25 @@ final class QueueIT {
   @Test
   void tilesAndTableAgreeAndSayWhyItWaits() {
     long now = System.currentTimeMillis();
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context,
-          "queue?*",
-          "{\"waiting\":2,\"capacity\":10000,\"bytes\":8,\"inFlight\":0,\"deadLetters\":0,\"next\":null,\"oldest\":"
-              + (now - 60_000)
-              + ",\"entries\":["
-              + entry('a', now - 60_000)
-              + ","
-              + entry('b', now + 3_600_000)
-              + "]}");
-      String alone =
-          MockedNode.live("alder", "").replace("\"peersReachable\":3", "\"peersReachable\":0");
-      Page page = MockedNode.signedIn(STAGE, context, alone);
-      page.navigate(STAGE.network().origin() + "/admin/queue");
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "queue?*",
+        "{\"waiting\":2,\"capacity\":10000,\"bytes\":8,\"inFlight\":0,\"deadLetters\":0,\"next\":null,\"oldest\":"
+            + (now - 60_000)
+            + ",\"entries\":["
+            + entry('a', now - 60_000)
+            + ","
+            + entry('b', now + 3_600_000)
+            + "]}");
+    String alone =
+        MockedNode.live("alder", "").replace("\"peersReachable\":3", "\"peersReachable\":0");
+    Page page = MockedNode.signedIn(STAGE, context, alone);
+    page.navigate(STAGE.network().origin() + "/admin/queue");
 
-      // The second one has just come, and is no news yet.
-      assertThat(page.locator("tbody tr[data-row]")).hasCount(1);
-      assertThat(page.locator(".tile-value").first()).hasText("1 of 10,000");
-      assertThat(page.locator("tbody tr[data-row]")).containsText("no peer is connected");
-    }
+    // The second one has just come, and is no news yet.
+    assertThat(page.locator("tbody tr[data-row]")).hasCount(1);
+    assertThat(page.locator(".tile-value").first()).hasText("1 of 10,000");
+    assertThat(page.locator("tbody tr[data-row]")).containsText("no peer is connected");
   }
 }

@@ -55,9 +55,16 @@ final class Stage implements BeforeAllCallback, AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext context) {
-    contexts.forEach(BrowserContext::close);
+    contexts.forEach(Stage::close);
     contexts.clear();
     assertThat(chromium().elsewhere(network().origin())).as("requests to elsewhere").isEmpty();
+  }
+
+  /** Removes the mocks first: Playwright throws if one answers while its context is closing. */
+  private static void close(BrowserContext context) {
+    context.pages().forEach(Page::unrouteAll);
+    context.unrouteAll();
+    context.close();
   }
 
   private Scene scene() {
@@ -77,7 +84,7 @@ final class Stage implements BeforeAllCallback, AfterEachCallback {
     return "sorcha-peer " + words + " --data-dir " + network().alder().dataFolder();
   }
 
-  /** A browser profile of its own, closed after the test. */
+  /** A browser profile of its own. The stage closes it after the test, so the test must not. */
   BrowserContext context(Browser.NewContextOptions options) {
     BrowserContext context = chromium().context(options);
     contexts.add(context);

@@ -34,76 +34,73 @@ final class StoragePagesIT {
 
   @Test
   void stuckSubscriberComesFirstAndIsNamedOnTheHealthPage() {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(context, "subscribers", subscribers("billing"));
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
-      page.locator(".nav >> text=Subscribers").click();
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(context, "subscribers", subscribers("billing"));
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.locator(".nav >> text=Subscribers").click();
 
-      assertThat(page.locator("tbody tr"))
-          .hasText(
-              new Pattern[] {
-                Pattern.compile("billing.*Stuck.*861.*2 min.*0/s"),
-                Pattern.compile("audit.*Connected.*30.*250/s4")
-              });
-      MockedNode.look(page, "subscribers-stuck");
+    assertThat(page.locator("tbody tr"))
+        .hasText(
+            new Pattern[] {
+              Pattern.compile("billing.*Stuck.*861.*2 min.*0/s"),
+              Pattern.compile("audit.*Connected.*30.*250/s4")
+            });
+    MockedNode.look(page, "subscribers-stuck");
 
-      page.locator(".nav >> text=Health").click();
-      assertThat(page.locator(".tile.warn")).containsText("billing is stuck");
-      assertThat(page.locator(".scores")).hasCount(0);
-    }
+    page.locator(".nav >> text=Health").click();
+    assertThat(page.locator(".tile.warn")).containsText("billing is stuck");
+    assertThat(page.locator(".scores")).hasCount(0);
   }
 
   @Test
   void storagePageShowsShortRetentionAFetchAndRepairs() {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context,
-          "storage",
-          """
-          {"disk":{"folder":"/data","usedBytes":2100000000,"freeBytes":30000000000,
-            "totalBytes":120000000000,"neededBytes":67000000,"low":false},
-           "retention":{"transactions":480000,"bytes":1990000000,"maxBytes":2000000000,
-            "configuredMillis":3600000,"completeSince":%d,"coveredMillis":720000,"limitedBy":"size"},
-           "history":{"archive":false,"phase":"fetching","from":"%s","transactions":4000,
-            "bytes":9000000,"reached":4000,"end":10000,"readers":0},
-           "scrub":{"passes":1,"running":true,"progress":0.62,"lastCompletedAt":null},
-           "repairs":{"found":5,"repaired":3,"awaiting":2,"rebuiltFiles":1}}
-          """
-              .formatted(System.currentTimeMillis() - 720_000, MockedNode.id(1)));
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
-      page.locator(".nav >> text=Storage").click();
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "storage",
+        """
+        {"disk":{"folder":"/data","usedBytes":2100000000,"freeBytes":30000000000,
+          "totalBytes":120000000000,"neededBytes":67000000,"low":false},
+         "retention":{"transactions":480000,"bytes":1990000000,"maxBytes":2000000000,
+          "configuredMillis":3600000,"completeSince":%d,"coveredMillis":720000,"limitedBy":"size"},
+         "history":{"archive":false,"phase":"fetching","from":"%s","transactions":4000,
+          "bytes":9000000,"reached":4000,"end":10000,"readers":0},
+         "scrub":{"passes":1,"running":true,"progress":0.62,"lastCompletedAt":null},
+         "repairs":{"found":5,"repaired":3,"awaiting":2,"rebuiltFiles":1}}
+        """
+            .formatted(System.currentTimeMillis() - 720_000, MockedNode.id(1)));
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.locator(".nav >> text=Storage").click();
 
-      assertThat(page.locator(".tile.warn .tile-value"))
-          .hasText(new String[] {"12 min", "2 damaged"});
-      assertThat(page.locator(".meter"))
-          .hasText(
-              new String[] {
-                "75 % of 120 GB used",
-                "2.0 GB of at most 2.0 GB",
-                "40 % fetched",
-                "62 % checked in this pass"
-              });
-      MockedNode.look(page, "storage-busy");
-    }
+    assertThat(page.locator(".tile.warn .tile-value"))
+        .hasText(new String[] {"12 min", "2 damaged"});
+    assertThat(page.locator(".meter"))
+        .hasText(
+            new String[] {
+              "75 % of 120 GB used",
+              "2.0 GB of at most 2.0 GB",
+              "40 % fetched",
+              "62 % checked in this pass"
+            });
+    MockedNode.look(page, "storage-busy");
   }
 
   @Test
   void onlyArchiveNodeIsNotShownAsWaiting() {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context,
-          "storage",
-          """
-          {"disk":{"folder":"/data","usedBytes":1,"freeBytes":9,"totalBytes":10,"neededBytes":1},
-           "retention":{"transactions":0,"bytes":0,"coveredMillis":0,"limitedBy":"none"},
-           "history":{"archive":true,"phase":"waiting","transactions":0,"end":0,"readers":0},
-           "scrub":{"passes":0,"running":false,"progress":0,"lastCompletedAt":null},
-           "repairs":{"found":0,"repaired":0,"awaiting":0,"rebuiltFiles":0}}
-          """);
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
-      page.locator(".nav >> text=Storage").click();
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "storage",
+        """
+        {"disk":{"folder":"/data","usedBytes":1,"freeBytes":9,"totalBytes":10,"neededBytes":1},
+         "retention":{"transactions":0,"bytes":0,"coveredMillis":0,"limitedBy":"none"},
+         "history":{"archive":true,"phase":"waiting","transactions":0,"end":0,"readers":0},
+         "scrub":{"passes":0,"running":false,"progress":0,"lastCompletedAt":null},
+         "repairs":{"found":0,"repaired":0,"awaiting":0,"rebuiltFiles":0}}
+        """);
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.locator(".nav >> text=Storage").click();
 
-      assertThat(page.locator("main")).containsText("not compared with another archive node");
-    }
+    assertThat(page.locator("main")).containsText("not compared with another archive node");
   }
 }

@@ -33,24 +33,23 @@ final class ViewsIT {
         MockedNode.with(
                 MockedNode.live("alder", ""), "title", "\"Cut off from a part of the network\"")
             .replace("\"draining\":false", "\"draining\":true");
-    try (BrowserContext context = STAGE.context(Chromium.look(800, ColorScheme.LIGHT))) {
-      Page page = MockedNode.signedIn(STAGE, context, live);
-      assertThat(page.locator(".tile")).hasCount(3);
-      assertThat(page.evaluate("(e => e.scrollWidth - e.clientWidth)" + first(".who-name")))
-          .as("pixels missing for the name")
-          .isEqualTo(0);
-      assertThat(
-              page.evaluate(
-                  "(e => e.clientWidth - e.lastElementChild.offsetWidth)" + first(".tiles")))
-          .as("pixels beside the last of three tiles")
-          .isEqualTo(0);
+    BrowserContext context = STAGE.context(Chromium.look(800, ColorScheme.LIGHT));
+    Page page = MockedNode.signedIn(STAGE, context, live);
+    assertThat(page.locator(".tile")).hasCount(3);
+    assertThat(page.evaluate("(e => e.scrollWidth - e.clientWidth)" + first(".who-name")))
+        .as("pixels missing for the name")
+        .isEqualTo(0);
+    assertThat(
+            page.evaluate(
+                "(e => e.clientWidth - e.lastElementChild.offsetWidth)" + first(".tiles")))
+        .as("pixels beside the last of three tiles")
+        .isEqualTo(0);
 
-      page.navigate(STAGE.network().origin() + "/admin/targets");
-      page.locator(".score-what").first().waitFor();
-      assertThat(((Number) page.evaluate("(e => e.clientWidth)" + first(".score-what"))).intValue())
-          .isGreaterThan(400);
-      MockedNode.picture(page, "half-screen");
-    }
+    page.navigate(STAGE.network().origin() + "/admin/targets");
+    page.locator(".score-what").first().waitFor();
+    assertThat(((Number) page.evaluate("(e => e.clientWidth)" + first(".score-what"))).intValue())
+        .isGreaterThan(400);
+    MockedNode.picture(page, "half-screen");
   }
 
   @Test

@@ -29,69 +29,64 @@ final class WordsIT {
             .replace(
                 "\"latencyMs\"",
                 "\"latencyAt\":" + (System.currentTimeMillis() - 190_000) + ",\"latencyMs\"");
-    try (BrowserContext context = STAGE.context()) {
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
-      assertThat(page.locator("tbody td [title='measured 3 min ago']")).hasCount(3);
+    BrowserContext context = STAGE.context();
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
+    assertThat(page.locator("tbody td [title='measured 3 min ago']")).hasCount(3);
 
-      page.navigate(STAGE.network().origin() + "/admin/peers/" + MockedNode.id(1));
-      assertThat(page.locator("dd", new Page.LocatorOptions().setHasText("37 ms")))
-          .hasText("37 ms measured 3 min ago");
-    }
+    page.navigate(STAGE.network().origin() + "/admin/peers/" + MockedNode.id(1));
+    assertThat(page.locator("dd", new Page.LocatorOptions().setHasText("37 ms")))
+        .hasText("37 ms measured 3 min ago");
   }
 
   @Test
   void transportWithoutTriesHasDashesForCounts() {
     String way = "{\"protocol\":\"GrpcStream\",\"tries\":0,\"worked\":0,\"latencyMs\":6.3}";
     String peers = MockedNode.peers(3, "").replace("\"ways\":[]", "\"ways\":[" + way + "]");
-    try (BrowserContext context = STAGE.context()) {
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
-      page.navigate(STAGE.network().origin() + "/admin/peers/" + MockedNode.id(1));
+    BrowserContext context = STAGE.context();
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
+    page.navigate(STAGE.network().origin() + "/admin/peers/" + MockedNode.id(1));
 
-      assertThat(page.locator("tbody td"))
-          .hasText(new String[] {"gRPC stream", "–", "–", "6.3 ms"});
-    }
+    assertThat(page.locator("tbody td")).hasText(new String[] {"gRPC stream", "–", "–", "6.3 ms"});
   }
 
   @Test
   void findingShowsItsNumbers() {
     String numbers = "/var: 17 MB free of 182 MB, 24 MB needed";
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context,
-          "health",
-          """
-          {"verdict":"unhealthy","summary":"s","findings":[{"code":"disk.low",
-           "severity":"critical","title":"Disk is almost full","cause":"%s","remedy":"r",
-           "meaning":"m","since":1,"consequenceOf":[],"under":null}]}
-          """
-              .formatted(numbers));
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
-      page.navigate(STAGE.network().origin() + "/admin/health");
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "health",
+        """
+        {"verdict":"unhealthy","summary":"s","findings":[{"code":"disk.low",
+         "severity":"critical","title":"Disk is almost full","cause":"%s","remedy":"r",
+         "meaning":"m","since":1,"consequenceOf":[],"under":null}]}
+        """
+            .formatted(numbers));
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.navigate(STAGE.network().origin() + "/admin/health");
 
-      assertThat(page.locator(".finding")).containsText(numbers);
-    }
+    assertThat(page.locator(".finding")).containsText(numbers);
   }
 
   @Test
   void namesHaveShortIdsAndUncertifiedOnesAreMarked() {
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context,
-          "names",
-          """
-          {"names":[{"id":"%s","name":"lab","certified":true},
-           {"id":"%s","name":"lab","certified":false}]}
-          """
-              .formatted(MockedNode.id(0), MockedNode.id(1)));
-      String live =
-          MockedNode.with(
-              MockedNode.live("host-7", MockedNode.peers(2, "")), "memberName", "\"office\"");
-      Page page = MockedNode.signedIn(STAGE, context, live);
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "names",
+        """
+        {"names":[{"id":"%s","name":"lab","certified":true},
+         {"id":"%s","name":"lab","certified":false}]}
+        """
+            .formatted(MockedNode.id(0), MockedNode.id(1)));
+    String live =
+        MockedNode.with(
+            MockedNode.live("host-7", MockedNode.peers(2, "")), "memberName", "\"office\"");
+    Page page = MockedNode.signedIn(STAGE, context, live);
 
-      assertThat(page.locator("tbody .peer-link"))
-          .hasText(new String[] {"lab 0000000000", "\"lab\"? 0000000000"});
-      assertThat(page.locator(".who-name")).hasText("office");
-    }
+    assertThat(page.locator("tbody .peer-link"))
+        .hasText(new String[] {"lab 0000000000", "\"lab\"? 0000000000"});
+    assertThat(page.locator(".who-name")).hasText("office");
   }
 
   @Test
@@ -99,32 +94,30 @@ final class WordsIT {
     String peers =
         MockedNode.peers(2, "NOT_LISTENING: io exception: Connection refused: /10.0.0.0:5001")
             .replace("\"state\":\"online\"", "\"state\":\"online\",\"status\":\"slow\"");
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context, "address", "{\"advertised\":\"127.0.0.1:5001\",\"verdict\":\"public\"}");
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context, "address", "{\"advertised\":\"127.0.0.1:5001\",\"verdict\":\"public\"}");
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", peers));
 
-      assertThat(page.locator("tbody .chip").last()).hasText("Slow");
-      assertThat(page.locator(".node-facts")).containsText("127.0.0.1:5001 (this machine only)");
-      Locator failure = page.locator("tbody .two-lines");
-      assertThat(failure).hasText("not listening: Connection refused: /10.0.0.0:5001");
-      org.assertj.core.api.Assertions.assertThat(
-              failure.evaluate("text => text.scrollHeight - text.clientHeight"))
-          .as("hidden pixels of the failure")
-          .isEqualTo(0);
-    }
+    assertThat(page.locator("tbody .chip").last()).hasText("Slow");
+    assertThat(page.locator(".node-facts")).containsText("127.0.0.1:5001 (this machine only)");
+    Locator failure = page.locator("tbody .two-lines");
+    assertThat(failure).hasText("not listening: Connection refused: /10.0.0.0:5001");
+    org.assertj.core.api.Assertions.assertThat(
+            failure.evaluate("text => text.scrollHeight - text.clientHeight"))
+        .as("hidden pixels of the failure")
+        .isEqualTo(0);
   }
 
   @Test
   void outboxWithoutAResponseShowsNoFigures() {
-    try (BrowserContext context = STAGE.context()) {
-      context.route("**/api/v1/queue?*", Route::abort);
-      Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
-      page.navigate(STAGE.network().origin() + "/admin/queue");
+    BrowserContext context = STAGE.context();
+    context.route("**/api/v1/queue?*", Route::abort);
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.navigate(STAGE.network().origin() + "/admin/queue");
 
-      assertThat(page.locator(".empty-title")).hasText("the node does not answer");
-      assertThat(page.locator(".tile, .tab-count")).hasCount(0);
-    }
+    assertThat(page.locator(".empty-title")).hasText("the node does not answer");
+    assertThat(page.locator(".tile, .tab-count")).hasCount(0);
   }
 
   @ParameterizedTest
@@ -154,15 +147,14 @@ final class WordsIT {
             .replace("\"phase\":\"active\"", "\"phase\":\"discovery\"")
             .replace(
                 "\"nextRound\":null", "\"nextRound\":" + (System.currentTimeMillis() + 170_000));
-    try (BrowserContext context = STAGE.context()) {
-      MockedNode.answer(
-          context,
-          "address",
-          "{\"advertised\":\"\",\"verdict\":\"unknown\",\"reason\":\"\",\"fix\":\"\"}");
-      Page page = MockedNode.signedIn(STAGE, context, live);
-      page.navigate(STAGE.network().origin() + "/admin/" + address.formatted(MockedNode.id(1)));
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "address",
+        "{\"advertised\":\"\",\"verdict\":\"unknown\",\"reason\":\"\",\"fix\":\"\"}");
+    Page page = MockedNode.signedIn(STAGE, context, live);
+    page.navigate(STAGE.network().origin() + "/admin/" + address.formatted(MockedNode.id(1)));
 
-      assertThat(page.locator("body")).containsText(words);
-    }
+    assertThat(page.locator("body")).containsText(words);
   }
 }
