@@ -161,12 +161,18 @@ final class PeerLimitsIT {
       for (Transaction body : bodies.subList(0, byLink)) {
         link.onNext(stranger.body(body));
       }
-      Nodes.awaitHeld(bodies.getFirst(), node);
+      // The link and REST share the limit, so the link's part has to arrive first.
+      Nodes.awaitHeld(bodies.get(Math.min(byLink, 100) - 1), node);
       assertThat(taken(stranger, bodies.subList(byLink, bodies.size())))
           .isEqualTo(way == Way.BOTH ? 40 : 0);
 
       // The node fetches at most ten at a time from a new peer.
       await().atMost(Nodes.SOON).until(() -> stranger.asked.size() >= 10);
+      assertThat(stranger.asked)
+          .isSubsetOf(bodies.stream().skip(100).map(body -> body.id().base64()).toList())
+          .contains(bodies.get(100).id().base64());
+      // A transaction counts as seen only after its fsync.
+      await().atMost(Nodes.SOON).until(() -> Nodes.status(node).seen() >= 100);
       assertThat(Nodes.status(node).seen()).isEqualTo(100);
       await()
           .atMost(Nodes.SOON)
