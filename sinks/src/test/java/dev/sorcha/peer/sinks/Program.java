@@ -57,6 +57,7 @@ final class Program implements AutoCloseable {
     Map<String, String> alone =
         Map.of(
             "PeerService__OfflineMode__MaxQueueSize", "1000000",
+            "PeerService__NetworkAddress__PortMapping", "false",
             "PeerService__NetworkAddress__StunServers", "[]",
             "PeerService__NetworkAddress__HttpLookupServices", "[]");
     return start(log, alone, command);
@@ -66,7 +67,7 @@ final class Program implements AutoCloseable {
   static Program node(Path dataFolder, Path log) throws IOException {
     return java(
         log,
-        "dev.sorcha.peer.node.Main",
+        dev.sorcha.peer.node.Main.class.getName(),
         "run",
         "--data-dir=" + dataFolder,
         "--listen-address=127.0.0.1",
