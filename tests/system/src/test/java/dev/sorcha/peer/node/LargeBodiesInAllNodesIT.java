@@ -6,17 +6,20 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.config.NodeSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,16 +54,25 @@ final class LargeBodiesInAllNodesIT {
     Transaction large = Nodes.transaction(SIZE, 1);
     assertThat(Nodes.submit(alder, large)).isInstanceOf(Report.Accepted.class);
     Nodes.awaitHeld(large, birch);
-    List<PeerNode> others = new ArrayList<>();
-    for (int i = 0; i < 18; i++) {
-      others.add(nodes.start("node" + i, alder, birch));
+    List<NodeSettings> joining =
+        IntStream.range(0, 18).mapToObj(i -> nodes.settings("node" + i, alder, birch)).toList();
+    List<PeerNode> others = new CopyOnWriteArrayList<>();
+    // A transfer can end before the next node has started, so they are watched from the first one.
+    FutureTask<Long> sourceLost =
+        new FutureTask<>(
+            () -> {
+              await()
+                  .pollInterval(Duration.ofMillis(5))
+                  .atMost(TIMEOUT)
+                  .until(() -> isHalfWay(others, large));
+              alder.close();
+              return System.nanoTime();
+            });
+    Thread.startVirtualThread(sourceLost);
+    for (NodeSettings settings : joining) {
+      others.add(nodes.start(settings));
     }
-    await()
-        .pollInterval(Duration.ofMillis(5))
-        .atMost(TIMEOUT)
-        .until(() -> isHalfWay(others, large));
-    alder.close();
-    long since = System.nanoTime();
+    long since = sourceLost.get();
     for (PeerNode node : others) {
       await()
           .atMost(TIMEOUT)

@@ -58,7 +58,7 @@ final class PartitionLabIT {
       for (List<String> half : List.of(ONE, OTHER)) {
         half.forEach(host -> lab.node(host, data(host), "--bootstrap", "pub1:5001"));
       }
-      lab.waitFor("pub6", "5001");
+      lab.waitFor("pub6", "5002");
       await().atMost(Duration.ofSeconds(30)).until(() -> reaches(lab, "pub6", 5));
 
       lab.kill("pub1");
@@ -90,10 +90,7 @@ final class PartitionLabIT {
   }
 
   private boolean reaches(NetLab lab, String host, int peers) throws IOException {
-    if (!Files.exists(data(host).resolve("api.token"))) {
-      // The peer port opens before the API.
-      return false;
-    }
+
     String status =
         lab.exec(
             host,
