@@ -46,7 +46,7 @@ function useReplay(isStill: boolean) {
     });
     return () => cancelAnimationFrame(frame);
   }, [playing, isStill]);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (place >= 1 || isStill) {
       setPlaying(false);
     }
