@@ -218,8 +218,8 @@ final class CatchUp implements LogReader.Local, LogServer.Local, Reconcile.Logs 
   void onDue(Instant now, Effects out) {
     out.schedule(TICK, new Timer.HistoryDue());
     reader.onTick(now, out);
-    if (peers.isAnyReachable() && reader.isComplete() && !peers.isPartitionSuspected()) {
-      cursors.onComplete(now);
+    if (peers.isAnyReachable() && !peers.isPartitionSuspected()) {
+      reader.completeAt(now).ifPresent(cursors::onComplete);
     }
     releaseHolds(now);
     cursors.save(now, out);

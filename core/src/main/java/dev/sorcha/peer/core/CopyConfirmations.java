@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.history.LogReader;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,10 +30,12 @@ final class CopyConfirmations {
 
   private final Gossip gossip;
   private final LargeBodies large;
+  private final LogReader reader;
   private final int maxTransactionBytes;
   private final List<Waiting> waiting = new ArrayList<>();
 
-  CopyConfirmations(Gossip gossip, LargeBodies large, int maxTransactionBytes) {
+  CopyConfirmations(Gossip gossip, LargeBodies large, LogReader reader, int maxTransactionBytes) {
+    this.reader = reader;
     this.gossip = gossip;
     this.large = large;
     this.maxTransactionBytes = maxTransactionBytes;
@@ -80,21 +83,23 @@ final class CopyConfirmations {
           id,
           now,
           out,
-          (stored, _, next) -> response.set(index, stateOf(id, stored), next));
+          (stored, at, next) -> response.set(index, stateOf(id, stored, at), next));
     }
     if (request.ids().isEmpty()) {
       response.send(out);
     }
   }
 
-  private CopyStates.State stateOf(TxId id, boolean isStored) {
+  private CopyStates.State stateOf(TxId id, boolean isStored, Instant now) {
     if (gossip.holdings().isRejected(id)) {
       return CopyStates.State.REFUSED;
     }
     if (isStored && isFlushed(id)) {
       return CopyStates.State.STORED;
     }
-    return !gossip.acks().mayConfirm(id) || large.arriving(id).isPresent()
+    return !gossip.acks().mayConfirm(id)
+            || large.arriving(id).isPresent()
+            || reader.backlog(now).isPresent()
         ? CopyStates.State.ARRIVING
         : CopyStates.State.MISSING;
   }

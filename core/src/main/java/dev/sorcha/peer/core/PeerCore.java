@@ -162,7 +162,8 @@ public final class PeerCore {
             around,
             relays,
             outbox.custody().relayed(),
-            new CopyConfirmations(gossip, large, config.gossip().maxTransactionBytes()));
+            new CopyConfirmations(
+                gossip, large, catchUp.reader(), config.gossip().maxTransactionBytes()));
     this.imports = new Imports(gossip, large);
     this.repairing = new Repairing(membership, gossip, refills, large, this::bodySources);
     this.transactions =
@@ -321,7 +322,7 @@ public final class PeerCore {
       }
       case Input.ChunkLoaded loaded -> transactions.onChunkLoaded(loaded, now, out);
       case Input.ChunkLeft(var peer) -> large.onChunkLeft(peer, out);
-      case Input.ContentsLoaded loaded -> transactions.onContentsLoaded(loaded, out);
+      case Input.ContentsLoaded loaded -> transactions.onContentsLoaded(loaded, now, out);
       case Input.OfHistory ofHistory -> catchUp.onInput(ofHistory, now, out);
       case Input.Served(var peer, var id) -> submissions.onFetchedByCall(peer, id, now, out);
 

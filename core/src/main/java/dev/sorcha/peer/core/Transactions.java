@@ -181,13 +181,15 @@ final class Transactions {
       }
     } else {
       reconcile.onPruned(id);
+      outbox.custody().onDamaged(id, now, out);
     }
   }
 
-  void onContentsLoaded(Input.ContentsLoaded loaded, Effects out) {
+  void onContentsLoaded(Input.ContentsLoaded loaded, Instant now, Effects out) {
     large.onContentsLoaded(loaded.id(), loaded.manifest(), loaded.reader(), out);
     if (loaded.manifest().isEmpty()) {
       reconcile.onPruned(loaded.id());
+      outbox.custody().onDamaged(loaded.id(), now, out);
     }
   }
 

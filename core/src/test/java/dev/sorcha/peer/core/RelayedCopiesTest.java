@@ -253,6 +253,26 @@ final class RelayedCopiesTest {
     assertThat(answered).isLessThan(25);
   }
 
+  @Test
+  void memberThatConfirmsOtherTransactionsHasRefusedOneThatItLacksForAMinute() {
+    hubNames(FAR);
+    submitAndWait(false);
+    for (int second = 0; second < 70; second++) {
+      Transaction other = tx("other " + second);
+      node.accepts(other);
+      endBatch();
+      node.sends(HUB, new Frame.Stored(List.of(other.id())));
+      passes(1);
+      List<State> states =
+          calls().getLast().ids().stream()
+              .map(id -> id.equals(ONE.id()) ? State.MISSING : State.STORED)
+              .toList();
+      respond(new CopyStates(states, 1 << 20), Roles.DEFAULT);
+    }
+
+    assertThat(calls().getLast().ids()).doesNotContain(ONE.id());
+  }
+
   private List<Optional<List<State>>> told() {
     endBatch();
     return only(Effect.TellCopies.class, effects).stream()

@@ -18,7 +18,7 @@ public record CopyStates(List<State> states, long maxTransactionBytes) {
     MISSING,
     /** The bytes are verified, and on disk after an fsync. */
     STORED,
-    /** The member is fetching or saving the bytes. */
+    /** The member is fetching or saving the bytes, or is still catching up. */
     ARRIVING,
     /** An application of the member has rejected the transaction. */
     REFUSED

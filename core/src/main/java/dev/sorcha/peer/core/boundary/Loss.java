@@ -13,7 +13,7 @@ import dev.sorcha.peer.core.model.PeerId;
  *     possible
  * @param position the loss lies before this position in the log of the node that names it
  */
-public record Loss(long id, PeerId source, long through, long count, long position) {
+public record Loss(long id, PeerId source, LogPosition through, long count, long position) {
 
   /** The number of losses that a node remembers, and that one frame may name. */
   public static final int MAX = 64;

@@ -243,9 +243,12 @@ public final class Gossip {
     broadcast.onAwaited(id, peers);
   }
 
-  /** An outbox entry is about to be announced. It is served even if its ID has become too old. */
+  /**
+   * An outbox entry is about to be announced. A request for it goes to the store, even if its ID
+   * has become too old or its bytes were missing before.
+   */
   public void onPending(Announcement what) {
-    if (!holdings.isSaving(what.id()) && !holdings.isSeen(what.id())) {
+    if (!holdings.isSaving(what.id())) {
       holdings.onHeld(what);
     }
   }

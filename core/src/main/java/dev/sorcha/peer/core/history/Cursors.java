@@ -77,6 +77,22 @@ public final class Cursors {
     completeSince = saved.completeSince();
     completeUntil = saved.completeUntil();
     memory = stored.memory();
+    if (completeUntil.isAfter(now.plus(TIME_RESOLUTION))) {
+      onClockSetBack(now);
+    }
+  }
+
+  /** Times that now lie in the future would excuse every transaction that a log cannot show. */
+  private void onClockSetBack(Instant now) {
+    completeSince =
+        Ages.later(Instant.EPOCH, completeSince.minus(Duration.between(now, completeUntil)));
+    joinedAt = Instant.EPOCH;
+    completeUntil = Instant.EPOCH;
+    cursors.replaceAll(
+        (_, it) ->
+            new CatchUpState.Cursor(
+                it.position(), it.joinedAt(), it.ownPosition(), Instant.EPOCH, it.isDirect()));
+    isDirty = true;
   }
 
   // The logs of others.
@@ -89,6 +105,21 @@ public final class Cursors {
   boolean covers(PeerId peer, long position) {
     return peer.equals(self)
         || known(peer).anyMatch(cursor -> cursor.position().position() >= position);
+  }
+
+  /**
+   * Whether this node has read the part of a log in which a neighbour has a loss. A rollback uses
+   * positions again, so a cursor of another run counts only if it is newer than the report.
+   */
+  boolean covers(Loss loss, Instant reportedAt) {
+    LogPosition through = loss.through();
+    return loss.source().equals(self)
+        || known(loss.source())
+            .filter(cursor -> cursor.position().position() >= through.position())
+            .anyMatch(
+                cursor ->
+                    cursor.position().run() == through.run()
+                        || !cursor.asOf().isBefore(reportedAt));
   }
 
   /** Whether this node has got past all that a peer had stored by a time. */
@@ -284,10 +315,10 @@ public final class Cursors {
     }
   }
 
-  /** This node has everything that a neighbour has. */
-  public void onComplete(Instant now) {
-    completeUntil = now;
-    isDirty |= Duration.between(saved.completeUntil(), now).abs().compareTo(TIME_RESOLUTION) >= 0;
+  /** This node has everything that a neighbour had at a time. */
+  public void onComplete(Instant time) {
+    completeUntil = time;
+    isDirty |= Duration.between(saved.completeUntil(), time).abs().compareTo(TIME_RESOLUTION) >= 0;
   }
 
   LogMemory memory() {
@@ -335,6 +366,5 @@ public final class Cursors {
     Check.invariant(
         cursors.size() <= MAX_ROWS && readers.size() <= MAX_ROWS && losses.size() <= Loss.MAX,
         "the tables of catching up are within their limits");
-    Check.invariant(!completeSince.isAfter(joinedAt), "a node has everything since it joined");
   }
 }

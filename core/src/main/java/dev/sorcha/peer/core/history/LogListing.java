@@ -181,13 +181,16 @@ public final class LogListing {
       return new LogMemory(log.last(), 0, Optional.empty());
     }
     // Late and live records may alternate, and the earliest time makes a peer offer more.
-    Instant since = now;
+    Instant since = Instant.MAX;
     for (int i = 0; i < TIME_SAMPLES; i++) {
       long position = followedBy(remembered - i * remembered / (2 * TIME_SAMPLES));
       Instant seen = arrivalAfter(position).map(LogView.Arrival::firstSeen).orElse(now);
       since = seen.isBefore(since) ? seen : since;
     }
-    return new LogMemory(log.last(), followedBy(capacity / 2), Optional.of(since));
+    // After the clock was set back, a repeat is the smaller harm than a limit that excludes
+    // everything.
+    return new LogMemory(
+        log.last(), followedBy(capacity / 2), Optional.of(since).filter(it -> !it.isAfter(now)));
   }
 
   /** The first position that at most this many records follow. */

@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -154,7 +155,7 @@ public final class LogReader {
 
   /** Whether some neighbour's log was read to its end on its present link. */
   public boolean isUpToDate() {
-    return sources.values().stream().anyMatch(LogSource::isFollowed);
+    return sources.values().stream().anyMatch(it -> it.followedAt().isPresent());
   }
 
   /** Whether a round with this peer must wait, because it would fetch a backlog out of order. */
@@ -460,10 +461,16 @@ public final class LogReader {
     return progress.hasHistory() && reading.isEmpty();
   }
 
-  /** Whether no log has an open question, so that this node has all that it can know of. */
-  public boolean isComplete() {
-    return isUpToDate()
-        || sources.values().stream().allMatch(it -> it.kind() == LogSource.Kind.EARLIER_RELEASE);
+  /**
+   * When this node last had everything of a linked neighbour. What gossip has brought since may be
+   * incomplete, for example after a disk error. Without a log to read, only gossip can tell.
+   */
+  public Optional<Instant> completeAt(Instant now) {
+    return sources.values().stream().allMatch(it -> it.kind() == LogSource.Kind.EARLIER_RELEASE)
+        ? Optional.of(now)
+        : sources.values().stream()
+            .flatMap(it -> it.followedAt().stream())
+            .max(Comparator.naturalOrder());
   }
 
   /**

@@ -201,10 +201,10 @@ final class LogSource {
       }
     } else if (kind != Kind.EARLIER_RELEASE) {
       if (!page.missing().isEmpty()) {
-        shortfall(now).addMissing(page.missing(), reached.position());
+        shortfall(now).addMissing(page.missing(), reached);
       }
       if (page.oversized() > 0) {
-        cursors.record(new Loss(random.nextLong(), peer, reached.position(), 0, 0), now, true);
+        cursors.record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
       }
     }
     // A read that trails what arrives in other ways may come to records that are forgotten by then.
@@ -220,7 +220,7 @@ final class LogSource {
       isFirstRead = true;
       cursors.onPassedOver(since);
       if (since.isAfter(cursors.completeUntil())) {
-        shortfall(now).addUnknown(Optional.empty(), since, reached.position(), false);
+        shortfall(now).addUnknown(Optional.empty(), since, reached, false);
       }
     }
     for (PageDetails.Omission omission : details.omitted()) {
@@ -234,11 +234,11 @@ final class LogSource {
         cursors.onPassedOver(newest);
       }
       if (!isKnown) {
-        shortfall(now).addUnknown(omission.source(), newest, reached.position(), !isFirstRead);
+        shortfall(now).addUnknown(omission.source(), newest, reached, !isFirstRead);
       }
     }
     for (Loss loss : details.losses()) {
-      if (cursors.isRecorded(loss) || cursors.covers(loss.source(), loss.through())) {
+      if (cursors.isRecorded(loss) || cursors.covers(loss, now)) {
         continue;
       }
       if (loss.position() > joinedAt) {
@@ -279,9 +279,9 @@ final class LogSource {
     return readAt.filter(at -> !at.isBefore(time)).isPresent();
   }
 
-  /** Whether the log was read to its end on this link, and nothing in it is missing. */
-  boolean isFollowed() {
-    return readAt.isPresent() && shortfall.isEmpty();
+  /** When the log was last read to its end on this link, unless something in it is missing. */
+  Optional<Instant> followedAt() {
+    return readAt.filter(_ -> shortfall.isEmpty());
   }
 
   // The cursor.
@@ -327,8 +327,7 @@ final class LogSource {
     List<Frame.History.SharedCursor> taken = offered.get().cursors();
     for (Frame.History.SharedCursor shared : taken) {
       if (cursors.stopsBefore(shared, offeredSince)) {
-        shortfall(now)
-            .addLoss(new Loss(random.nextLong(), shared.log(), shared.position().position(), 0, 0));
+        shortfall(now).addLoss(new Loss(random.nextLong(), shared.log(), shared.position(), 0, 0));
       }
     }
     offeredSince = Instant.MIN;

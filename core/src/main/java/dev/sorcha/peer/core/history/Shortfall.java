@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.HistoryPage;
+import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
@@ -28,7 +29,7 @@ final class Shortfall {
 
   /** Records that the neighbour could not name, or this node could not have recognised. */
   private static final class Unknown {
-    long through;
+    LogPosition through = LogPosition.NONE;
     Instant newest = Instant.MIN;
 
     /** Whether this node had a cursor before them, and so is known not to have read them. */
@@ -43,7 +44,7 @@ final class Shortfall {
 
   private final LinkedHashSet<TxId> ids = new LinkedHashSet<>();
   private long count;
-  private long through;
+  private LogPosition through = LogPosition.NONE;
 
   /** The unknown records, by the node from which the neighbour fetched them late, if it did. */
   private final LinkedHashMap<Optional<PeerId>, Unknown> unknowns = new LinkedHashMap<>();
@@ -61,7 +62,7 @@ final class Shortfall {
   }
 
   /** Adds transactions before a position whose bodies the neighbour no longer has. */
-  void addMissing(Set<TxId> missing, long position) {
+  void addMissing(Set<TxId> missing, LogPosition position) {
     missing.stream().limit(MAX_IDS - ids.size()).forEach(ids::add);
     count += missing.size();
     through = position;
@@ -72,7 +73,8 @@ final class Shortfall {
    *
    * @param source the node from which the neighbour fetched them late, if it did
    */
-  void addUnknown(Optional<PeerId> source, Instant newest, long position, boolean isBehindCursor) {
+  void addUnknown(
+      Optional<PeerId> source, Instant newest, LogPosition position, boolean isBehindCursor) {
     Unknown unknown =
         unknowns.computeIfAbsent(
             source.filter(_ -> unknowns.size() < MAX_SOURCES), _ -> new Unknown());
@@ -104,10 +106,10 @@ final class Shortfall {
   List<Loss> judge(int lacking, Cursors cursors, boolean isLarge, RandomGenerator random) {
     List<Loss> losses = new ArrayList<>();
     passedOn.values().stream()
-        .filter(loss -> !cursors.isRecorded(loss) && !cursors.covers(loss.source(), loss.through()))
+        .filter(loss -> !cursors.isRecorded(loss) && !cursors.covers(loss, since))
         .forEach(losses::add);
     boolean isPossible = count > ids.size() && !isCovered(through, cursors);
-    long last = through;
+    LogPosition last = through;
     for (var entry : unknowns.entrySet()) {
       Unknown unknown = entry.getValue();
       // Without a cursor, a node presumes that it has what spread while it was up to date.
@@ -115,7 +117,7 @@ final class Shortfall {
           (isLarge || !unknown.isBehindCursor) && !unknown.newest.isAfter(cursors.completeUntil());
       boolean isRead = entry.getKey().filter(it -> cursors.hasRead(it, unknown.newest)).isPresent();
       isPossible |= !isPresumed && !isRead && !isCovered(unknown.through, cursors);
-      last = Math.max(last, unknown.through);
+      last = unknown.through.position() >= last.position() ? unknown.through : last;
     }
     if (lacking > 0 || isPossible) {
       long certain = lacking == ids.size() && lacking > 0 ? count : lacking;
@@ -124,7 +126,7 @@ final class Shortfall {
     return losses;
   }
 
-  private boolean isCovered(long position, Cursors cursors) {
-    return !isRolledBack && cursors.covers(peer, position);
+  private boolean isCovered(LogPosition position, Cursors cursors) {
+    return !isRolledBack && cursors.covers(peer, position.position());
   }
 }

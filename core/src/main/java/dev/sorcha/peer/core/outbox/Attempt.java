@@ -28,6 +28,9 @@ final class Attempt {
   /** Whether a peer took custody or fetched further chunks: then the attempt has not failed. */
   boolean taken;
 
+  /** Whether a peer asked for the bytes, and this node's store no longer had them. */
+  boolean isDamaged;
+
   /** Notified peers that have stayed connected since. */
   private final LinkedHashMap<PeerId, Instant> told = new LinkedHashMap<>();
 
@@ -78,11 +81,14 @@ final class Attempt {
 
   /** Whether the attempt counts as failed. */
   boolean isFailure(BiPredicate<PeerId, Instant> wasResponsive) {
-    return !taken && (!declined.isEmpty() || !idle(wasResponsive).isEmpty());
+    return !taken && (isDamaged || !declined.isEmpty() || !idle(wasResponsive).isEmpty());
   }
 
   /** The result as text. Equal results have equal text, so that they can be grouped. */
   String describe(BiPredicate<PeerId, Instant> wasResponsive) {
+    if (isDamaged) {
+      return "its bytes are damaged on this node";
+    }
     Map<String, LinkedHashSet<PeerId>> said = new TreeMap<>();
     declined.forEach(
         (peer, reason) ->

@@ -336,12 +336,13 @@ public final class CustodyQueue {
   }
 
   /**
-   * An entry is submitted again. Peers may have pruned their copies while it waited, so those that
-   * can be asked must acknowledge again.
+   * An entry is submitted again. Peers may have pruned their copies while it waited, so they must
+   * acknowledge again. Only a legacy peer cannot.
    */
   void onResubmitted(Entry entry, Instant now) {
     for (PeerId peer : entry.receipt.acknowledgers()) {
-      if (peers.acknowledges(peer) && entry.receipt.acknowledgedBefore(peer, now.minus(RECENT))) {
+      boolean isLegacy = peers.reachable().contains(peer) && !peers.acknowledges(peer);
+      if (!isLegacy && entry.receipt.acknowledgedBefore(peer, now.minus(RECENT))) {
         entries.withdraw(entry, peer, peers::groupOf);
         lanes.remove(entry);
         lanes.ready(entry);
@@ -496,6 +497,18 @@ public final class CustodyQueue {
     if (entry.phase == Entry.Phase.OFFERED
         && entry.attempt.orElseThrow().isDeclinedByAll()
         && peers.reachable().stream().allMatch(other -> entry.receipt.isTold(other))) {
+      end(entry, now, out);
+    }
+  }
+
+  /**
+   * A peer has asked for a body that the store lacks. The attempt ends at once, because the entries
+   * of a lost segment would otherwise fill the window. A repair may succeed during the pause.
+   */
+  public void onDamaged(TxId id, Instant now, Effects out) {
+    Entry entry = entries.get(id);
+    if (entry != null && entry.phase == Entry.Phase.OFFERED && !entry.attempt.orElseThrow().taken) {
+      entry.attempt.orElseThrow().isDamaged = true;
       end(entry, now, out);
     }
   }

@@ -3,11 +3,13 @@ package dev.sorcha.peer.core.outbox;
 import dev.sorcha.peer.core.boundary.CopyStates;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +33,10 @@ public final class RelayedCopies {
   /** After this time without a confirmation, the next member is asked as well. A guess. */
   static final Duration STALLED = Duration.ofSeconds(6);
 
-  /** A member that does not even fetch a transaction within this time has refused it. */
+  /**
+   * A member has refused a transaction if it neither fetches it nor catches up for this long after
+   * the first copy.
+   */
   static final Duration FETCH_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration MAX_PAUSE = Duration.ofSeconds(15);
@@ -43,25 +48,30 @@ public final class RelayedCopies {
     final Entry entry;
     final Instant since;
 
-    /** When the transaction was first asked for, or was last arriving. */
-    Optional<Instant> expectedSince = Optional.empty();
+    /** When a peer first stored the transaction, or a member was last fetching it. */
+    Instant expectedSince;
 
-    Pending(Entry entry, Instant since) {
+    Pending(Entry entry, Instant since, Instant firstCopy) {
       this.entry = entry;
       this.since = since;
+      this.expectedSince = firstCopy;
     }
   }
 
   private static final class Member {
+    /** When it could first be called. */
+    final Instant since;
+
     boolean isCalled;
 
     /** The start of the first call since its last confirmation. */
     Optional<Instant> unansweredSince = Optional.empty();
 
-    /** Since when it has lacked everything that it was asked for. */
-    Optional<Instant> missingSince = Optional.empty();
-
     Instant pausedUntil = Instant.MIN;
+
+    Member(Instant since) {
+      this.since = since;
+    }
 
     boolean isStalled(Instant now) {
       return unansweredSince.filter(since -> !now.isBefore(since.plus(STALLED))).isPresent();
@@ -87,8 +97,16 @@ public final class RelayedCopies {
 
   /** Notes an entry that a peer has stored, and for which the other peers are too few. */
   void add(Entry entry, Instant now) {
-    pending.computeIfAbsent(entry.id, _ -> new Pending(entry, now));
+    pending.computeIfAbsent(entry.id, _ -> new Pending(entry, now, firstCopy(entry, now)));
     isDue = true;
+  }
+
+  /** The entries of a backlog wait on disk too, so they do not each need a minute in memory. */
+  private Instant firstCopy(Entry entry, Instant now) {
+    return entry.receipt.acknowledgements(peers::groupOf).stream()
+        .map(Holder::since)
+        .min(Comparator.naturalOrder())
+        .orElse(now);
   }
 
   /** An entry has left the outbox. */
@@ -111,7 +129,7 @@ public final class RelayedCopies {
     isDue = false;
     List<PeerId> callable = peers.behindRelays();
     members.entrySet().removeIf(it -> !it.getValue().isCalled && !callable.contains(it.getKey()));
-    callable.forEach(id -> members.computeIfAbsent(id, _ -> new Member()));
+    callable.forEach(id -> members.computeIfAbsent(id, _ -> new Member(now)));
     assign(now)
         .forEach(
             (id, entries) -> {
@@ -162,7 +180,7 @@ public final class RelayedCopies {
     Member member = Objects.requireNonNull(members.get(id));
     member.isCalled = true;
     member.unansweredSince = member.unansweredSince.or(() -> Optional.of(now));
-    entries.forEach(it -> it.expectedSince = it.expectedSince.or(() -> Optional.of(now)));
+
     calls.put(number, entries);
     out.relay(new Effect.AskCopies(number, id, entries.stream().map(it -> it.entry.id).toList()));
   }
@@ -174,11 +192,7 @@ public final class RelayedCopies {
       return;
     }
     Member member = Objects.requireNonNull(members.get(from));
-    boolean isFetching =
-        response.states().contains(CopyStates.State.STORED)
-            || response.states().contains(CopyStates.State.ARRIVING);
-    member.missingSince =
-        isFetching ? Optional.empty() : member.missingSince.or(() -> Optional.of(now));
+    Instant expired = now.minus(FETCH_TIMEOUT);
     List<TxId> stored = new ArrayList<>();
     for (int i = 0; i < asked.size(); i++) {
       Pending it = asked.get(i);
@@ -188,10 +202,10 @@ public final class RelayedCopies {
               : i < response.states().size() ? response.states().get(i) : CopyStates.State.MISSING;
       switch (state) {
         case STORED -> stored.add(it.entry.id);
-        case ARRIVING -> it.expectedSince = Optional.of(now);
+        case ARRIVING -> it.expectedSince = now;
         case REFUSED -> queue.onRefused(from, it.entry, now, out);
         case MISSING -> {
-          if (!now.isBefore(waitedSince(it, member, now).plus(FETCH_TIMEOUT))) {
+          if (!it.expectedSince.isAfter(expired) && !member.since.isAfter(expired)) {
             queue.onRefused(from, it.entry, now, out);
           }
         }
@@ -200,15 +214,6 @@ public final class RelayedCopies {
     queue.onStored(from, stored, now, out);
     boolean isSettled = asked.stream().allMatch(it -> it.entry.refusers().contains(from));
     onEnded(from, !stored.isEmpty() || isSettled, now);
-  }
-
-  /** The entries of a backlog share one wait, however few of them are in memory at a time. */
-  private static Instant waitedSince(Pending it, Member member, Instant now) {
-    Instant asked = it.expectedSince.orElse(now);
-    return member
-        .missingSince
-        .filter(since -> it.entry.receipt.acceptedAt.isBefore(since) && since.isBefore(asked))
-        .orElse(asked);
   }
 
   /** Handles the failure of a call, unless that was made for another purpose. */

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.AddressFindings;
 import dev.sorcha.peer.core.boundary.AddressSource;
 import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.boundary.CatchUpState;
+import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
@@ -189,7 +190,7 @@ final class World {
 
   /** Records a loss in the log of peer 0; a count of 0 means that it is only possible. */
   void hasLost(long count, Duration ago) {
-    Loss loss = new Loss(1, info(0).id(), 700, count, 10);
+    Loss loss = new Loss(1, info(0).id(), new LogPosition(1, 700), count, 10);
     catchingUp =
         new NodeStatus.CatchingUp(
             Optional.empty(),

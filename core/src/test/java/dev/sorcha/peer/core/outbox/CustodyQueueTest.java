@@ -73,6 +73,20 @@ final class CustodyQueueTest {
   }
 
   @Test
+  void damagedEntryLeavesTheWindowAtOnce() {
+    bench.up(A);
+    bench.accepts(t);
+    bench.act(out -> bench.outbox.custody().onDamaged(t.id(), START, out));
+
+    assertThat(bench.outbox.queue().inFlight()).isZero();
+    assertThat(bench.saved())
+        .filteredOn(Change.Attempted.class::isInstance)
+        .singleElement()
+        .extracting(change -> ((Change.Attempted) change).reason())
+        .isEqualTo("its bytes are damaged on this node");
+  }
+
+  @Test
   void refusalEndsAttemptAtOnce() {
     bench.up(A);
     bench.accepts(t);

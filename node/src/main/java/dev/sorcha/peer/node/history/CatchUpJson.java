@@ -47,7 +47,8 @@ final class CatchUpJson {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("id", recorded.loss().id());
     json.put("source", recorded.loss().source().hex());
-    json.put("through", recorded.loss().through());
+    json.put("run", recorded.loss().through().run());
+    json.put("through", recorded.loss().through().position());
     json.put("count", recorded.loss().count());
     json.put("position", recorded.loss().position());
     json.put("at", recorded.at().toEpochMilli());
@@ -68,7 +69,7 @@ final class CatchUpJson {
                   new Loss(
                       number(row, "id"),
                       source,
-                      number(row, "through"),
+                      new LogPosition(number(row, "run"), number(row, "through")),
                       number(row, "count"),
                       number(row, "position")))
           .ifPresent(

@@ -75,7 +75,8 @@ final class LogCodec {
           HistoryLoss.newBuilder()
               .setId(loss.id())
               .setSource(bytes(loss.source()))
-              .setThrough(loss.through())
+              .setThrough(loss.through().position())
+              .setRun(loss.through().run())
               .setCount(loss.count())
               .setPosition(loss.position()));
     }
@@ -105,7 +106,7 @@ final class LogCodec {
           new Loss(
               it.getId(),
               peer(it.getSource()),
-              sequence("through", it.getThrough()),
+              new LogPosition(it.getRun(), sequence("through", it.getThrough())),
               sequence("count", it.getCount()),
               sequence("position", it.getPosition())));
     }

@@ -76,7 +76,7 @@ public final class LinkMessages implements FuzzTarget {
             List.of(id),
             age,
             List.of(new PageDetails.Omission(age, Optional.of(source))),
-            List.of(new Loss(1, source, 2, 3, 4)),
+            List.of(new Loss(1, source, new LogPosition(7, 2), 3, 4)),
             Optional.of(new PageDetails.FirstContact(5, age)));
     frames.add(new Frame.History.Page(7, offered, offered, 9, 20, Optional.of(details)));
     frames.add(new Frame.History.Unavailable(List.of(id), List.of(id)));

@@ -195,12 +195,20 @@ final class Checkpointer {
    * Queues known transactions that were submitted again. Only the database records that, so the
    * {@code CursorGuard} copies the commit's seal at once: a start then notices if it was lost.
    *
+   * @param known those that enter the outbox
+   * @param waiting those that are in it already, and need new copies
    * @return those that an operator had discarded
    */
-  Set<TxId> requeue(List<Delivery> known) throws StoreException {
+  Set<TxId> requeue(List<Delivery> known, List<Delivery> waiting) throws StoreException {
     Set<TxId> discarded = new HashSet<>();
     // This follows the waiting changes, so an earlier release cannot delete the new rows.
-    state.commit(true, true, on -> discarded.addAll(OutboxRows.requeue(on, known)));
+    state.commit(
+        true,
+        true,
+        on -> {
+          OutboxRows.forgetCopies(on, waiting);
+          discarded.addAll(OutboxRows.requeue(on, known));
+        });
     outbox.requeued(known);
     return discarded;
   }

@@ -17,6 +17,7 @@ import dev.sorcha.peer.node.store.log.LogRecord;
 import dev.sorcha.peer.node.store.log.TransactionLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -207,10 +208,15 @@ public final class LogPages {
       return unchecked(() -> records.headAt(position))
           .map(
               head ->
-                  new Arrival(
-                      head.at(),
-                      head.firstSeen().orElse(head.at()),
-                      head.firstSeen().flatMap(_ -> head.from())));
+                  new Arrival(head.at(), firstSeen(head), head.from().filter(_ -> head.isLate())));
+    }
+
+    /** A body that a peer or a file has brought back is as old as its first record. */
+    private Instant firstSeen(LogRecord head) {
+      if (head.isLate() && head.is(LogRecord.RETURNED)) {
+        return arrivalAt(head.sequence()).map(Arrival::firstSeen).orElse(Instant.EPOCH);
+      }
+      return head.firstSeen().orElse(head.at());
     }
 
     @Override

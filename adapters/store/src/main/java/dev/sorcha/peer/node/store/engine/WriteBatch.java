@@ -77,6 +77,11 @@ final class WriteBatch {
   /** The entering submissions that were known. Their rows must be saved before the answer. */
   private final List<Delivery> requeued = new ArrayList<>();
 
+  /**
+   * The submissions that were in the outbox already. Their copies must not count after a restart.
+   */
+  private final List<Delivery> repeated = new ArrayList<>();
+
   /** The IDs of this batch that need a look-up in the log. */
   private Set<TxId> maybeKnown = Set.of();
 
@@ -212,9 +217,9 @@ final class WriteBatch {
   void answer(Checkpointer checkpointer, Consumer<Input> sink) {
     // The commit below says that all submissions in the log have their rows, so they come first.
     submitted.forEach(outbox::add);
-    if (!requeued.isEmpty()) {
+    if (!requeued.isEmpty() || !repeated.isEmpty()) {
       try {
-        discarded = checkpointer.requeue(requeued);
+        discarded = checkpointer.requeue(requeued, repeated);
       } catch (StoreException e) {
         requeueFailure = String.valueOf(e.getMessage());
       }
@@ -315,6 +320,7 @@ final class WriteBatch {
       requeued.add(stored.delivery());
       answers.add(() -> acceptedAgain(change, stored, already));
     } else {
+      repeated.add(stored.delivery());
       answers.add(() -> new Input.Accepted(id, stored.sequence(), !already, false));
     }
   }

@@ -129,6 +129,11 @@ public record LogRecord(
         flags | RETURNED, position, firstSequence, id, sizeBytes, at, from, content);
   }
 
+  /** Whether the transaction had spread long before this record brought it from a peer. */
+  public boolean isLate() {
+    return firstSeen.isPresent() || (is(RETURNED) && !is(OWN));
+  }
+
   /** This record without its body. */
   public LogRecord pruned() {
     return new LogRecord(

@@ -128,7 +128,7 @@ public final class TransactionLog implements AutoCloseable {
     return last;
   }
 
-  /** The position after which no record has a {@link LogRecord#firstSeen}. Any thread. */
+  /** The position after which no record {@link LogRecord#isLate is late}. Any thread. */
   public long lateThrough() {
     return lateThrough;
   }
@@ -177,7 +177,7 @@ public final class TransactionLog implements AutoCloseable {
       throws IOException {
     if (!records.isEmpty()) {
       Segment segment = segmentFor(records.getFirst().position(), records.getLast().position());
-      if (records.stream().anyMatch(record -> record.firstSeen().isPresent())) {
+      if (records.stream().anyMatch(LogRecord::isLate)) {
         lateThrough = records.getLast().position();
       }
       segment.append(records, flushes, buffer, onWritten);

@@ -111,6 +111,12 @@ public final class OutboxRows {
     }
   }
 
+  /** Deletes the acknowledgements of entries, because peers may have pruned those copies since. */
+  public static void forgetCopies(Connection on, List<Delivery> entries) throws SQLException {
+    Sql.updateEach(
+        on, "DELETE FROM custody WHERE sequence = ?", entries, it -> List.of(it.sequence()));
+  }
+
   /** Queues known transactions again, and returns those that had been discarded. */
   public static List<TxId> requeue(Connection on, List<Delivery> known) throws SQLException {
     List<TxId> discarded = new ArrayList<>();

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.engine.OpenStore;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +65,21 @@ final class ResubmissionTest {
       assertThat(open.storedState().outbox())
           .extracting(StoredState.OutboxRow::id)
           .containsExactly(ONE.id());
+    }
+  }
+
+  @Test
+  void earlierCopiesOfAWaitingEntryAreForgottenBeforeTheAnswer() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, () -> 0)) {
+      open.accept(ONE);
+      Holder holder = new Holder(ALICE, new NetGroup("a"), Instant.EPOCH);
+      open.store.save(new Change.Custody(ONE.id(), List.of(holder)));
+      open.settle();
+
+      open.answerTo(new Change.Accept(ONE));
+
+      assertThat(open.ask("SELECT tx_hash FROM transaction_queue")).isEqualTo(ONE.id().hex());
+      assertThat(open.ask("SELECT count(*) FROM custody")).isEqualTo("0");
     }
   }
 
