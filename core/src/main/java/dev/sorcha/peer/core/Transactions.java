@@ -354,7 +354,7 @@ final class Transactions {
       return;
     }
     if (gossip.pulls().isOnItsWay(peer, id, exclusions.isPresentMember(peer), line, now)) {
-      out.schedule(config.gossip().pullTimeout(), new Timer.PullExpired(id, peer));
+      out.schedule(gossip.pulls().extension(peer, id, now), new Timer.PullExpired(id, peer));
     } else {
       onNotServed(peer, id, true, now, out);
     }

@@ -9,10 +9,18 @@ import java.util.Optional;
  * @param end the newest position
  * @param recentFrom a cursor that was taken while the log ended here or later leads to nothing that
  *     the node has forgotten
- * @param since the node recognises what reached the network after this time; empty if it is far
- *     from forgetting anything
+ * @param horizon empty if the node is far from forgetting anything
  */
-public record LogMemory(long end, long recentFrom, Optional<Instant> since) {
+public record LogMemory(long end, long recentFrom, Optional<Horizon> horizon) {
+
+  /**
+   * The times of the oldest records that the node remembers.
+   *
+   * @param stored it recognises everything that reached the network after this time
+   * @param firstSeen earlier if it has fetched some of them late. It then recognises only a part of
+   *     what lies between
+   */
+  public record Horizon(Instant stored, Instant firstSeen) {}
 
   public static final LogMemory EMPTY = new LogMemory(0, 0, Optional.empty());
 }

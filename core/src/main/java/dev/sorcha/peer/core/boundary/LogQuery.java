@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param wantsHistory whether to list imported transactions that are otherwise offered to nobody
  * @param wantsCursors whether the server shall send its own cursors before the last page
  * @param maxAge the reader does not want or cannot recognise anything older; empty for no limit
+ * @param startAge where to begin if the server does not know the position; at most {@code maxAge}
  * @param isCursorRecent whether the reader remembers all that it has stored since it took this
  *     cursor. The limit then applies only to transactions that the server stored late
  * @param joinedAge the time since the reader's first start
@@ -24,6 +25,7 @@ public record LogQuery(
     boolean wantsHistory,
     boolean wantsCursors,
     Optional<Duration> maxAge,
+    Optional<Duration> startAge,
     boolean isCursorRecent,
     Duration joinedAge) {
 
@@ -38,6 +40,7 @@ public record LogQuery(
         wantsHistory,
         wantsCursors,
         maxAge,
+        startAge,
         isCursorRecent,
         joinedAge);
   }

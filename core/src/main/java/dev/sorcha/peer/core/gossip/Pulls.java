@@ -461,6 +461,15 @@ public final class Pulls {
         || (isLarge && waited.compareTo(LineActivity.SHORT_PAUSE) < 0);
   }
 
+  /**
+   * The time until a request that {@link #isOnItsWay} is checked again. It doubles, so an announcer
+   * that appears a moment later does not wait for seconds behind a peer that only talks.
+   */
+  public Duration extension(PeerId peer, TxId id, Instant now) {
+    long waited = Duration.between(askedAt(peer, id).orElseThrow(), now).toMillis();
+    return Duration.ofMillis(Math.min(Math.max(waited, 1), config.pullTimeout().toMillis()));
+  }
+
   /** Whether further announcements of this peer are ignored. */
   public boolean isFullOf(PeerId peer) {
     PeerSide side = peers.get(peer);

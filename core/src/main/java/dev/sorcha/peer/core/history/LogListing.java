@@ -49,7 +49,9 @@ public final class LogListing {
             : log.resolve(new LogPosition(query.get().run(), ask.after()));
     Optional<Instant> limit = query.flatMap(LogQuery::maxAge).map(now::minus);
     long forgotten = log.forgottenThrough();
-    long start = Math.max(forgotten, known.orElseGet(() -> limit.map(this::lastBefore).orElse(0L)));
+    Optional<Instant> startAt = query.flatMap(LogQuery::startAge).map(now::minus);
+    long start =
+        Math.max(forgotten, known.orElseGet(() -> startAt.map(this::lastBefore).orElse(0L)));
     Map<Optional<PeerId>, Instant> omitted = new LinkedHashMap<>();
     if (known.isPresent() && known.getAsLong() < forgotten) {
       omitted.put(Optional.empty(), storedAfter(forgotten));
@@ -189,8 +191,11 @@ public final class LogListing {
     }
     // After the clock was set back, a repeat is the smaller harm than a limit that excludes
     // everything.
+    var horizon = new LogMemory.Horizon(storedAfter(followedBy(remembered)), since);
     return new LogMemory(
-        log.last(), followedBy(capacity / 2), Optional.of(since).filter(it -> !it.isAfter(now)));
+        log.last(),
+        followedBy(capacity / 2),
+        Optional.of(horizon).filter(it -> !it.stored().isAfter(now)));
   }
 
   /** The first position that at most this many records follow. */

@@ -3,12 +3,14 @@ package dev.sorcha.peer.core.history;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -160,20 +162,29 @@ final class LogSource {
   }
 
   private LogQuery query(boolean wantsCursors, Instant now) {
-    Optional<Instant> wanted =
-        config.reads() ? Optional.empty() : Optional.of(cursors.joinedAt().minus(config.recent()));
-    Optional<Instant> limit =
-        Stream.concat(wanted.stream(), cursors.memory().since().stream())
-            .max(Comparator.naturalOrder());
+    Optional<LogMemory.Horizon> horizon = cursors.memory().horizon();
+    // Without a cursor, a node that is up to date asks only for what it would certainly recognise.
+    Optional<Instant> start =
+        horizon.map(
+            it -> Ages.later(it.firstSeen(), Ages.earlier(it.stored(), cursors.completeUntil())));
     return new LogQuery(
         0,
         1,
         agreedRound,
         config.reads(),
         wantsCursors,
-        limit.map(time -> Ages.of(time, now)),
+        maxAge(horizon.map(LogMemory.Horizon::firstSeen), now),
+        maxAge(start, now),
         isCursorRecent(),
         Ages.of(cursors.joinedAt(), now));
+  }
+
+  private Optional<Duration> maxAge(Optional<Instant> recognised, Instant now) {
+    Optional<Instant> wanted =
+        config.reads() ? Optional.empty() : Optional.of(cursors.joinedAt().minus(config.recent()));
+    return Stream.concat(wanted.stream(), recognised.stream())
+        .max(Comparator.naturalOrder())
+        .map(time -> Ages.of(time, now));
   }
 
   private boolean isCursorRecent() {

@@ -287,7 +287,10 @@ final class LogReaderTest implements LogReader.Local {
   private void growLogTo(long end) {
     cursors.onLogGrown();
     cursors.save(now, out);
-    cursors.onSaved(Optional.of(new LogMemory(end, Math.max(0, end - 500), Optional.of(START))));
+    cursors.onSaved(
+        Optional.of(
+            new LogMemory(
+                end, Math.max(0, end - 500), Optional.of(new LogMemory.Horizon(START, START)))));
   }
 
   private void readHubThatHasReadOtherThrough(long position) {

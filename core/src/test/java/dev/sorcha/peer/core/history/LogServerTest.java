@@ -136,7 +136,10 @@ final class LogServerTest implements LogServer.Local {
 
   private static Frame.History.Ask ask() {
     return new Frame.History.Ask(
-        0, Optional.of(new LogQuery(0, 1, 0, false, false, Optional.empty(), true, Duration.ZERO)));
+        0,
+        Optional.of(
+            new LogQuery(
+                0, 1, 0, false, false, Optional.empty(), Optional.empty(), true, Duration.ZERO)));
   }
 
   private void readPage(PeerId reader) {

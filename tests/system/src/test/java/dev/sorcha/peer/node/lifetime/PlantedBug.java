@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.PageDetails;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -48,15 +49,19 @@ enum PlantedBug {
   }
 
   private LogQuery change(LogQuery query) {
+    UnaryOperator<Optional<Duration>> limit =
+        age ->
+            this == READS_BEYOND_ITS_MEMORY
+                ? Optional.empty()
+                : this == NEW_NODE_STARTS_AT_THE_END ? Optional.of(query.joinedAge()) : age;
     return new LogQuery(
         this == CURSOR_IGNORES_THE_RUN ? 0 : query.run(),
         query.pages(),
         query.agreedRound(),
         query.wantsHistory(),
         query.wantsCursors(),
-        this == READS_BEYOND_ITS_MEMORY
-            ? Optional.empty()
-            : this == NEW_NODE_STARTS_AT_THE_END ? Optional.of(query.joinedAge()) : query.maxAge(),
+        limit.apply(query.maxAge()),
+        limit.apply(query.startAge()),
         query.isCursorRecent(),
         query.joinedAge());
   }

@@ -42,6 +42,7 @@ final class LogCodec {
             .setCursorRecent(query.isCursorRecent())
             .setJoinedAge(query.joinedAge().toMillis());
     query.maxAge().ifPresent(age -> message.setMaxAge(age.toMillis()));
+    query.startAge().ifPresent(age -> message.setStartAge(age.toMillis()));
     return message.build();
   }
 
@@ -53,6 +54,7 @@ final class LogCodec {
         message.getWantsHistory(),
         message.getWantsCursors(),
         message.hasMaxAge() ? Optional.of(age(message.getMaxAge())) : Optional.empty(),
+        message.hasStartAge() ? Optional.of(age(message.getStartAge())) : Optional.empty(),
         message.getCursorRecent(),
         age(message.getJoinedAge()));
   }

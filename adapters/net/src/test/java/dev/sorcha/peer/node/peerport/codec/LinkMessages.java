@@ -68,7 +68,9 @@ public final class LinkMessages implements FuzzTarget {
     PeerId source = new PeerId(id.hex());
     frames.add(
         new Frame.History.Ask(
-            7, Optional.of(new LogQuery(1, 2, 3, true, true, Optional.of(age), true, age))));
+            7,
+            Optional.of(
+                new LogQuery(1, 2, 3, true, true, Optional.of(age), Optional.of(age), true, age))));
     PageDetails details =
         new PageDetails(
             1,

@@ -151,9 +151,13 @@ public final class OriginStream {
   /** Begins an epoch, and closes the one that it follows. */
   private Epoch begin(EnvelopeHeader header, List<NumberRange> missing) {
     Epoch earlier = earlierEpoch(header);
-    if (earlier == null && lacksEarlierEpoch(header)) {
+    boolean isMissing = earlier == null && lacksEarlierEpoch(header);
+    // An origin that has lost its index and pruned its messages names no earlier epoch.
+    if (isMissing || !header.followsEarlierEpoch()) {
       barrier = Math.max(barrier, header.time());
       epochs.values().forEach(other -> other.isAfterBarrier = false);
+    }
+    if (isMissing) {
       earlier = new Epoch();
       epochs.put(header.followsEpoch(), earlier);
     }

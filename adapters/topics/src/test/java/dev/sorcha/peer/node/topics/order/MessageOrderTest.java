@@ -84,6 +84,14 @@ final class MessageOrderTest {
   }
 
   @Test
+  void messageFromBeforeAnEpochThatFollowsNothingIsLate() {
+    var _ = offer(MILL, header(2, 1, 0, 0));
+    arrive("1:1");
+
+    assertThat(delivered).containsExactly("2:1", "1:1 late");
+  }
+
+  @Test
   void waitsEndSideBySideAndWhatWasMissingIsLate() {
     arrive("1:1", "1:4", "1:6");
     pass(MessageOrder.GAP_TIMEOUT.minusSeconds(1));
