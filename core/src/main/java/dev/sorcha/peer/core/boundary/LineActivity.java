@@ -13,6 +13,9 @@ public interface LineActivity {
   /** The slowest supported line has 32 kbit/s. This is half of it, which allows for losses. */
   int SLOWEST_BYTES_PER_SECOND = 2_000;
 
+  /** The rate that timeouts allow for where the progress of a line is not measured (threat U2). */
+  int ASSUMED_BYTES_PER_SECOND = 64 << 10;
+
   /** A pause that a working line may have: two round trips of the slowest one, and a report. */
   Duration SHORT_PAUSE = Duration.ofSeconds(5);
 

@@ -59,10 +59,6 @@ final class AnnouncementQueue {
     return isOver;
   }
 
-  void remove(Announcement what) {
-    relayed.remove(what);
-  }
-
   void withdraw(TxId id) {
     relayed.removeIf(what -> what.id().equals(id));
   }
@@ -83,17 +79,12 @@ final class AnnouncementQueue {
    * When the next list is due; {@link Instant#MAX} if nothing waits.
    *
    * @param takesPushes whether the peer usually gets bodies first, so that announcements can wait
-   * @param isEager whether the peer pushes every body that it has not seen announced
    */
-  Instant dueAt(boolean takesPushes, boolean isEager) {
+  Instant dueAt(boolean takesPushes) {
     if (size() == 0) {
       return Instant.MAX;
     }
-    boolean isPressing =
-        !takesPushes
-            || size() >= config.listMost()
-            || !urgent.isEmpty()
-            || (isEager && !relayed.isEmpty());
+    boolean isPressing = !takesPushes || size() >= config.listMost() || !urgent.isEmpty();
     return isPressing || sentAt.equals(Instant.MIN)
         ? Instant.MIN
         : sentAt.plus(config.gapAfter(sentCount));

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.boundary.Timer;
@@ -31,9 +32,6 @@ public final class BodyIntake {
     /** The peers that will read this origin's submission from the log; none if it is no backlog. */
     Collection<PeerId> readersOf(PeerId origin, Instant now);
   }
-
-  /** The slowest honest peer: 64 KiB/s (threat U2). */
-  private static final int SLOWEST_BYTES_PER_SECOND = 64 << 10;
 
   /**
    * Bytes on their way to the disk at which requests pause: more than peers may push. With a slow
@@ -136,11 +134,11 @@ public final class BodyIntake {
   /** A body above the push limit gets the full time: a late answer must not cause a second copy. */
   private Duration timeoutOf(Pulls.Ask ask) {
     long bytes = Math.clamp(ask.wanted().sizeBytes(), 0, config.maxTransactionBytes());
-    Duration first = timeout.current().plusMillis(bytes * 1_000 / SLOWEST_BYTES_PER_SECOND);
-    if (bytes > config.push().pushBytes()) {
-      return first;
-    }
-    return ask.proven() ? PullTimeout.after(ask.before(), first) : PullTimeout.withUnproven(first);
+    Duration first =
+        timeout.current().plusMillis(bytes * 1_000 / LineActivity.ASSUMED_BYTES_PER_SECOND);
+    return ask.proven() || bytes > config.push().pushBytes()
+        ? first
+        : PullTimeout.withUnproven(first);
   }
 
   /** A peer did not serve a body: silence, refusal or wrong bytes. The next announcer is asked. */
@@ -254,7 +252,7 @@ public final class BodyIntake {
     announcer.onInformed(id, from);
     neighbour.onKnown(what);
     credits.onPushed(from, id, true, now);
-    pulls.onPushed(from);
+
     learn(from, transaction, pusher, Path.of(pushed), wantsCustody, now, out);
     if (wantsCustody) {
       acks.onWanted(from, id);

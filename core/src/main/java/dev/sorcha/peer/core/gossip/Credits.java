@@ -15,9 +15,6 @@ import java.time.Instant;
  */
 final class Credits {
 
-  /** Known peers up to which two eager peers are enough. */
-  private static final int SMALL_NETWORK = 24;
-
   private GossipConfig config;
   private final Neighbours neighbours;
   private final Providers providers = new Providers();
@@ -96,23 +93,17 @@ final class Credits {
       newcomers = false;
       neighbours.all().stream()
           .filter(neighbour -> providers.knows(neighbour.id()))
-          .forEach(this::invite);
+          .forEach(this::grantCredit);
     }
   }
 
-  /**
-   * Eager peers needed. A node linked to nearly all peers gets each body from its origin. Small
-   * networks need few, as simulations of 1,000 nodes show.
-   */
+  /** Eager peers needed. A node linked to nearly all peers gets each body from its origin. */
   private int providersWanted() {
-    if (config.fanout() > 0 || (neighbours.areNearlyAll() && origins.pushHere())) {
-      return 0;
-    }
-    int max = config.push().providers();
-    return neighbours.known() <= SMALL_NETWORK ? Math.min(2, max) : max;
+    boolean needsNone = config.fanout() > 0 || (neighbours.areNearlyAll() && origins.pushHere());
+    return needsNone ? 0 : config.push().providers();
   }
 
-  private void invite(Neighbour neighbour) {
+  private void grantCredit(Neighbour neighbour) {
     boolean provides = providers.chosen().contains(neighbour.id());
     PushConfig push = config.push();
     // Rounded to a power of two, so that few newcomers change the credit of all peers.

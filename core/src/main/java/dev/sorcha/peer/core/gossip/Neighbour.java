@@ -140,10 +140,9 @@ final class Neighbour {
     return was;
   }
 
-  /** The peer has this transaction, so it needs no announcement. */
+  /** The peer has this transaction, so a replay need not spend a call on it. */
   void onKnown(Announcement what) {
     replay.remove(what);
-    announcements.remove(what);
   }
 
   /** Withdraws all messages about another node's transaction that have not gone out. */
@@ -255,7 +254,7 @@ final class Neighbour {
   }
 
   private Instant announcementsDueAt() {
-    return announcements.dueAt(takesPushes(), window.isEager());
+    return announcements.dueAt(takesPushes());
   }
 
   private static Instant earlier(Instant one, Instant other) {

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.core.gossip;
 
-import dev.sorcha.peer.core.model.Durations;
 import java.time.Duration;
 
 /**
@@ -12,9 +11,6 @@ final class PullTimeout {
 
   private static final long FIRST_NANOS = Duration.ofMillis(100).toNanos();
   private static final long FIRST_SPREAD_NANOS = Duration.ofMillis(12).toNanos();
-
-  /** Least time for a peer asked after others were silent. A guess: a round trip to a near peer. */
-  private static final Duration MIN_AGAIN = Duration.ofMillis(50);
 
   /** Least time for a peer that has never served a body. A guess: a round trip within a city. */
   private static final Duration MIN_UNPROVEN = Duration.ofMillis(20);
@@ -47,17 +43,6 @@ final class PullTimeout {
   static Duration withUnproven(Duration first) {
     Duration tenth = first.dividedBy(10);
     return tenth.compareTo(MIN_UNPROVEN) > 0 ? tenth : MIN_UNPROVEN;
-  }
-
-  /**
-   * Time for a body that other peers did not serve: half as long after each silence. Late bodies
-   * are accepted all the same, and nine silent announcers in ten may cost only 0.6 s.
-   *
-   * @param first time for the first peer
-   */
-  static Duration after(int silences, Duration first) {
-    Duration next = Durations.part(first, 1L << Math.min(silences, 30));
-    return silences == 0 || next.compareTo(MIN_AGAIN) > 0 ? next : MIN_AGAIN;
   }
 
   Duration current() {

@@ -3,17 +3,11 @@ package dev.sorcha.peer.core.gossip;
 import java.time.Duration;
 
 /**
- * How many bodies one peer may owe: one more after each answer in time, and half as many after a
- * failure, as in TCP (RFC 5681).
- *
- * <p>The window exceeds {@link GossipConfig#inFlightPerPeer} only on a long line, and only while
- * more requests do not make the answers slower, as in TCP Vegas. A busy peer or a thin line
- * therefore gets no more.
+ * How many bodies one peer may owe. The window exceeds {@link GossipConfig#inFlightPerPeer} only on
+ * a long line, and only while more requests do not make the answers slower, as in TCP Vegas. A busy
+ * peer or a thin line therefore gets no more.
  */
 final class PullWindow {
-
-  /** The window of a new peer (RFC 6928). */
-  private static final int FIRST = 10;
 
   /**
    * A line is long if the quickest answer takes this time: 100 requests then fetch 1,000 a second.
@@ -23,13 +17,12 @@ final class PullWindow {
   private static final Duration UNKNOWN = Duration.ofDays(1);
 
   private int size;
-  private boolean hasFailed;
 
   /** The quickest answer since the peer last owed nothing. */
   private Duration quickest = UNKNOWN;
 
   PullWindow(GossipConfig config) {
-    this.size = Math.min(FIRST, config.inFlightPerPeer());
+    this.size = config.inFlightPerPeer();
   }
 
   int size() {
@@ -58,21 +51,5 @@ final class PullWindow {
     if (inFlight == 1) {
       quickest = UNKNOWN;
     }
-  }
-
-  /**
-   * The peer has pushed a body. When its credit runs out in a burst, the requests for the rest need
-   * not begin slowly.
-   */
-  void onPushed(GossipConfig config) {
-    if (!hasFailed && size < config.inFlightPerPeer()) {
-      size++;
-    }
-  }
-
-  /** The peer did not serve a body that another one has. */
-  void onFailed() {
-    hasFailed = true;
-    size = Math.max(1, size / 2);
   }
 }

@@ -42,10 +42,6 @@ import java.util.Optional;
  *       announce the same invented IDs must not multiply the memory of each.
  *   <li>Peers that recently failed to serve are asked last. Rationale: nine of ten announcers that
  *       never serve would cost their silence for every transaction.
- *   <li>A slow peer gets fewer requests at once: half as many after each failure, one more after
- *       each answer in time, as in TCP (RFC 5681). Rationale: where all peers are slow, further
- *       requests make them slower. A network that was overloaded for seconds fetched everything
- *       many times and did not come to rest for minutes (docs/adr/0016).
  * </ol>
  *
  * <p>An entry is CANDIDATE (a peer can be asked, and none is), REQUESTED, ARRIVED (verified, being
@@ -67,10 +63,9 @@ public final class Pulls {
   /**
    * A request to send.
    *
-   * @param before number of peers that were asked before and did not serve it
    * @param proven whether the peer has served a body since it was connected
    */
-  record Ask(PeerId peer, Announcement wanted, int before, boolean proven) {}
+  record Ask(PeerId peer, Announcement wanted, boolean proven) {}
 
   /** Limit for announced bytes in flight with one peer. */
   private static final long IN_FLIGHT_BYTES_PER_PEER = 4 << 20;
@@ -347,7 +342,7 @@ public final class Pulls {
           side.inFlightBytes += entry.sizeBytes;
           inFlight++;
           Announcement wanted = new Announcement(entry.id, entry.sizeBytes);
-          asks.add(new Ask(row.getKey(), wanted, entry.asked.size() - 1, side.proven));
+          asks.add(new Ask(row.getKey(), wanted, side.proven));
         }
       }
     }
@@ -371,11 +366,7 @@ public final class Pulls {
     PeerSide side = side(peer);
     side.unserved = Math.min(MAX_UNSERVED, side.unserved + 1);
     release(entry);
-    if (queueNext(entry)) {
-      side.window.onFailed();
-      return Optional.empty();
-    }
-    return Optional.of(entry.asked.size());
+    return queueNext(entry) ? Optional.empty() : Optional.of(entry.asked.size());
   }
 
   /**
@@ -499,14 +490,6 @@ public final class Pulls {
     PeerSide side = peers.get(peer);
     if (side != null) {
       side.proven = true;
-    }
-  }
-
-  /** The peer has pushed a missing body within its credit. */
-  void onPushed(PeerId peer) {
-    PeerSide side = peers.get(peer);
-    if (side != null) {
-      side.window.onPushed(config);
     }
   }
 

@@ -7,8 +7,8 @@ import java.time.Duration;
 /**
  * How bodies travel between peers that support pushes.
  *
- * @param providers eager peers, which push every new body at once; default 3, fewer in small
- *     networks; 0 = none, so that only new bodies near their origin are pushed
+ * @param providers eager peers, which push every new body at once; default 3; 0 = none, so that
+ *     only new bodies near their origin are pushed
  * @param providerWindow credit of each eager peer, in bytes of unsaved bodies; default 1 MiB: at a
  *     round trip of 80 ms about 12 MiB/s. A guess
  * @param window the least credit of every other peer; default 64 KiB: about 50 new bodies of 1 KiB

@@ -46,10 +46,6 @@ final class PushWindow {
     return size > 0;
   }
 
-  boolean isEager() {
-    return isEager;
-  }
-
   /** Whether the peer has enough credit to push a body of this size. */
   boolean fits(long sizeBytes) {
     return Frame.Push.cost(sizeBytes) <= unused;

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.outbox;
 
+import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.model.Check;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,9 +17,6 @@ import java.util.List;
  * and again (docs/adr/0016).
  */
 final class InFlight {
-
-  /** The slowest honest peer: 64 KiB/s (threat U2). */
-  private static final int SLOWEST_BYTES_PER_SECOND = 64 << 10;
 
   /**
    * An acknowledgement this much slower than the fastest is late. It follows an fsync, which a
@@ -126,7 +124,7 @@ final class InFlight {
 
   /** Time a peer may need for all bytes in flight. */
   Duration time() {
-    return Duration.ofMillis(bytes * 1_000 / SLOWEST_BYTES_PER_SECOND);
+    return Duration.ofMillis(bytes * 1_000 / LineActivity.ASSUMED_BYTES_PER_SECOND);
   }
 
   /** A copy, so that callers can remove entries while they iterate. */

@@ -59,7 +59,14 @@ final class Partner {
   /** Where a partner registers once it claims a missing transaction. */
   private final Set<Partner> claimants;
 
-  Instant lastRound = Instant.MIN;
+  Instant lastRound = Instant.EPOCH;
+
+  /**
+   * A random part of a quiet interval, by which the round at the opening of the link counts as
+   * older. Nodes that started together would otherwise all choose the same partner at the same
+   * time.
+   */
+  Duration headStart = Duration.ZERO;
 
   /** Whether too much differed for a round. Both ends agree once the logs are read. */
   boolean isFar;

@@ -137,6 +137,7 @@ public final class Reconcile {
     if (!servesLog) {
       earlier.onPeerUp(partner, now);
     }
+    partner.headStart = Duration.ofMillis(random.nextLong(config.quietInterval().toMillis() + 1));
     partners.put(peer, partner);
     if (self.compareTo(peer) < 0) {
       partner.dueAt(now);
@@ -334,7 +335,8 @@ public final class Reconcile {
       due =
           partners.values().stream()
               .filter(partner -> partner.due().isEmpty() && !logs.isBusyWith(partner.id, now))
-              .min(Comparator.comparing(partner -> partner.lastRound));
+              .min(Comparator.comparing(partner -> partner.lastRound.minus(partner.headStart)));
+      due.ifPresent(partner -> partner.headStart = Duration.ZERO);
     }
     due.ifPresent(partner -> rounds.begin(partner, now, out));
   }

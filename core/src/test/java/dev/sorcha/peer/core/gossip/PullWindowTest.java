@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,19 +34,6 @@ final class PullWindowTest {
   @CsvSource({"1200, 0.6, 720, 768", "1200, 0.15, 180, 600", "100000, 2, 768, 768"})
   void growsToFillALongLine(int perSecond, double roundTrip, int min, int max) {
     assertThat(windowOn(perSecond, roundTrip)).isBetween(min, max);
-  }
-
-  @Test
-  void pushesOpenTheWindowUntilThePeerFails() {
-    PullWindow window = new PullWindow(GossipConfig.DEFAULT);
-    for (int push = 0; push < 500; push++) {
-      window.onPushed(GossipConfig.DEFAULT);
-    }
-    assertThat(window.size()).isEqualTo(100);
-
-    window.onFailed();
-    window.onPushed(GossipConfig.DEFAULT);
-    assertThat(window.size()).isEqualTo(50);
   }
 
   @ParameterizedTest

@@ -73,7 +73,7 @@ final class PullsTest {
   @Test
   void asksTheAnnouncer() {
     announces(A, id(1));
-    assertThat(pulls.toAsk(START)).containsExactly(new Pulls.Ask(A, announcement(id(1)), 0, false));
+    assertThat(pulls.toAsk(START)).containsExactly(new Pulls.Ask(A, announcement(id(1)), false));
     assertThat(pulls.toAsk(START)).isEmpty();
   }
 
@@ -81,11 +81,11 @@ final class PullsTest {
   void peerIsProvenAfterServingOneBody() {
     pulls.onGiven(A);
     announces(A, id(1));
-    assertThat(pulls.toAsk(START)).containsExactly(new Pulls.Ask(A, announcement(id(1)), 0, true));
+    assertThat(pulls.toAsk(START)).containsExactly(new Pulls.Ask(A, announcement(id(1)), true));
     pulls.onPeerDown(A);
     pulls.onPeerUp(A);
     announces(A, id(1));
-    assertThat(pulls.toAsk(START)).containsExactly(new Pulls.Ask(A, announcement(id(1)), 0, false));
+    assertThat(pulls.toAsk(START)).containsExactly(new Pulls.Ask(A, announcement(id(1)), false));
   }
 
   @Test
@@ -267,44 +267,6 @@ final class PullsTest {
     pulls.onDone(id(1));
     pulls.onDone(id(2));
     assertThat(asked(pulls)).hasSize(2);
-  }
-
-  @Test
-  void halvesRequestsToSlowPeer() {
-    Pulls two = pullsWith(config, A, B);
-    for (int i = 0; i < 40; i++) {
-      announces(two, A, id(i));
-      announces(two, B, id(i));
-    }
-    List<Pulls.Ask> first = two.toAsk(START);
-    assertThat(first).as("10 of each").hasSize(20);
-    first.stream()
-        .filter(ask -> ask.peer().equals(A))
-        .limit(2)
-        .forEach(ask -> two.onFailed(A, ask.wanted().id()));
-    first.stream()
-        .filter(ask -> ask.peer().equals(A))
-        .skip(2)
-        .forEach(ask -> two.onDone(ask.wanted().id()));
-    assertThat(asked(two)).as("a quarter").containsExactly(A, A);
-  }
-
-  @Test
-  void sendsMoreRequestsToFastPeer() {
-    Pulls one = pullsWith(config, A);
-    for (int i = 0; i < 400; i++) {
-      announces(one, A, id(i));
-    }
-    List<Integer> sizes = new ArrayList<>();
-    for (int round = 0; round < 5; round++) {
-      List<Pulls.Ask> asks = one.toAsk(START);
-      sizes.add(asks.size());
-      for (Pulls.Ask ask : asks) {
-        one.onServed(A, ask.wanted().id(), START);
-      }
-      asks.forEach(ask -> one.onDone(ask.wanted().id()));
-    }
-    assertThat(sizes).containsExactly(10, 20, 40, 80, 100);
   }
 
   @Test

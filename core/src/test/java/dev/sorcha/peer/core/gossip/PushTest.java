@@ -563,6 +563,7 @@ final class PushTest {
   void custodyIsConfirmedAfterTheFsync() {
     up(A, B);
     gossip.bodies().onPushed(A, new Pushed(tx("t").id(), tx("t"), 1, 0), true, now, out);
+    var _ = written();
     gossip.onKept(tx("t").id());
     gossip.onAnnounce(B, List.of(has(tx("t"))), true, now, out);
     List<Effect> committed = written();

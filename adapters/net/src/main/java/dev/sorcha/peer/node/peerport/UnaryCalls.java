@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import com.google.protobuf.MessageLite;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.NetworkState;
@@ -50,9 +51,6 @@ final class UnaryCalls {
    * Most channels: as many peers without links as a node is likely to call in a minute. A guess.
    */
   static final int MAX_CHANNELS = 256;
-
-  /** Speed of the slowest honest peer (threat U2). */
-  private static final int SLOWEST_BYTES_PER_SECOND = 64 << 10;
 
   private final Channels channels;
   private final CoreInbox inbox;
@@ -224,7 +222,8 @@ final class UnaryCalls {
       case Request.Stream stream ->
           TransactionDistributionGrpc.newStub(channel)
               .withDeadlineAfter(
-                  timeoutMillis + stream.sizeBytes() / SLOWEST_BYTES_PER_SECOND * 1_000L,
+                  timeoutMillis
+                      + stream.sizeBytes() / LineActivity.ASSUMED_BYTES_PER_SECOND * 1_000L,
                   TimeUnit.MILLISECONDS)
               .withMaxInboundMessageSize(PortLimits.LEGACY_MESSAGE_BYTES)
               .streamTransaction(

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.peerport.limits;
 
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.LineActivity;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
@@ -80,8 +81,6 @@ public record PortLimits(
   /** Bytes around a body: IDs, field tags, a peer list of 100. */
   private static final int ENVELOPE = 64 << 10;
 
-  private static final int SLOWEST_BYTES_PER_SECOND = 64 << 10;
-
   /**
    * The values of the threat model, for bodies up to this size; bodies above 1 MiB travel in
    * chunks.
@@ -97,7 +96,7 @@ public record PortLimits(
         30,
         5,
         60,
-        10 + message / SLOWEST_BYTES_PER_SECOND,
+        10 + message / LineActivity.ASSUMED_BYTES_PER_SECOND,
         8L << 20,
         24L << 20,
         400,
