@@ -19,8 +19,10 @@ public record LogMemory(long end, long recentFrom, Optional<Horizon> horizon) {
    * @param stored it recognises everything that reached the network after this time
    * @param firstSeen earlier if it has fetched some of them late. It then recognises only a part of
    *     what lies between
+   * @param recent it recognises everything that a neighbour has stored after this time, unless that
+   *     is marked as late
    */
-  public record Horizon(Instant stored, Instant firstSeen) {}
+  public record Horizon(Instant stored, Instant firstSeen, Instant recent) {}
 
   public static final LogMemory EMPTY = new LogMemory(0, 0, Optional.empty());
 }

@@ -191,11 +191,11 @@ public final class LogListing {
     }
     // After the clock was set back, a repeat is the smaller harm than a limit that excludes
     // everything.
-    var horizon = new LogMemory.Horizon(storedAfter(followedBy(remembered)), since);
+    long recentFrom = followedBy(capacity / 2);
+    var horizon =
+        new LogMemory.Horizon(storedAfter(followedBy(remembered)), since, storedAfter(recentFrom));
     return new LogMemory(
-        log.last(),
-        followedBy(capacity / 2),
-        Optional.of(horizon).filter(it -> !it.stored().isAfter(now)));
+        log.last(), recentFrom, Optional.of(horizon).filter(it -> !it.stored().isAfter(now)));
   }
 
   /** The first position that at most this many records follow. */

@@ -61,6 +61,12 @@ final class LogSource {
   /** Whether the read in progress began without a cursor. */
   private boolean isFirstRead;
 
+  /**
+   * Whether the latest reads have found missing transactions, so that the next ones may be missing
+   * too.
+   */
+  private boolean hasBacklog;
+
   /** The neighbour's own cursors, until this node has read its log far enough to adopt them. */
   private Optional<Frame.History.Cursors> offered = Optional.empty();
 
@@ -163,20 +169,27 @@ final class LogSource {
 
   private LogQuery query(boolean wantsCursors, Instant now) {
     Optional<LogMemory.Horizon> horizon = cursors.memory().horizon();
-    // Without a cursor, a node that is up to date asks only for what it would certainly recognise.
+    Optional<Instant> limit =
+        horizon.map(it -> hasBacklog ? it.firstSeen() : limitAt(it.stored(), it));
+    // If the neighbour does not know a recent cursor, it was rolled back to records that this node
+    // has read.
     Optional<Instant> start =
-        horizon.map(
-            it -> Ages.later(it.firstSeen(), Ages.earlier(it.stored(), cursors.completeUntil())));
+        isCursorRecent() ? horizon.map(it -> limitAt(it.recent(), it)) : limit;
     return new LogQuery(
         0,
         1,
         agreedRound,
         config.reads(),
         wantsCursors,
-        maxAge(horizon.map(LogMemory.Horizon::firstSeen), now),
+        maxAge(limit, now),
         maxAge(start, now),
         isCursorRecent(),
         Ages.of(cursors.joinedAt(), now));
+  }
+
+  /** What spread after this node was last up to date is more likely missing than forgotten. */
+  private Instant limitAt(Instant recognised, LogMemory.Horizon horizon) {
+    return Ages.later(horizon.firstSeen(), Ages.earlier(recognised, cursors.completeUntil()));
   }
 
   private Optional<Duration> maxAge(Optional<Instant> recognised, Instant now) {
@@ -205,6 +218,7 @@ final class LogSource {
 
   private void onComplete(ReadPage page, Instant now) {
     reached = page.next();
+    hasBacklog |= page.lackedSome();
     page.details().ifPresent(details -> noteDetails(page, details, now));
     if (reached.position() <= joinedAt) {
       if (!page.missing().isEmpty()) {
@@ -279,6 +293,7 @@ final class LogSource {
     agreedRound = dueAt.isPresent() ? agreedRound : 0;
     readAt = Optional.of(ended.startedAt());
     isFirstRead = false;
+    hasBacklog = ended.lacksSome();
     moveCursor(ended.startedAt(), Long.MAX_VALUE);
     if (kind == Kind.EARLIER_ARCHIVE) {
       plan(now.plus(config.again()), 0);

@@ -290,7 +290,9 @@ final class LogReaderTest implements LogReader.Local {
     cursors.onSaved(
         Optional.of(
             new LogMemory(
-                end, Math.max(0, end - 500), Optional.of(new LogMemory.Horizon(START, START)))));
+                end,
+                Math.max(0, end - 500),
+                Optional.of(new LogMemory.Horizon(START, START, START)))));
   }
 
   private void readHubThatHasReadOtherThrough(long position) {
