@@ -45,7 +45,6 @@
     <module>app</module>
     <module>testkit</module>
     <module>sinks</module>
-    <module>bench</module>
     <module>package/bom</module>
   </modules>
 
@@ -69,7 +68,7 @@
     <!-- Classes of tests at a time. -->
     <tests.forks>1</tests.forks>
     <!-- The JUnit tag expression that selects the tests. ./verify passes one for each tier. -->
-    <tests.selected>!long &amp; !bench</tests.selected>
+    <tests.selected>!long</tests.selected>
     <!-- Integration tests that need the whole machine take turns. In this order they are far apart, and wait least. -->
     <tests.order>alphabetical</tests.order>
     <!-- With -Dtest or -Dit.test, most modules of the build have no such test. -->
@@ -1064,15 +1063,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- mvn verify -Pbench: the benchmarks of docs/performance.md, and no test. -->
-      <id>bench</id>
-      <properties>
-        <tests.forks>1</tests.forks>
-        <tests.selected>bench</tests.selected>
-        <tests.compiler/>
-      </properties>
     </profile>
   </profiles>
 </project>

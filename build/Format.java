@@ -31,8 +31,6 @@ public final class Format {
           "testkit/src",
           "sinks/src",
           "sim/src",
-          "bench/src",
-          "bench/peers",
           "tests");
 
   private Format() {}

@@ -70,29 +70,23 @@ part_lint() {
   rm -f {.,adapters,tests}/*/target/maven-status/maven-compiler-plugin/*/default-*/inputFiles.lst
   run_classes lint "$(classes_with_tag lint | paste -sd, -)" -Pchecks,browser -T 2
   build/lint
-  compile_benchmarks
-}
-
-# These benchmarks are Maven projects of their own, because of the other systems' libraries.
-compile_benchmarks() {
+  # The benchmark is a Maven project of its own, because of the other systems' libraries.
   bench/durable/run build
-  rm -rf target/peers && cp -R bench/peers/java target/peers
-  run_maven -q -f target/peers/pom.xml compile
 }
 
 part_quick() {
   # Modules run side by side with one JVM each, because a second one would cost more in warm-up than it saves.
-  run_tests '!lint & !system & !long & !bench' -T 3 -Dtests.forks=1 "$@"
+  run_tests '!lint & !system & !long' -T 3 -Dtests.forks=1 "$@"
 }
 
 part_system() {
   need_system_tools
-  run_tests 'system & !long & !bench' -Pbrowser "$@"
+  run_tests 'system & !long' -Pbrowser "$@"
 }
 
 part_browser() {
   need chromium chromium
-  run_tests 'browser & !long & !bench' -Pbrowser
+  run_tests 'browser & !long' -Pbrowser
 }
 
 part_coverage() {

@@ -1,5 +1,6 @@
 package durable;
 
+import dev.sorcha.peer.sinks.Sink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -35,7 +36,6 @@ final class Kafka implements Target {
 
   private final Path dir;
   private final Path libraries;
-  private final boolean flushEach;
   private final List<Server> servers = new ArrayList<>();
   private KafkaProducer<byte[], byte[]> immediate;
   private KafkaProducer<byte[], byte[]> lingering;
@@ -44,10 +44,9 @@ final class Kafka implements Target {
   private volatile Map<String, Double> fetchedFrom = Map.of();
   private String facts = "";
 
-  Kafka(Path dir, Path libraries, boolean flushEach) {
+  Kafka(Path dir, Path libraries) {
     this.dir = dir;
     this.libraries = libraries;
-    this.flushEach = flushEach;
   }
 
   @Override
@@ -114,7 +113,7 @@ final class Kafka implements Target {
     facts =
         "kafka "
             + version()
-            + (flushEach ? ", flush.messages=1" : ", default flushing")
+            + ", flush.messages=1"
             + "; leader b"
             + leader
             + ", consumer prefers b"
@@ -163,9 +162,7 @@ final class Kafka implements Target {
 
   private int makeTopic() throws Exception {
     Map<String, String> settings = new HashMap<>(Map.of("min.insync.replicas", "2"));
-    if (flushEach) {
-      settings.put("flush.messages", "1");
-    }
+    settings.put("flush.messages", "1");
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + CLIENT))) {
       for (int tries = 0; admin.describeCluster().nodes().get().size() < 3; tries++) {
         if (tries > 60) {

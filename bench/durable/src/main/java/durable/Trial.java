@@ -72,10 +72,7 @@ final class Trial implements AutoCloseable {
               system.equals(TopicComparison.TOPICS));
       case Comparison.FLOOR -> new Floor(dir, built.resolve("classes"));
       case "etcd" -> new Etcd(dir, program("ETCD"));
-      case "kafka" -> new Kafka(dir, built.resolve("lib"), true);
-      case "kafka-lazy" -> new Kafka(dir, built.resolve("lib"), false);
-      case "nats" -> new Nats(dir, program("NATS_SERVER"), false);
-      case "nats-sync" -> new Nats(dir, program("NATS_SERVER"), true);
+      case "kafka" -> new Kafka(dir, built.resolve("lib"));
       default -> throw new IllegalArgumentException("no system " + system);
     };
   }

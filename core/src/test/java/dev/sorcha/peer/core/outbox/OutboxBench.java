@@ -141,11 +141,6 @@ final class OutboxBench implements PeerSnapshot {
     silent.add(peer);
   }
 
-  /** Adds a net group without a reachable peer. */
-  void otherGroup(String name) {
-    otherGroups.add(new NetGroup(name));
-  }
-
   void stored(PeerId peer, Transaction transaction) {
     act(out -> outbox.custody().onStored(peer, transaction.id(), now, out));
   }

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Measures the cost of links for a node in a separate process, with the options of {@code
  * sorcha-peer run}. The peers are cores with real ports but without disks, each with its own key.
  */
-@Tag("bench")
 @Tag("long")
 final class ManyLinksIT {
 

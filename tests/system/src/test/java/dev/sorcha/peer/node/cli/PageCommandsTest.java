@@ -142,7 +142,7 @@ final class PageCommandsTest {
       for (Path file :
           files
               .filter(path -> !path.toString().contains("target"))
-              .filter(path -> path.toString().matches(".*(\\.java|side-by-side)"))
+              .filter(path -> path.toString().endsWith(".java"))
               .filter(Files::isRegularFile)
               .toList()) {
         all.append(Files.readString(file));
