@@ -17,14 +17,14 @@ final class Buckets {
   private static final int MAX_DRAWS = 5;
 
   private final List<List<PeerRecord>> buckets = new ArrayList<>();
-  private final SipHash hash;
+  private final BucketHash hash;
   private final int salt;
 
   /**
    * @param count number of buckets
    * @param salt gives the halves of a table different buckets
    */
-  Buckets(int count, SipHash hash, int salt) {
+  Buckets(int count, BucketHash hash, int salt) {
     this.hash = hash;
     this.salt = salt;
     for (int i = 0; i < count; i++) {

@@ -78,7 +78,7 @@ final class PeerTable {
     if (!rows.isEmpty()) {
       throw new IllegalStateException("rows: " + rows.size() + " (expected: 0)");
     }
-    SipHash hash = new SipHash(key);
+    BucketHash hash = new BucketHash(key);
     // Each half holds half of the rows, and a little more: 64 buckets for 1,000 rows.
     int min = Math.max(1, (maxPeers + 2 * Buckets.SLOTS - 1) / (2 * Buckets.SLOTS));
     int count = Integer.highestOneBit(2 * min - 1);

@@ -28,26 +28,8 @@ final class Names {
         .filter(
             candidate -> {
               String known = normal(candidate);
-              return distance(wanted, known) <= Math.max(2, known.length() / 3);
+              return EditDistance.between(wanted, known) <= Math.max(2, known.length() / 3);
             })
-        .min(Comparator.comparingInt(candidate -> distance(wanted, normal(candidate))));
-  }
-
-  /** Levenshtein distance. Takes time proportional to the product of the lengths. */
-  static int distance(String a, String b) {
-    int[] previous = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      previous[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int[] current = new int[b.length() + 1];
-      current[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int replaced = previous[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        current[j] = Math.min(replaced, 1 + Math.min(previous[j], current[j - 1]));
-      }
-      previous = current;
-    }
-    return previous[b.length()];
+        .min(Comparator.comparingInt(candidate -> EditDistance.between(wanted, normal(candidate))));
   }
 }

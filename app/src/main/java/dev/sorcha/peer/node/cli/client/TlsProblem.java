@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.client;
 
+import dev.sorcha.peer.client.internal.Trust;
 import dev.sorcha.peer.node.cli.http.HttpConnection;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import java.io.IOException;
@@ -24,7 +25,7 @@ final class TlsProblem {
       return Optional.empty();
     }
     CertificateException refusal = find(why, CertificateException.class);
-    if (refusal instanceof ApiTrust.OtherCertificate) {
+    if (refusal instanceof Trust.OtherCertificate) {
       return Optional.of(
           api
               + " is not the node of this folder, or has changed its certificate: "

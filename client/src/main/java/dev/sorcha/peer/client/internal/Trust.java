@@ -1,4 +1,4 @@
-package dev.sorcha.peer.client;
+package dev.sorcha.peer.client.internal;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,14 +20,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which certificates of a node's API are accepted. */
-final class Trust {
+public final class Trust {
 
   private Trust() {}
 
   /**
    * Accepts certificates for the name in the address that are in the file or signed by one there.
    */
-  static SSLContext authorities(Path file) throws IOException {
+  public static SSLContext authorities(Path file) throws IOException {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -48,8 +48,17 @@ final class Trust {
    * Accepts only the first certificate in this file, whatever its names: the node itself has put
    * the file there.
    */
-  static SSLContext only(Path file) throws IOException {
+  public static SSLContext only(Path file) throws IOException {
     return context(new OneCertificate(read(file).iterator().next(), file));
+  }
+
+  /** The server has shown another certificate than the one that was expected. */
+  public static final class OtherCertificate extends CertificateException {
+    private static final long serialVersionUID = 1L;
+
+    OtherCertificate(Path expected) {
+      super("the node's certificate is not the one in " + expected);
+    }
   }
 
   private static Collection<? extends Certificate> read(Path file) throws IOException {
@@ -90,7 +99,7 @@ final class Trust {
     public void checkServerTrusted(X509Certificate[] chain, String authType)
         throws CertificateException {
       if (!chain[0].equals(expected)) {
-        throw new CertificateException("the node's certificate is not the one in " + file);
+        throw new OtherCertificate(file);
       }
     }
 

@@ -6,16 +6,16 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class SipHashTest {
+final class BucketHashTest {
 
   private static final int BOUND = 1 << 30;
 
-  private final SipHash hash = new SipHash(42);
+  private final BucketHash hash = new BucketHash(42);
 
   @Test
   void theSameKeyAndTextGiveTheSameNumber() {
     for (String text : new String[] {"", "a", "abcd", "abcde", "20.1/16|" + "0".repeat(64)}) {
-      assertThat(new SipHash(42).of(text, 1, BOUND)).isEqualTo(hash.of(text, 1, BOUND));
+      assertThat(new BucketHash(42).of(text, 1, BOUND)).isEqualTo(hash.of(text, 1, BOUND));
     }
   }
 
@@ -37,7 +37,7 @@ final class SipHashTest {
       for (int salt = 1; salt <= 2; salt++) {
         for (String text :
             new String[] {"", "\0", "\0\0", "a", "b", "ab", "ba", "abcd", "abcd\0", "abcde"}) {
-          seen.add(new SipHash(key).of(text, salt, BOUND));
+          seen.add(new BucketHash(key).of(text, salt, BOUND));
           count++;
         }
       }
@@ -58,7 +58,7 @@ final class SipHashTest {
   @Test
   void textsAreSpreadOverTheBuckets() {
     for (int key = 0; key < 4; key++) {
-      SipHash keyed = new SipHash(key);
+      BucketHash keyed = new BucketHash(key);
       int[] counts = new int[64];
       for (int i = 0; i < 64_000; i++) {
         counts[keyed.of("198.51/16|" + i, 1, 64)]++;
@@ -72,7 +72,7 @@ final class SipHashTest {
   /** Addresses that share a bucket under one key are scattered under another. */
   @Test
   void collisionsUnderOneKeyVanishUnderAnother() {
-    SipHash other = new SipHash(43);
+    BucketHash other = new BucketHash(43);
     int met = 0;
     int still = 0;
     for (int i = 0; i < 64_000; i++) {
