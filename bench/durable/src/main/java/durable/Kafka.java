@@ -1,6 +1,5 @@
 package durable;
 
-import dev.sorcha.peer.sinks.Sink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

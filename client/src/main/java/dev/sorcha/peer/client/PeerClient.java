@@ -270,7 +270,7 @@ public final class PeerClient implements Peer {
       for (Acknowledger acknowledger : acknowledgers.values()) {
         acknowledger.flush(deadlineNanos);
       }
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       interrupted = true;
     }
     submissions.abandon();

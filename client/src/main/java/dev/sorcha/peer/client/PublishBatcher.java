@@ -67,7 +67,7 @@ final class PublishBatcher {
         while (heldBytes >= MAX_BYTES && !isCalledBack.get() && !closed) {
           wait();
         }
-      } catch (InterruptedException hurried) {
+      } catch (InterruptedException interruption) {
         Thread.currentThread().interrupt();
         return CompletableFuture.failedFuture(
             new CancellationException("interrupted while " + MAX_BYTES + " bytes waited"));

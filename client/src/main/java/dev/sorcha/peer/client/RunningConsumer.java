@@ -286,7 +286,7 @@ final class RunningConsumer implements Consumer {
   private void finish(long deadlineNanos) {
     try (source) {
       acknowledger.flush(deadlineNanos);
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }
@@ -331,7 +331,7 @@ final class RunningConsumer implements Consumer {
       if (!Retrier.await(ended, deadlineNanos)) {
         abandon();
       }
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       interrupted = true;
       abandon();
     }

@@ -65,7 +65,7 @@ final class SubmissionBatcher {
     byte[] bytes = transaction.clone();
     try {
       singleSlots.acquire();
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
       return CompletableFuture.failedFuture(
           new CancellationException("interrupted while " + MAX_SINGLE + " submissions waited"));
@@ -88,7 +88,7 @@ final class SubmissionBatcher {
         while (heldBytes >= MAX_BYTES && !answering.get() && !closed) {
           wait();
         }
-      } catch (InterruptedException hurried) {
+      } catch (InterruptedException interruption) {
         Thread.currentThread().interrupt();
         return CompletableFuture.failedFuture(
             new CancellationException("interrupted while " + MAX_BYTES + " bytes waited"));

@@ -22,18 +22,22 @@ final class ArchiveLinks {
   private final LinkConfig config;
   private final Links links;
   private final Dialling dialling;
-  private final Presence presence;
+  private final PeerLifecycle lifecycle;
   private final LogReader reader;
   private Optional<PeerId> dialled = Optional.empty();
   private Instant next = Instant.MIN;
   private int turn;
 
   ArchiveLinks(
-      LinkConfig config, Links links, Dialling dialling, Presence presence, LogReader reader) {
+      LinkConfig config,
+      Links links,
+      Dialling dialling,
+      PeerLifecycle lifecycle,
+      LogReader reader) {
     this.config = config;
     this.links = links;
     this.dialling = dialling;
-    this.presence = presence;
+    this.lifecycle = lifecycle;
     this.reader = reader;
   }
 
@@ -46,7 +50,7 @@ final class ArchiveLinks {
       PeerId archive = dialled.orElseThrow();
       dialled = Optional.empty();
       if (own.size() > config.outbound()) {
-        presence.leave(archive, "the history is complete", now, out);
+        lifecycle.leave(archive, "the history is complete", now, out);
       }
     }
   }

@@ -3,9 +3,8 @@ package dev.sorcha.peer.core;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.link.Links;
-import dev.sorcha.peer.core.members.Members;
-import dev.sorcha.peer.core.membership.Membership;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.summary.Summaries;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +13,11 @@ import java.util.Set;
 
 /** Gives {@link CatchUp} access to the peer table, the links and the members. */
 record CatchUpPeers(
-    Membership membership, Links links, Members members, Dialling dialling, Summaries summaries)
+    PeerDirectory directory,
+    Links links,
+    KnownPeers knownPeers,
+    Dialling dialling,
+    Summaries summaries)
     implements CatchUp.Peers {
 
   /** A member whose summary was confirmed this recently is online. */
@@ -22,22 +25,22 @@ record CatchUpPeers(
 
   @Override
   public boolean isMember(PeerId peer) {
-    return members.isCertified(peer) && !members.isRemoved(peer);
+    return knownPeers.isMember(peer);
   }
 
   @Override
   public boolean isRemoved(PeerId peer) {
-    return members.isRemoved(peer);
+    return knownPeers.isRemoved(peer);
   }
 
   @Override
   public boolean isReadOnly(PeerId peer) {
-    return members.isReadOnly(peer) || membership.isReadOnly(peer);
+    return knownPeers.isReadOnly(peer);
   }
 
   @Override
   public boolean isArchive(PeerId peer) {
-    return membership.claimOf(peer).filter(claim -> claim.capabilities().archive()).isPresent();
+    return directory.claimOf(peer).filter(claim -> claim.capabilities().archive()).isPresent();
   }
 
   @Override
@@ -52,7 +55,7 @@ record CatchUpPeers(
 
   @Override
   public boolean isPartitionSuspected() {
-    return membership.isPartitionSuspected();
+    return directory.isPartitionSuspected();
   }
 
   @Override

@@ -5,12 +5,12 @@ import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.guard.Guard;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.link.Mesh;
-import dev.sorcha.peer.core.membership.Candidates;
-import dev.sorcha.peer.core.membership.Membership;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.peers.Candidates;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  */
 final class Dialling {
 
-  private final Membership membership;
+  private final PeerDirectory directory;
   private final Candidates candidates;
   private final Links links;
   private final Guard guard;
@@ -36,12 +36,12 @@ final class Dialling {
 
   private boolean stopping;
 
-  Dialling(NodeConfig config, Membership membership, Links links, Guard guard) {
-    this.membership = membership;
-    this.candidates = membership.candidates();
+  Dialling(NodeConfig config, PeerDirectory directory, Links links, Guard guard) {
+    this.directory = directory;
+    this.candidates = directory.candidates();
     this.links = links;
     this.guard = guard;
-    this.unlinked = new Unlinked(links, membership);
+    this.unlinked = new Unlinked(links, directory);
     this.mesh = new Mesh(config.link(), config.self().id());
     this.isMetered = config.membership().metered();
   }
@@ -80,7 +80,7 @@ final class Dialling {
     // Half of the free dials, because many lost peers may be dead.
     int forLost = (links.dials().free() + 1) / 2;
     dial(candidates.lost(forLost, now, excluded), now, out);
-    mesh.onKnown(membership.known(), now, out);
+    mesh.onKnown(directory.known(), now, out);
     boolean all = mesh.isWhole(now);
     List<PeerAddress> dialled = links.dialledAddresses();
     int counted = candidates.countedLinks(dialled);
@@ -104,16 +104,16 @@ final class Dialling {
 
   /** Redials if the node has been without any peer for a while. */
   void onLinksDue(Instant now, Effects out) {
-    if (!stopping && membership.redials().isDue(now)) {
-      dialAll(membership.bootstrapsToRedial(links::isEngaged, now), now, out);
-      List<PeerInfo> peers = membership.redials().peers(peer -> isExcluded(peer, now), now);
+    if (!stopping && directory.redials().isDue(now)) {
+      dialAll(directory.bootstrapsToRedial(links::isEngaged, now), now, out);
+      List<PeerInfo> peers = directory.redials().peers(peer -> isExcluded(peer, now), now);
       dial(peers.stream().limit(Math.max(0, links.dials().free())).toList(), now, out);
     }
   }
 
   /** Dials up to {@code max} addresses that peer lists name without a key. */
   private void dialUnidentified(int max, Instant now, Effects out) {
-    membership
+    directory
         .lists()
         .unidentified(max, links::isEngaged)
         .forEach(address -> links.dial(address, Optional.empty(), now, out));
@@ -171,7 +171,7 @@ final class Dialling {
     }
     Predicate<PeerId> cannot = cannotDial(now);
     List<PeerInfo> archives =
-        membership.archives().stream().filter(peer -> !cannot.test(peer.id())).toList();
+        directory.archives().stream().filter(peer -> !cannot.test(peer.id())).toList();
     return archives.isEmpty()
         ? Optional.empty()
         : dialOne(Optional.of(archives.get(turn % archives.size())), now, out);
@@ -212,13 +212,13 @@ final class Dialling {
 
   void onBootstrapDue(Instant now, Effects out) {
     if (!stopping) {
-      dialAll(membership.onBootstrapDue(links::isEngaged, now, out), now, out);
+      dialAll(directory.onBootstrapDue(links::isEngaged, now, out), now, out);
     }
   }
 
   /** Dials the bootstrap nodes to which there is no link. */
   void dialBootstraps(Instant now, Effects out) {
-    dialAll(membership.bootstrapsToDial(links::isEngaged), now, out);
+    dialAll(directory.bootstrapsToDial(links::isEngaged), now, out);
   }
 
   private void dialAll(List<BootstrapNode> nodes, Instant now, Effects out) {
@@ -237,6 +237,6 @@ final class Dialling {
    * Keeps the last working transport of a peer in the table, for the first dial after a restart.
    */
   void rememberTransport(PeerId peer) {
-    membership.onTransportChanged(peer, links.ladder().kept(peer));
+    directory.onTransportChanged(peer, links.ladder().kept(peer));
   }
 }

@@ -3,11 +3,11 @@ package dev.sorcha.peer.core;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.members.Members;
-import dev.sorcha.peer.core.membership.Membership;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.outbox.PeerSnapshot;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.tunnel.Relays;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -33,7 +33,7 @@ final class KnownPeers implements PeerSnapshot {
   /** A tunnel does not show where a member is, so it counts as elsewhere than its relay. */
   private static final NetGroup RELAYED = new NetGroup("relayed");
 
-  private final Membership membership;
+  private final PeerDirectory directory;
   private final Links links;
   private final Members members;
   private final Relays relays;
@@ -49,10 +49,10 @@ final class KnownPeers implements PeerSnapshot {
 
   private record Grouped(PeerAddress address, NetGroup group) {}
 
-  KnownPeers(Membership membership, Links links, Members members, Relays relays) {
+  KnownPeers(PeerDirectory directory, Links links, Members members, Relays relays) {
     this.relays = relays;
     this.members = members;
-    this.membership = membership;
+    this.directory = directory;
     this.links = links;
   }
 
@@ -77,9 +77,14 @@ final class KnownPeers implements PeerSnapshot {
     return !isReadOnly(peer) || (peers() > 0 && onlyReadOnly);
   }
 
+  /** Whether a peer is a present member of this private network. */
+  boolean isMember(PeerId peer) {
+    return members.isPresent(peer);
+  }
+
   /** Whether a peer may only fetch transactions, by its certificate or its own word. */
   boolean isReadOnly(PeerId peer) {
-    return members.isReadOnly(peer) || membership.isReadOnly(peer);
+    return members.isReadOnly(peer) || directory.isReadOnly(peer);
   }
 
   @Override
@@ -97,7 +102,7 @@ final class KnownPeers implements PeerSnapshot {
     List<PeerId> relayed = relays.live();
     Predicate<PeerId> direct = relayed.isEmpty() ? which : which.and(id -> !relayed.contains(id));
     int reachable = (int) links.reachable().stream().filter(direct).count();
-    return Math.max(membership.likely(direct), reachable)
+    return Math.max(directory.likely(direct), reachable)
         + (int) relayed.stream().filter(which).count();
   }
 
@@ -112,7 +117,7 @@ final class KnownPeers implements PeerSnapshot {
                   .distinct()
                   .limit(2)
                   .count();
-      groups = Math.max(membership.likelyGroups(this::countsForCustody), reachable);
+      groups = Math.max(directory.likelyGroups(this::countsForCustody), reachable);
     }
     return groups;
   }
@@ -122,7 +127,7 @@ final class KnownPeers implements PeerSnapshot {
     if (relays.live().contains(peer)) {
       return RELAYED;
     }
-    Optional<PeerAddress> address = membership.addressOf(peer);
+    Optional<PeerAddress> address = directory.addressOf(peer);
     return address.isPresent()
         ? groupOf(peer, address.get())
         : NetGroup.ofHost(links.streams().hostOf(peer));

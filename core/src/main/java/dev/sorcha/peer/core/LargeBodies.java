@@ -18,12 +18,12 @@ import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.gossip.LargeAnnouncement;
 import dev.sorcha.peer.core.history.LogServer;
 import dev.sorcha.peer.core.link.Links;
-import dev.sorcha.peer.core.membership.Membership;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.transfer.ChunkServer;
 import dev.sorcha.peer.core.transfer.ChunkTransports;
 import dev.sorcha.peer.core.transfer.TransferConfig;
@@ -51,7 +51,7 @@ final class LargeBodies {
   private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(5);
 
   private final Gossip gossip;
-  private final Membership membership;
+  private final PeerDirectory directory;
   private final Links links;
   private final Transfers transfers;
   private final ChunkServer server;
@@ -63,10 +63,10 @@ final class LargeBodies {
   private final LinkedHashMap<TxId, Instant> repairs = new LinkedHashMap<>();
 
   LargeBodies(
-      NodeConfig config, Gossip gossip, Membership membership, Links links, LineActivity line) {
+      NodeConfig config, Gossip gossip, PeerDirectory directory, Links links, LineActivity line) {
 
     this.gossip = gossip;
-    this.membership = membership;
+    this.directory = directory;
     this.links = links;
     this.transfers =
         new Transfers(
@@ -83,7 +83,7 @@ final class LargeBodies {
       case Router.Route.Stream(var link, var dialect) ->
           dialect == Dialect.OURS
               ? new ChunkTransports.Way.Link()
-              : membership
+              : directory
                   .addressOf(peer)
                   .<ChunkTransports.Way>map(ChunkTransports.Way.Stream::new)
                   .orElseGet(ChunkTransports.Way.None::new);
@@ -264,7 +264,7 @@ final class LargeBodies {
                   .from()
                   .ifPresent(
                       from -> out.publish(new NodeEvent.Learned(id, from, (int) what.sizeBytes())));
-              membership.onNewTransaction();
+              directory.onNewTransaction();
               gossip.onLargeHeld(what, arrived.wantCustody());
               gossip.bodies().onLargeLearned(what, arrived.informed(), now, out);
             });

@@ -4,9 +4,9 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.link.Links;
-import dev.sorcha.peer.core.membership.Candidates;
-import dev.sorcha.peer.core.membership.Membership;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.peers.Candidates;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class NearLinks {
   private final Links links;
   private final Candidates candidates;
   private final Dialling dialling;
-  private final Presence presence;
+  private final PeerLifecycle lifecycle;
 
   /** Peers that this node dialled because they are near. */
   private final LinkedHashSet<PeerId> near = new LinkedHashSet<>();
@@ -44,12 +44,16 @@ final class NearLinks {
   private Optional<PeerId> dialled = Optional.empty();
 
   NearLinks(
-      LinkConfig config, Links links, Membership membership, Dialling dialling, Presence presence) {
+      LinkConfig config,
+      Links links,
+      PeerDirectory directory,
+      Dialling dialling,
+      PeerLifecycle lifecycle) {
     this.config = config;
     this.links = links;
-    this.candidates = membership.candidates();
+    this.candidates = directory.candidates();
     this.dialling = dialling;
-    this.presence = presence;
+    this.lifecycle = lifecycle;
   }
 
   void onStarted(Effects out) {
@@ -99,7 +103,7 @@ final class NearLinks {
     goes.ifPresent(
         peer -> {
           near.remove(peer);
-          presence.leave(peer, "replaced by a nearer peer", now, out);
+          lifecycle.leave(peer, "replaced by a nearer peer", now, out);
         });
   }
 }

@@ -19,9 +19,9 @@ import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.guard.Budgets;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.link.Liveness;
-import dev.sorcha.peer.core.membership.Membership;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import java.time.Instant;
 import java.util.List;
 
@@ -31,7 +31,7 @@ import java.util.List;
  */
 final class OwnAddressing {
 
-  private final Membership membership;
+  private final PeerDirectory directory;
   private final Links links;
   private final Liveness liveness;
   private final Budgets budgets;
@@ -43,12 +43,12 @@ final class OwnAddressing {
 
   OwnAddressing(
       NodeConfig config,
-      Membership membership,
+      PeerDirectory directory,
       Links links,
       Liveness liveness,
       Budgets budgets,
       Dialling dialling) {
-    this.membership = membership;
+    this.directory = directory;
     this.links = links;
     this.liveness = liveness;
     this.budgets = budgets;
@@ -143,7 +143,7 @@ final class OwnAddressing {
   void onAddressAsked(boolean fresh, ReplyTo<Report.Address> replyTo, Instant now, Effects out) {
     if (fresh && !dialling.isStopping()) {
       own.begin(now, out);
-      reachability.hurry(now, out);
+      reachability.expedite(now, out);
     }
     boolean linked = !links.reachable().isEmpty();
     out.tell(replyTo, new Report.Address(reachability.view(linked, isMetered)));
@@ -170,14 +170,14 @@ final class OwnAddressing {
             from,
             links.streams().hostOf(link),
             port,
-            membership.addressOf(from),
+            directory.addressOf(from),
             own.isOnTheInternet(),
             now,
             out);
     if (mayDial && budgets.take(from, Limit.DIALS, now, out).isPresent()) {
       dialBacks.onChecked(from, DialBackOutcome.BUSY, out);
     } else if (mayDial) {
-      membership.checkAsked(from, now, out);
+      directory.checkAsked(from, now, out);
     }
   }
 

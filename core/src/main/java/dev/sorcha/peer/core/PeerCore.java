@@ -8,7 +8,6 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
-import dev.sorcha.peer.core.boundary.Limit;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LiveSettings;
 import dev.sorcha.peer.core.boundary.NodeEvent;
@@ -27,12 +26,13 @@ import dev.sorcha.peer.core.guard.Guard;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.link.Liveness;
 import dev.sorcha.peer.core.members.Members;
-import dev.sorcha.peer.core.membership.Membership;
+import dev.sorcha.peer.core.members.MembershipControl;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.Outbox;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.reconcile.Reconcile;
 import dev.sorcha.peer.core.refill.Refills;
 import dev.sorcha.peer.core.summary.Summaries;
@@ -61,7 +61,7 @@ public final class PeerCore {
   private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
 
   private final NodeConfig config;
-  private final Membership membership;
+  private final PeerDirectory directory;
   private final Links links;
   private final Liveness liveness;
   private final Gossip gossip;
@@ -75,15 +75,18 @@ public final class PeerCore {
   private final Refills refills = new Refills();
   private final Dialling dialling;
   private final OwnAddressing addressing;
-  private final Presence presence;
-  private final Exclusions exclusions;
-  private final Contacts contacts;
-  private final Calls calls;
-  private final Operator operator;
+  private final PeerLifecycle lifecycle;
+  private final MembershipControl membership;
+  private final LinkedPeers linkedPeers;
+  private final UnaryPeers unaryPeers;
+  private final PeerCommands commands;
   private final NearLinks near;
-  private final Visits visits;
+  private final AuditConnections audits;
   private final Submissions submissions;
-  private final Transactions transactions;
+  private final Senders senders;
+  private final IncomingTransactions incoming;
+  private final UnaryTransactions unaryTransactions;
+  private final StoreResults stored;
   private final Imports imports;
   private final Repairing repairing;
   private final CatchUp catchUp;
@@ -95,24 +98,24 @@ public final class PeerCore {
    */
   public PeerCore(NodeConfig config, RandomGenerator random) {
     this.config = config;
-    this.membership =
-        new Membership(
+    this.directory =
+        new PeerDirectory(
             config.membership(), config.self(), config.listenPort(), config.pinsKeys(), random);
     this.links = new Links(config.link(), config.self().id(), random);
     this.liveness = new Liveness(config.link(), config.membership().metered(), links, random);
-    this.gossip = new Gossip(config.gossip(), membership::known, random);
+    this.gossip = new Gossip(config.gossip(), directory::known, random);
 
-    this.large = new LargeBodies(config, gossip, membership, links, liveness);
+    this.large = new LargeBodies(config, gossip, directory, links, liveness);
     Members members = new Members(config.self().id());
     Relays relays = new Relays(config.self().id());
-    KnownPeers around = new KnownPeers(membership, links, members, relays);
-    this.outbox = new Outbox(config.outbox(), around, random);
+    KnownPeers knownPeers = new KnownPeers(directory, links, members, relays);
+    this.outbox = new Outbox(config.outbox(), knownPeers, random);
     this.guard = new Guard(config.guard(), members::isRemoved);
     this.budgets = new Budgets(config.limits());
     gossip.storeChecks().limit(config.limits().bytes());
     this.traces = new Traces(config.trace());
-    this.dialling = new Dialling(config, membership, links, guard);
-    this.addressing = new OwnAddressing(config, membership, links, liveness, budgets, dialling);
+    this.dialling = new Dialling(config, directory, links, guard);
+    this.addressing = new OwnAddressing(config, directory, links, liveness, budgets, dialling);
     this.summaries =
         new Summaries(
             config.self().id(),
@@ -121,7 +124,7 @@ public final class PeerCore {
     this.catchUp =
         new CatchUp(
             config,
-            new CatchUpPeers(membership, links, members, dialling, summaries),
+            new CatchUpPeers(directory, links, knownPeers, dialling, summaries),
             gossip,
             large,
             outbox,
@@ -129,58 +132,63 @@ public final class PeerCore {
             liveness,
             random);
     this.reconcile = catchUp.reconcile();
-    this.presence =
-        new Presence(
-            membership, links, guard, gossip, large, outbox, catchUp, around, addressing, dialling);
-    this.exclusions = new Exclusions(config.self().id(), members, membership, links, presence);
-    this.contacts =
-        new Contacts(
+    this.lifecycle =
+        new PeerLifecycle(
+            directory,
+            links,
+            guard,
+            new TransactionPeers(links, gossip, large, outbox, catchUp),
+            knownPeers,
+            addressing,
+            dialling);
+    this.membership = new MembershipControl(config.self().id(), members, lifecycle);
+    this.linkedPeers =
+        new LinkedPeers(
             config,
-            membership,
+            directory,
             links,
             liveness,
             guard,
             budgets,
             addressing,
             dialling,
-            presence,
-            exclusions);
-    this.calls =
-        new Calls(config, membership, links, liveness, guard, addressing, dialling, presence);
-    this.operator = new Operator(membership, links, liveness, guard, dialling, presence);
-    this.near = new NearLinks(config.link(), links, membership, dialling, presence);
-    this.archives = new ArchiveLinks(config.link(), links, dialling, presence, catchUp.reader());
-    this.visits = new Visits(config, links, dialling, presence, random);
+            lifecycle,
+            membership);
+    this.unaryPeers =
+        new UnaryPeers(config, directory, links, liveness, guard, addressing, dialling, lifecycle);
+    this.commands = new PeerCommands(directory, links, liveness, guard, dialling, lifecycle);
+    this.near = new NearLinks(config.link(), links, directory, dialling, lifecycle);
+    this.archives = new ArchiveLinks(config.link(), links, dialling, lifecycle, catchUp.reader());
+    this.audits = new AuditConnections(config, links, dialling, lifecycle, random);
     this.submissions =
-        new Submissions(config, links, gossip, large, outbox, reconcile, around, exclusions);
+        new Submissions(config, links, gossip, large, outbox, reconcile, knownPeers, membership);
     this.relaying =
         new Relaying(
             config.self().id(),
             links,
             members,
             guard,
-            around,
+            knownPeers,
             relays,
             outbox.custody().relayed(),
             new CopyConfirmations(
                 gossip, large, catchUp.reader(), config.gossip().maxTransactionBytes()));
     this.imports = new Imports(gossip, large);
-    this.repairing = new Repairing(membership, gossip, refills, large, this::bodySources);
-    this.transactions =
-        new Transactions(
-            config,
-            membership,
+    this.repairing = new Repairing(directory, gossip, refills, large, this::bodySources);
+    this.senders = new Senders(knownPeers, guard, budgets, directory, lifecycle, audits);
+    this.incoming =
+        new IncomingTransactions(
             links,
             gossip,
             large,
             outbox,
             catchUp,
-            submissions,
-            presence,
-            exclusions,
-            visits,
-            guard,
-            budgets);
+            senders,
+            new PolledBacklogs(gossip, config.gossip().recentOnLinkUp()));
+    this.unaryTransactions =
+        new UnaryTransactions(gossip, large, outbox, refills, submissions, incoming, senders);
+    this.stored =
+        new StoreResults(config.gossip(), gossip, large, outbox, catchUp, submissions, imports);
   }
 
   /** Handles one input and returns its effects, in order. */
@@ -215,16 +223,16 @@ public final class PeerCore {
           submissions.onStatusAsked(id, replyTo, now, out);
       case Input.NodeAsked(var replyTo) -> out.tell(replyTo, new Report.Status(status(now)));
       case Input.RefreshAsked(var only, var replyTo) ->
-          operator.onRefreshAsked(only, replyTo, now, out);
+          commands.onRefreshAsked(only, replyTo, now, out);
       case Input.RemovalAsked(var peer, var replyTo) -> {
         summaries.forget(peer);
-        operator.onRemovalAsked(peer, replyTo, now, out);
+        commands.onRemovalAsked(peer, replyTo, now, out);
       }
 
       case Input.BanAsked(var peer, var time, var reason, var replyTo) ->
-          operator.onBanAsked(peer, time, reason, replyTo, now, out);
+          commands.onBanAsked(peer, time, reason, replyTo, now, out);
       case Input.UnbanAsked(var peer, var replyTo) ->
-          operator.onUnbanAsked(peer, replyTo, now, out);
+          commands.onUnbanAsked(peer, replyTo, now, out);
       case Input.BansAsked(var replyTo) ->
           out.tell(replyTo, new Report.Bans(guard.bans(now), true));
       case Input.AddressAsked(var fresh, var replyTo) ->
@@ -253,13 +261,13 @@ public final class PeerCore {
       case Input.DrainAsked(var timeout, var replyTo) ->
           outbox.onDrainAsked(timeout, replyTo, now, out);
 
-      case Input.LinkUp up -> contacts.onLinkUp(up, now, out);
+      case Input.LinkUp up -> linkedPeers.onLinkUp(up, now, out);
       case Input.LinkDown(var link, var reason) -> {
-        contacts.onLinkDown(link, reason, now, out);
+        linkedPeers.onLinkDown(link, reason, now, out);
         relaying.onLinkDown(link, now, out);
       }
-      case Input.DialAnswered answered -> calls.onDialAnswered(answered, now, out);
-      case Input.DialFailed failed -> contacts.onDialFailed(failed, now, out);
+      case Input.DialAnswered answered -> unaryPeers.onDialAnswered(answered, now, out);
+      case Input.DialFailed failed -> linkedPeers.onDialFailed(failed, now, out);
       case Input.FrameArrived(var link, var frame, var ours) ->
           onFrame(link, frame, ours, now, out);
 
@@ -269,7 +277,7 @@ public final class PeerCore {
       case Input.CallFailed(var to, var request, var failure) ->
           onCallFailed(to, request, failure, now, out);
       case Input.Offended(var peer, var offence, var detail) ->
-          presence.onOffence(peer, offence, detail, now, out);
+          lifecycle.onOffence(peer, offence, detail, now, out);
 
       case Input.BytesRead(var peer, var bytes) -> {
         liveness.onRead(peer, bytes, now);
@@ -278,41 +286,34 @@ public final class PeerCore {
       case Input.LineBusy(var peer) -> outbox.custody().onBusy(peer, now);
 
       case Input.Vouched vouched -> {
-        exclusions.onVouched(vouched, now, out);
+        membership.onVouched(vouched, now, out);
         relaying.onVouched(vouched.peer());
       }
       case Input.Excluded(var peer, var byPeer, var why, var detail) ->
           out.publish(new NodeEvent.Excluded(peer, byPeer, why, detail));
       case Input.StatementsKnown(var statements) -> {
-        exclusions.onStatements(StatementPage.of(statements), Optional.empty(), now, out);
+        membership.onStatements(StatementPage.of(statements), Optional.empty(), now, out);
         relaying.onPeersChanged();
       }
 
       case Input.Appended(var ids) -> submissions.onAppended(ids, now, out);
       case Input.Committed(var answers) -> onCommitted(answers, now, out);
       case Input.Accepted accepted -> submissions.onAccepted(accepted, now, out);
-      case Input.Kept kept -> onKept(kept, now, out);
-      case Input.Flushed() -> {
-        transactions.onFlushed();
-        imports.onFlushed(out);
-      }
-      case Input.SaveFailed(var change, var detail) -> {
-        transactions.onSaveFailed(change, detail, now, out);
-        imports.onNotSaved(change, Report.Refusal.STORAGE_ERROR, detail, out);
-      }
-      case Input.SaveRefused(var change, var code, var detail) -> {
-        transactions.onSaveRefused(change, code, detail, now, out);
-        imports.onNotSaved(change, code, detail, out);
-      }
+      case Input.Kept kept -> stored.onKept(kept, now, out);
+      case Input.Flushed() -> stored.onFlushed(out);
+      case Input.SaveFailed(var change, var detail) ->
+          stored.onNotSaved(change, Report.Refusal.STORAGE_ERROR, detail, now, out);
+      case Input.SaveRefused(var change, var code, var detail) ->
+          stored.onNotSaved(change, code, detail, now, out);
       case Input.Suspended(var subscriber, var after, var through) ->
           out.publish(new NodeEvent.SubscriberSuspended(subscriber, after, through));
       case Input.OfRepair ofRepair -> repairing.onInput(ofRepair, now, out);
-      case Input.Judged judged -> transactions.onJudged(judged, out);
+      case Input.Judged judged -> stored.onJudged(judged, out);
       case Input.Loaded(var id, var body, var reader) ->
-          transactions.onLoaded(id, body, reader, now, out);
+          stored.onLoaded(id, body, reader, now, out);
       case Input.LoadFailed(var id, var reader) -> gossip.server().onLoadFailed(id, reader, out);
 
-      case Input.StoredChecked(var stored) -> gossip.storeChecks().onChecked(stored, now, out);
+      case Input.StoredChecked(var ids) -> gossip.storeChecks().onChecked(ids, now, out);
       case Input.BacklogAnswered response -> submissions.onBacklogAnswered(response, now, out);
       case Input.BodiesLoaded(var ids, var bodies) ->
           submissions.onBodiesLoaded(ids, bodies, now, out);
@@ -320,9 +321,9 @@ public final class PeerCore {
         large.onStaged(id, chunkIndex, catchUp.reader().firstSeen(id), now, out);
         imports.onStaged(id, out);
       }
-      case Input.ChunkLoaded loaded -> transactions.onChunkLoaded(loaded, now, out);
+      case Input.ChunkLoaded loaded -> stored.onChunkLoaded(loaded, now, out);
       case Input.ChunkLeft(var peer) -> large.onChunkLeft(peer, out);
-      case Input.ContentsLoaded loaded -> transactions.onContentsLoaded(loaded, now, out);
+      case Input.ContentsLoaded loaded -> stored.onContentsLoaded(loaded, now, out);
       case Input.OfHistory ofHistory -> catchUp.onInput(ofHistory, now, out);
       case Input.Served(var peer, var id) -> submissions.onFetchedByCall(peer, id, now, out);
 
@@ -332,22 +333,12 @@ public final class PeerCore {
         links.ladder().onNetworkChanged(now, out);
         addressing.onNetworkChanged(now, out);
       }
-      case Input.BatchEnded() -> {
-        contacts.onBatchEnded(now, out);
-        relaying.onBatchEnded(now, out);
-        repairing.onBatchEnded(now, out);
-        large.onBatchEnded(now, out);
-        catchUp.onBatchEnded(now, out);
-        gossip.takeOverflowed().forEach(peer -> onOverflow(peer, now, out));
-        reconcile.onBatchEnded(now, out);
-        submissions.write(now, out);
-        outbox.onBatchEnded(now, out);
-      }
+      case Input.BatchEnded() -> onBatchEnded(now, out);
       case Input.Stopping() -> {
         submissions.write(now, out);
         outbox.onStopping(out);
         summaries.onStopping(now, out);
-        contacts.onStopping(out);
+        linkedPeers.onStopping(out);
       }
     }
   }
@@ -356,7 +347,7 @@ public final class PeerCore {
     for (Input.OfStore answer : answers) {
       // The two common answers skip the long switch, whose cases are tried one by one.
       if (answer instanceof Input.Kept kept) {
-        onKept(kept, now, out);
+        stored.onKept(kept, now, out);
       } else if (answer instanceof Input.Accepted accepted) {
         submissions.onAccepted(accepted, now, out);
       } else {
@@ -365,53 +356,55 @@ public final class PeerCore {
     }
   }
 
-  private void onKept(Input.Kept kept, Instant now, Effects out) {
-    transactions.onKept(kept, imports.isSaving(kept.id()), now, out);
-    imports.onKept(kept.id(), kept.flushed(), kept.already(), out);
-  }
-
-  /** Announcements of this peer, or to it, were dropped at a bound. */
-  private void onOverflow(PeerId peer, Instant now, Effects out) {
-    reconcile.onOverflow(peer, now);
-    // Answers count as announcements, too. To a node that joins late, an honest peer gives
-    // thousands.
-    if (gossip.pulls().isFullOf(peer) && !guard.isInGoodStanding(peer, now)) {
-      int maxAnnounced = gossip.maxAnnounced();
-      budgets.onMet(peer, Limit.ANNOUNCEMENTS, maxAnnounced, now, out);
-    }
+  /** Sends what the batch has collected. The order matters only where a comment says so. */
+  private void onBatchEnded(Instant now, Effects out) {
+    linkedPeers.onBatchEnded(now, out);
+    // A member must hear of the others behind this relay before it gets an acknowledgement.
+    relaying.onBatchEnded(now, out);
+    // Repairs begin transfers of large bodies.
+    repairing.onBatchEnded(now, out);
+    large.onBatchEnded(now, out);
+    // A round waits for a read of the log, and follows an overflow.
+    catchUp.onBatchEnded(now, out);
+    gossip.takeOverflowed().forEach(peer -> incoming.onOverflow(peer, now, out));
+    reconcile.onBatchEnded(now, out);
+    // Gossip's messages leave here, including those that the steps above have queued.
+    submissions.write(now, out);
+    // Entries that were not offered may now move to the disk.
+    outbox.onBatchEnded(now, out);
   }
 
   private void onTimer(Timer timer, Instant now, Effects out) {
     switch (timer) {
       case Timer.BootstrapDue() -> dialling.onBootstrapDue(now, out);
-      case Timer.DiscoveryDue() -> membership.onDiscoveryDue(now, out);
-      case Timer.RoundExpired(var number) -> membership.onRoundExpired(number, now, out);
-      case Timer.NewsDue() -> membership.onNewsDue(out);
-      case Timer.RefreshDue() -> membership.checks().onRefreshDue(now, out);
+      case Timer.DiscoveryDue() -> directory.onDiscoveryDue(now, out);
+      case Timer.RoundExpired(var number) -> directory.onRoundExpired(number, now, out);
+      case Timer.NewsDue() -> directory.onNewsDue(out);
+      case Timer.RefreshDue() -> directory.checks().onRefreshDue(now, out);
       case Timer.FeelerDue() -> {
-        membership.onFeelerDue(now, out);
+        directory.onFeelerDue(now, out);
         dialling.onFeelerDue(now, out);
       }
-      case Timer.DepartedDue() -> membership.checks().onDepartedDue(now, out);
-      case Timer.PeersSaveDue() -> contacts.onPeersSaveDue(out);
+      case Timer.DepartedDue() -> directory.checks().onDepartedDue(now, out);
+      case Timer.PeersSaveDue() -> linkedPeers.onPeersSaveDue(out);
       case Timer.LinksDue() -> {
-        contacts.onLinksDue(now, out);
+        linkedPeers.onLinksDue(now, out);
         guard.onDue(now, out);
       }
-      case Timer.ReachExpired(var peer) -> contacts.onReachExpired(peer, now, out);
-      case Timer.ProbeExpired() -> contacts.onProbeExpired(now, out);
+      case Timer.ReachExpired(var peer) -> linkedPeers.onReachExpired(peer, now, out);
+      case Timer.ProbeExpired() -> linkedPeers.onProbeExpired(now, out);
       case Timer.AddressDue() -> addressing.onAddressDue(now, out);
       case Timer.DialBackDue() -> addressing.onDialBackDue(now, out);
       case Timer.DialDue() -> dialling.onDue(now, out);
       case Timer.NearDue() -> near.onDue(now, out);
-      case Timer.VisitDue() -> visits.onDue(now, out);
+      case Timer.VisitDue() -> audits.onDue(now, out);
       case Timer.ClimbDue() -> dialling.onClimbDue(now, out);
-      case Timer.PollExpired(var peer, var turn) -> calls.onPollExpired(peer, turn, now, out);
+      case Timer.PollExpired(var peer, var turn) -> unaryPeers.onPollExpired(peer, turn, now, out);
       case Timer.PollDue(var peer) -> links.onPollDue(peer, now, out);
       case Timer.RetryDue() -> links.onRetryDue(now, out);
-      case Timer.HelloExpired(var link) -> contacts.onHelloExpired(link, now, out);
+      case Timer.HelloExpired(var link) -> linkedPeers.onHelloExpired(link, now, out);
       case Timer.PullExpired(var id, var peer) ->
-          transactions.onPullExpired(peer, id, liveness, now, out);
+          incoming.onPullExpired(peer, id, liveness, now, out);
       case Timer.PullsSwept() -> gossip.announcements().onSwept(now, out);
       case Timer.TransfersDue() -> large.onDue(now, out);
       case Timer.GossipDue() -> gossip.onGossipDue(now);
@@ -427,7 +420,7 @@ public final class PeerCore {
         catchUp.onDue(now, out);
         archives.onDue(now, out);
       }
-      case Timer.ReconcileDue() -> transactions.onReconcileDue(now, out);
+      case Timer.ReconcileDue() -> incoming.onReconcileDue(now, out);
     }
   }
 
@@ -435,9 +428,9 @@ public final class PeerCore {
     guard.onStarted(started.stored().reputations(), now, out);
     gossip.onStarted(started.stored().held());
     catchUp.onStarted(started.stored().history(), now);
-    contacts.onStarted(started, now, out);
+    linkedPeers.onStarted(started, now, out);
     near.onStarted(out);
-    visits.onStarted(out);
+    audits.onStarted(out);
     submissions.onStarted(started.stored(), now, out);
   }
 
@@ -447,13 +440,13 @@ public final class PeerCore {
     budgets.onReconfigured(settings.limits());
     gossip.storeChecks().limit(settings.limits().bytes());
     outbox.onReconfigured(settings.maxQueued(), settings.attempts());
-    membership.onReconfigured(settings.bootstrap(), settings.minHealthyPeers(), now, out);
+    directory.onReconfigured(settings.bootstrap(), settings.minHealthyPeers(), now, out);
   }
 
   // Links.
 
   private void onFrame(LinkId link, Frame frame, boolean ours, Instant now, Effects out) {
-    Optional<PeerId> sender = contacts.onFrame(link, frame, ours, now, out);
+    Optional<PeerId> sender = linkedPeers.onFrame(link, frame, ours, now, out);
     if (frame instanceof Frame.Hello) {
       relaying.onHello(link);
     }
@@ -465,47 +458,47 @@ public final class PeerCore {
       case Frame.Hello hello -> throw new AssertionError("handled by contacts");
       case Frame.Announce(var entries, var wantsCustody, var urgent) -> {
         if (urgent) {
-          transactions.onUrgent(from, entries.stream().map(Announcement::id).toList(), now, out);
+          incoming.onUrgent(from, entries.stream().map(Announcement::id).toList(), now, out);
         }
-        transactions.onAnnounce(from, entries, wantsCustody, now, out);
+        incoming.onAnnounce(from, entries, wantsCustody, now, out);
       }
       case Frame.Get(var ids) -> {
         List<TxId> served = gossip.server().onGet(from, ids, out);
         served.forEach(id -> submissions.onFetchedByStream(from, id, now, out));
       }
       case Frame.Body(var claimed, var transaction) -> {
-        if (!refills.onBody(from, claimed, transaction, out) && !exclusions.isReadOnly(from)) {
-          transactions.onBody(from, claimed, transaction, now, out);
+        if (!refills.onBody(from, claimed, transaction, out) && !senders.isReadOnly(from)) {
+          incoming.onBody(from, claimed, transaction, now, out);
         }
       }
       case Frame.Credit(var eager, var bytes) -> gossip.onCredit(from, eager, bytes);
       case Frame.Push(var entries, var wantsCustody) ->
-          transactions.onPush(from, entries, wantsCustody, now, out);
+          incoming.onPush(from, entries, wantsCustody, now, out);
       case Frame.NotFound(var ids) -> {
         for (TxId id : ids) {
           refills.onNotFound(from, id, out);
-          transactions.onNotServed(from, id, false, now, out);
+          incoming.onNotServed(from, id, false, now, out);
         }
       }
       case Frame.Stored(var ids, var held) -> outbox.custody().onStored(from, ids, now, out);
       case Frame.Declined(var ids, var reason) ->
           ids.forEach(id -> outbox.custody().onDeclined(from, id, reason, now, out));
-      case Frame.AskPeers(var max) -> membership.lists().onAskPeers(from, max, now, out);
+      case Frame.AskPeers(var max) -> directory.lists().onAskPeers(from, max, now, out);
       case Frame.Peers peers ->
-          contacts.onPeers(from, links.streams().hostOf(link), peers, now, out);
+          linkedPeers.onPeers(from, links.streams().hostOf(link), peers, now, out);
       case Frame.Ping(var number) -> out.sendOn(link, Dialect.OURS, new Frame.Pong(number));
-      case Frame.Pong(var number) -> contacts.onPong(link, from, number, now);
-      case Frame.AskReach(var target) -> contacts.onAskReach(from, target, now, out);
-      case Frame.Reach(var target, var reached) -> contacts.onReach(target, reached);
+      case Frame.Pong(var number) -> linkedPeers.onPong(link, from, number, now);
+      case Frame.AskReach(var target) -> linkedPeers.onAskReach(from, target, now, out);
+      case Frame.Reach(var target, var reached) -> linkedPeers.onReach(target, reached);
       case Frame.AskDialBack(var port) -> addressing.onAskDialBack(link, from, port, now, out);
       case Frame.DialedBack(var outcome, var seenAt) ->
           addressing.onDialedBack(from, outcome, seenAt, now, out);
-      case Frame.Goodbye(var reason) -> contacts.onGoodbye(link, from, reason, now, out);
+      case Frame.Goodbye(var reason) -> linkedPeers.onGoodbye(link, from, reason, now, out);
       case Frame.Members members -> {
-        exclusions.onFrame(from, members, now, out);
+        membership.onFrame(from, members, now, out);
         relaying.onPeersChanged();
       }
-      case Frame.Recon recon -> transactions.onRecon(from, recon, now, out);
+      case Frame.Recon recon -> incoming.onRecon(from, recon, now, out);
       case Frame.Trace.Ask(var id) ->
           gossip.checkStored(
               from, id, now, out, (held, at, next) -> traces.onAsk(from, id, held, at, next));
@@ -513,8 +506,8 @@ public final class PeerCore {
       case Frame.Summary summary -> summaries.onFrame(from, summary, now, out);
       case Frame.Linked linked -> relaying.onLinked(from, linked, now, out);
       case Frame.Tunnel tunnel -> relaying.onFrame(link, from, tunnel, now, out);
-      case Frame.Large chunked -> transactions.onLarge(from, chunked, now, out);
-      case Frame.History history -> transactions.onHistory(from, history, now, out);
+      case Frame.Large chunked -> incoming.onLarge(from, chunked, now, out);
+      case Frame.History history -> incoming.onHistory(from, history, now, out);
     }
   }
 
@@ -542,92 +535,47 @@ public final class PeerCore {
 
   private void onReceived(
       Caller from, Request request, ReplyTo<Response> replyTo, Instant now, Effects out) {
-    presence.onCalledBy(from);
-    Optional<Duration> wait = mustWait(from.id(), request, now, out);
+    lifecycle.onCalledBy(from);
+    Optional<Duration> wait = unaryTransactions.mustWait(from.id(), request, now, out);
     if (wait.isPresent()) {
       out.respond(replyTo, new Response.Later(request, wait.get()));
       return;
     }
     boolean banned = guard.isBanned(from.id(), now);
     switch (request) {
-      case Request.Notify notify -> {
-        if (banned || exclusions.isReadOnly(from.id()) || !calls.canReach(from.id(), now, out)) {
-          gossip.checkStored(
-              from.id(),
-              notify.announcement().id(),
-              now,
-              out,
-              (held, _, next) ->
-                  next.respond(replyTo, new Response.Ack(notify, held, false, Optional.of(false))));
-        } else {
-          gossip.announcements().onNotify(from.id(), notify, replyTo, now, out);
-          outbox.custody().onAnnounced(from.id(), notify.announcement().id(), now, out);
-        }
-      }
-      case Request.Get get -> {
-        if (banned) {
-          out.respond(replyTo, new Response.NotFound(get));
-        } else if (gossip.server().onGet(from.id(), get, replyTo, out)) {
-          submissions.onFetchedByCall(from.id(), get.id(), now, out);
-        }
-      }
-      case Request.PostPart part -> {
-        out.respond(replyTo, new Response.PartPosted(part, !banned));
-        if (!banned) {
-          transactions.onPart(from.id(), part, part.chunkIndex(), part.chunk(), now, out);
-        }
-      }
+      case Request.Notify notify ->
+          unaryTransactions.onNotify(
+              from.id(), notify, () -> unaryPeers.canReach(from.id(), now, out), replyTo, now, out);
+      case Request.Get get -> unaryTransactions.onGet(from.id(), get, replyTo, now, out);
+      case Request.Post post -> unaryTransactions.onPost(from.id(), post, replyTo, now, out);
+      case Request.PostPart part ->
+          unaryTransactions.onPostPart(from.id(), part, replyTo, now, out);
       case Request.OfChunks chunks -> large.onAsked(from.id(), chunks, replyTo, banned, out);
       case Request.ListPeers list ->
           out.respond(
               replyTo,
               banned
                   ? new Response.Peers(list, List.of(), 0)
-                  : membership.lists().answer(from.id(), list, now));
-      case Request.Register register -> calls.onRegister(from, register, replyTo, now, out);
+                  : directory.lists().answer(from.id(), list, now));
+      case Request.Register register -> unaryPeers.onRegister(from, register, replyTo, now, out);
       case Request.Ping ping ->
           out.respond(
               replyTo,
               new Response.Pong(
-                  ping, membership.state(), outbox.isDraining() || dialling.isStopping()));
+                  ping, directory.state(), outbox.isDraining() || dialling.isStopping()));
       case Request.Removals asked ->
           out.respond(
               replyTo,
-              banned ? new Response.Removals(asked, List.of()) : exclusions.onAsked(asked));
+              banned ? new Response.Removals(asked, List.of()) : membership.onAsked(asked));
       case Request.Statements call ->
           out.respond(
               replyTo,
               banned
                   ? Response.Statements.none(call)
-                  : exclusions.onCalled(from.id(), call, now, out));
-      case Request.Poll poll -> calls.onPoll(from, poll, replyTo, now, out);
-      case Request.Post post
-          when !banned && refills.onBody(from.id(), post.id(), post.body(), out) ->
-          out.respond(replyTo, new Response.Posted(post, true));
-      case Request.Post post ->
-          out.respond(
-              replyTo,
-              banned || exclusions.isReadOnly(from.id())
-                  ? new Response.Posted(post, false)
-                  : transactions.onPost(from.id(), post, now, out));
+                  : membership.onCalled(from.id(), call, now, out));
+      case Request.Poll poll -> unaryPeers.onPoll(from, poll, replyTo, now, out);
     }
-    membership.onContact(from.id(), now);
-  }
-
-  /** Counts a call. Returns the time until another try, if the peer is at a limit. */
-  private Optional<Duration> mustWait(PeerId from, Request request, Instant now, Effects out) {
-    boolean isAnswer =
-        (request instanceof Request.Post post
-                && (gossip.pulls().wasAsked(from, post.id()) || refills.isAsked(from, post.id())))
-            || (request instanceof Request.PostPart part && large.isAsked(from, part.id()));
-    boolean isCounted = request instanceof Request.Stream stream && stream.isForGet();
-    if (isAnswer || isCounted) {
-      return Optional.empty();
-    }
-    Optional<Duration> wait = budgets.take(from, Limit.REQUESTS, now, out);
-    return wait.isEmpty() && request instanceof Request.Register
-        ? budgets.take(from, Limit.REGISTRATIONS, now, out)
-        : wait;
+    directory.onContact(from.id(), now);
   }
 
   private void onAnswered(PeerId from, Response response, Instant now, Effects out) {
@@ -639,7 +587,7 @@ public final class PeerCore {
       case Response.Ack ack -> submissions.onAck(from, ack, now, out);
       case Response.Found(var get, var transaction) -> {
         if (!refills.onBody(from, get.id(), transaction, out)) {
-          transactions.onFound(from, get, transaction, now, out);
+          incoming.onFound(from, get, transaction, now, out);
         }
       }
       case Response.NotFound(var get) -> {
@@ -647,7 +595,7 @@ public final class PeerCore {
         gossip.bodies().onNotServed(from, get.id(), out);
       }
       case Response.Part(var request, var chunkIndex, var size, var chunk) ->
-          transactions.onPart(from, request, chunkIndex, chunk, now, out);
+          incoming.onPart(from, request, chunkIndex, chunk, now, out);
       case Response.NoPart(var request) -> large.onCallFailed(from, request, "not there", now, out);
       case Response.Contents contents -> {}
       case Response.PartPosted(var part, var taken) -> {
@@ -656,22 +604,22 @@ public final class PeerCore {
         }
       }
       case Response.Peers(var list, var peers, var total, var unidentified, _) -> {
-        String host = membership.addressOf(from).map(PeerAddress::host).orElse("");
-        membership.lists().onUnidentified(from, host, unidentified, now);
-        contacts.onPeers(from, host, new Frame.Peers(peers, total), now, out);
+        String host = directory.addressOf(from).map(PeerAddress::host).orElse("");
+        directory.lists().onUnidentified(from, host, unidentified, now);
+        linkedPeers.onPeers(from, host, new Frame.Peers(peers, total), now, out);
       }
       case Response.Registered registered -> links.startPolling(from, now, out);
       case Response.Pong _, Response.Later _ -> {}
-      case Response.Removals answer -> exclusions.onAnswered(from, answer, now, out);
-      case Response.Statements answer -> exclusions.onAnswered(from, answer, now, out);
-      case Response.News news -> transactions.onNews(from, news, now, out);
+      case Response.Removals answer -> membership.onAnswered(from, answer, now, out);
+      case Response.Statements answer -> membership.onAnswered(from, answer, now, out);
+      case Response.News news -> incoming.onNews(from, news, now, out);
       case Response.Posted(var post, var taken) -> {
         if (taken) {
           submissions.onFetchedByCall(from, post.id(), now, out);
         }
       }
     }
-    calls.onAnswered(from, response, now, out);
+    unaryPeers.onAnswered(from, response, now, out);
   }
 
   /** A peer asks this node to repeat a call after a while. */
@@ -717,16 +665,16 @@ public final class PeerCore {
       case Request.Removals _, Request.Statements _ -> {}
       case Request.OfChunks chunks -> large.onCallFailed(to, chunks, failure.toString(), now, out);
     }
-    calls.onCallFailed(to, request, failure, now, out);
+    unaryPeers.onCallFailed(to, request, failure, now, out);
   }
 
   private List<Usage> usages() {
     List<Usage> all = new ArrayList<>(gossip.usages());
     all.addAll(large.usages());
-    all.addAll(exclusions.usages());
+    all.addAll(membership.usages());
     all.addAll(
         List.of(
-            membership.lists().usage(),
+            directory.lists().usage(),
             reconcile.usage(),
             links.usage(),
             addressing.usage(),
@@ -743,14 +691,14 @@ public final class PeerCore {
   private NodeStatus status(Instant now) {
     return new NodeStatus(
         config.self().id(),
-        membership.state(),
-        membership.stateReason(),
+        directory.state(),
+        directory.stateReason(),
         outbox.queue(),
         gossip.pulls().size(),
         gossip.seen().size(),
-        membership.network(now),
-        membership.discovery(),
-        membership.view(links::pathOf).stream()
+        directory.network(now),
+        directory.discovery(),
+        directory.view(links::pathOf).stream()
             .map(
                 view ->
                     view.with(

@@ -35,7 +35,7 @@ final class Relaying {
   private final Links links;
   private final Members members;
   private final Guard guard;
-  private final KnownPeers around;
+  private final KnownPeers knownPeers;
   private final Relays relays;
   private final Tunnels tunnels;
   private final RelayedCopies copies;
@@ -53,14 +53,14 @@ final class Relaying {
       Links links,
       Members members,
       Guard guard,
-      KnownPeers around,
+      KnownPeers knownPeers,
       Relays relays,
       RelayedCopies copies,
       CopyConfirmations confirmations) {
     this.links = links;
     this.members = members;
     this.guard = guard;
-    this.around = around;
+    this.knownPeers = knownPeers;
     this.relays = relays;
     this.tunnels = new Tunnels(self, relays);
     this.copies = copies;
@@ -179,11 +179,12 @@ final class Relaying {
       if (isMember(peer, now)
           && links.route(peer) instanceof Router.Route.Stream(var link, var dialect)
           && dialect == Dialect.OURS) {
-        linked.add(new Relays.Neighbour(peer, link, !around.isReadOnly(peer)));
+        linked.add(new Relays.Neighbour(peer, link, !knownPeers.isReadOnly(peer)));
       }
     }
-    relays.update(linked, peer -> guard.isBanned(peer, now) || around.isReadOnly(peer), now, out);
-    around.forget();
+    relays.update(
+        linked, peer -> guard.isBanned(peer, now) || knownPeers.isReadOnly(peer), now, out);
+    knownPeers.forget();
   }
 
   Usage usage() {

@@ -6,9 +6,9 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.gossip.Gossip;
-import dev.sorcha.peer.core.membership.Membership;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.refill.Refills;
 import dev.sorcha.peer.core.refill.RepairQueue;
 import java.time.Instant;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 final class Repairing {
 
   private final RepairQueue queue = new RepairQueue();
-  private final Membership membership;
+  private final PeerDirectory directory;
   private final Gossip gossip;
   private final Refills refills;
   private final LargeBodies large;
@@ -35,12 +35,12 @@ final class Repairing {
    * @param askable supplies the linked peers that can serve a request
    */
   Repairing(
-      Membership membership,
+      PeerDirectory directory,
       Gossip gossip,
       Refills refills,
       LargeBodies large,
       Supplier<List<PeerId>> askable) {
-    this.membership = membership;
+    this.directory = directory;
     this.gossip = gossip;
     this.refills = refills;
     this.large = large;
@@ -72,7 +72,7 @@ final class Repairing {
 
   /** Begins as many requests as the limits allow. Without a linked peer they wait for one. */
   void onBatchEnded(Instant now, Effects out) {
-    boolean isAlone = isAsked && membership.state() == NetworkState.STANDALONE;
+    boolean isAlone = isAsked && directory.state() == NetworkState.STANDALONE;
     isAsked = false;
     List<PeerId> peers = queue.isEmpty() ? List.of() : askable.get();
     if (!peers.isEmpty()) {

@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.link.Links;
+import dev.sorcha.peer.core.members.MembershipControl;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -25,7 +26,7 @@ import java.util.Optional;
 
 /**
  * Handles own submissions: {@link Outbox} keeps them until enough peers have custody, {@link
- * Gossip} announces them. {@link Transactions} handles those of peers.
+ * Gossip} announces them. {@link IncomingTransactions} handles those of peers.
  */
 final class Submissions {
 
@@ -35,8 +36,8 @@ final class Submissions {
   private final LargeBodies large;
   private final Outbox outbox;
   private final Reconcile reconcile;
-  private final KnownPeers around;
-  private final Exclusions exclusions;
+  private final KnownPeers knownPeers;
+  private final MembershipControl membership;
 
   Submissions(
       NodeConfig config,
@@ -45,16 +46,16 @@ final class Submissions {
       LargeBodies large,
       Outbox outbox,
       Reconcile reconcile,
-      KnownPeers around,
-      Exclusions exclusions) {
+      KnownPeers knownPeers,
+      MembershipControl membership) {
     this.config = config;
     this.links = links;
     this.gossip = gossip;
     this.large = large;
     this.outbox = outbox;
     this.reconcile = reconcile;
-    this.around = around;
-    this.exclusions = exclusions;
+    this.knownPeers = knownPeers;
+    this.membership = membership;
   }
 
   void onStarted(StoredState stored, Instant now, Effects out) {
@@ -87,17 +88,17 @@ final class Submissions {
   private Optional<Report.Refused> refusal(TxId id, int sizeBytes, Instant now) {
     int max = config.gossip().maxTransactionBytes();
     Report.Refused refused = null;
-    if (exclusions.isChangingKey(now)) {
+    if (membership.isChangingKey(now)) {
       String detail = "the node is restarting with a new key";
       refused = new Report.Refused(id, Report.Refusal.SHUTTING_DOWN, detail);
-    } else if (exclusions.isRemoved(config.self().id())) {
+    } else if (membership.isRemoved(config.self().id())) {
       String detail = "this node was removed from its network: submit to a member";
       refused = new Report.Refused(id, Report.Refusal.READ_ONLY, detail);
     } else if (!config.roles().distributes()) {
       String detail = "this node is read-only: submit at a node with the role Full";
       refused = new Report.Refused(id, Report.Refusal.READ_ONLY, detail);
     } else if (sizeBytes == 0) {
-      String detail = "a transaction has at least one byte";
+      String detail = "the transaction is empty";
       refused = new Report.Refused(id, Report.Refusal.EMPTY, detail);
     } else if (sizeBytes > max) {
       String detail = sizeBytes + " bytes (expected: <= " + max + ")";
@@ -204,10 +205,11 @@ final class Submissions {
   }
 
   void onDue(Instant now, Effects out) {
-    around.forget();
+    knownPeers.forget();
     List<PeerId> linkedPeers =
         links.reachable().stream()
-            .filter(it -> links.route(it) instanceof Router.Route.Stream || around.acknowledges(it))
+            .filter(
+                it -> links.route(it) instanceof Router.Route.Stream || knownPeers.acknowledges(it))
             .toList();
     for (Outbox.Reannouncement reannouncement : outbox.custody().onDue(linkedPeers, now, out)) {
       reannouncement.peers().forEach(peer -> gossip.onReannounced(reannouncement.what(), peer));
@@ -235,7 +237,7 @@ final class Submissions {
 
   void onFetchedByCall(PeerId peer, TxId id, Instant now, Effects out) {
     outbox.custody().onFetched(peer, id, now);
-    if (!around.acknowledges(peer)) {
+    if (!knownPeers.acknowledges(peer)) {
       outbox.custody().onStored(peer, id, now, out);
     }
   }
@@ -243,7 +245,7 @@ final class Submissions {
   void onAck(PeerId from, Response.Ack ack, Instant now, Effects out) {
     gossip.onAck(from, ack);
     TxId id = ack.request().announcement().id();
-    around.setConfirming(from, ack.durable().isPresent());
+    knownPeers.setConfirming(from, ack.durable().isPresent());
     if (links.streams().speaksOurs(from)) {
       return;
     }

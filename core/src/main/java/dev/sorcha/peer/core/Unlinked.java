@@ -3,8 +3,8 @@ package dev.sorcha.peer.core;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.link.Links;
-import dev.sorcha.peer.core.membership.Membership;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -27,13 +27,13 @@ final class Unlinked {
   private static final int MAX = 16;
 
   private final Links links;
-  private final Membership membership;
+  private final PeerDirectory directory;
   private final LinkedHashSet<PeerId> full = new LinkedHashSet<>();
   private Instant notBefore = Instant.MIN;
 
-  Unlinked(Links links, Membership membership) {
+  Unlinked(Links links, PeerDirectory directory) {
     this.links = links;
-    this.membership = membership;
+    this.directory = directory;
   }
 
   void onStarted(Instant now) {
@@ -65,7 +65,7 @@ final class Unlinked {
       return;
     }
     PeerId next = full.removeFirst();
-    membership.addressOf(next).ifPresent(at -> links.dialForNews(at, next, now, out));
+    directory.addressOf(next).ifPresent(at -> links.dialForNews(at, next, now, out));
     notBefore = now.plus(PAUSE);
     if (!full.isEmpty()) {
       remind(now, out);

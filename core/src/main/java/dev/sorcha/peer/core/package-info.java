@@ -7,9 +7,9 @@
  * <p>Each package below holds one state machine. Most of them follow a published design:
  *
  * <ul>
- *   <li>{@code membership}: Bitcoin's address manager, with NEW and TRIED buckets, anchors and
- *       feelers. Here a peer has two buckets to choose from, and one bootstrap node may fill a
- *       quarter of the table.
+ *   <li>{@code peers}: Bitcoin's address manager, with NEW and TRIED buckets, anchors and feelers.
+ *       Here a peer has two buckets to choose from, and one bootstrap node may fill a quarter of
+ *       the table.
  *   <li>{@code link}: SWIM's indirect probes. Here they only decide whether a peer or its link has
  *       failed. As in Lifeguard, a node that is itself late suspects no peer.
  *   <li>{@code gossip}: Plumtree's eager and lazy links, and Bitcoin's transaction requests. Here
@@ -17,7 +17,7 @@
  *   <li>{@code outbox}: replication acks as in Kafka and NATS. Here the acks must come from two net
  *       groups.
  *   <li>{@code reconcile}: rateless invertible Bloom lookup tables. Here each round has a fresh
- *       key, and a large difference is compared in slices.
+ *       key.
  *   <li>{@code transfer}: BitTorrent's verified pieces. Here a source signs nothing, but answers
  *       for its own manifest.
  *   <li>{@code address}: AutoNAT's dial-back. Here a peer dials back only to the address from which
@@ -25,7 +25,7 @@
  *   <li>{@code guard}: gossipsub's score for invalid messages. Here all provable faults count, and
  *       nothing else.
  *   <li>{@code members}: SWIM's spread of membership changes, for removals from a private network.
- *       The peer table is in {@code membership}.
+ *       It also applies them to the connections.
  *   <li>{@code history}: Kafka's consumers, which read a log from their own offset. Here a page
  *       names its transactions first, because the reader may have them from others.
  *   <li>{@code tunnel}: libp2p's circuit relay. Here only members take part, and a tunnel carries
@@ -34,14 +34,21 @@
  *       route of a transaction. They follow no published design.
  * </ul>
  *
- * <p>State machines do not know each other. The classes of this package introduce them: {@code
- * Contacts} for peers with a link, {@code Calls} for peers without one, {@code Presence} for peers
- * that come and go, {@code Submissions} for own transactions, {@code Transactions} for those of
- * peers, {@code Dialling} for the choice of peers to dial, {@code OwnAddressing} for the node's own
- * address, {@code CatchUp} for the logs, {@code Exclusions} for removed and expired members, {@code
- * Operator} for commands of an operator. {@code health} is no state machine: it judges facts that
- * the node gathers. {@code boundary} holds the inputs and effects, {@code model} the values that
- * all packages share.
+ * <p>State machines do not know each other. The classes of this package connect them, in two
+ * groups:
+ *
+ * <ul>
+ *   <li>Peers: {@code LinkedPeers} and {@code UnaryPeers} handle their messages, {@code Dialling}
+ *       chooses whom to dial, and {@code PeerLifecycle} reports who comes and goes.
+ *   <li>Transactions: {@code Submissions} handles own ones, {@code IncomingTransactions} those of
+ *       peers, {@code CatchUp} the logs, and {@code StoreResults} the responses of the store.
+ * </ul>
+ *
+ * <p>The first group reaches the second only through {@code TransactionPeers}. The second asks
+ * {@code KnownPeers} about peers, and reports their conduct to {@code Senders}.
+ *
+ * <p>{@code health} is no state machine: it judges facts that the node gathers. {@code boundary}
+ * holds the inputs and effects, and {@code model} the values that all packages share.
  */
 @NullMarked
 package dev.sorcha.peer.core;

@@ -135,7 +135,7 @@ final class UrgentTest {
   }
 
   @Test
-  void submissionAsksPeersToHurryOnlyIfSomebodyWaits() {
+  void submissionIsUrgentOnlyIfSomebodyWaits() {
     node.happens(new Input.Submitted(tx("awaited"), "", true, new ReplyTo<>(71)));
     node.happens(new Input.Accepted(tx("awaited").id(), 1, true));
     assertThat(pushed()).extracting(Pushed::urgent).containsExactly(true);
@@ -145,14 +145,14 @@ final class UrgentTest {
   }
 
   @Test
-  void busyNodeAsksPeersToHurryOnceInAWhile() {
-    List<Boolean> hurried = new ArrayList<>();
+  void busyNodeMarksAnOccasionalPushAsUrgent() {
+    List<Boolean> urgent = new ArrayList<>();
     int quarter = OutboxConfig.DEFAULT.maxInFlight() / 4;
     for (int i = 0; i < quarter; i++) {
       node.accepts(tx("number " + i));
-      pushed().forEach(push -> hurried.add(push.urgent()));
+      pushed().forEach(push -> urgent.add(push.urgent()));
     }
-    assertThat(hurried).hasSize(quarter).endsWith(true).containsOnlyOnce(true);
+    assertThat(urgent).hasSize(quarter).endsWith(true).containsOnlyOnce(true);
   }
 
   private List<Pushed> pushed() {

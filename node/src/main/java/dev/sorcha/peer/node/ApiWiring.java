@@ -99,7 +99,7 @@ final class ApiWiring {
       CompletableFuture<Report.Address> answer =
           mailbox.ask(replyTo -> new Input.AddressAsked(false, replyTo));
       return Optional.of(answer.get(500, TimeUnit.MILLISECONDS).view());
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     } catch (ExecutionException | TimeoutException busy) {

@@ -16,7 +16,7 @@ import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.Issuer;
 import dev.sorcha.peer.node.network.LocalMember;
 import dev.sorcha.peer.node.network.MemberStatus;
-import dev.sorcha.peer.node.tls.Removals;
+import dev.sorcha.peer.node.network.authority.Removals;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import dev.sorcha.peer.node.trust.TrustMaintenance;
 import java.io.IOException;

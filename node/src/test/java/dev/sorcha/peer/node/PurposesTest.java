@@ -7,7 +7,7 @@ import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.Purpose;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.datadir.PurposeFile;
-import dev.sorcha.peer.node.enrollment.Networks;
+import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -79,10 +79,10 @@ final class Inbox implements Flow.Subscriber<Delivery>, AutoCloseable {
       while (!closed && bytes > 0 && bytes + delivery.bytes().length > MAX_BYTES) {
         wait();
       }
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
       // Returning would skip this delivery. An exception ends the subscription.
-      throw new IllegalStateException("interrupted while the sink was busy", hurried);
+      throw new IllegalStateException("interrupted while the sink was busy", interruption);
     }
     waiting.add(delivery);
     bytes += delivery.bytes().length;

@@ -91,7 +91,7 @@ final class Main {
                 if (!ended.await(LAST_WRITE_SECONDS, TimeUnit.SECONDS)) {
                   System.err.println("the last write did not end; the node sends it again");
                 }
-              } catch (InterruptedException hurried) {
+              } catch (InterruptedException interruption) {
                 Thread.currentThread().interrupt();
               }
             });

@@ -302,7 +302,7 @@ final class NatsSink implements Sink {
   public void close() {
     try {
       connection.close();
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }

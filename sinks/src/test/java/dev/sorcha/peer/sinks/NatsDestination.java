@@ -136,7 +136,7 @@ final class NatsDestination implements Destination {
   public void close() {
     try {
       connection.close();
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
     program.close();

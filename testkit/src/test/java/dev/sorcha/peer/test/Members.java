@@ -3,10 +3,10 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.enrollment.Networks;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.tls.Authority;
-import dev.sorcha.peer.node.tls.KeyFiles;
+import dev.sorcha.peer.node.network.authority.Authority;
+import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.SecuritySettings;
-import dev.sorcha.peer.node.enrollment.Networks;
+import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

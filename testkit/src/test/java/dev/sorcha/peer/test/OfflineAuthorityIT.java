@@ -3,9 +3,9 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.tls.Authority;
-import dev.sorcha.peer.node.tls.NodeIdentity;
+import dev.sorcha.peer.node.network.authority.Authority;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.wire.communication.PeerCommunicationGrpc;

@@ -132,7 +132,7 @@ final class DemoControls implements AutoCloseable {
     thread.shutdown();
     try {
       var _ = thread.awaitTermination(10, TimeUnit.SECONDS);
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }

@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.demo;
 
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.config.SecuritySettings;
-import dev.sorcha.peer.node.enrollment.Networks;
+import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -429,7 +429,7 @@ public final class DemoNetwork implements AutoCloseable {
       for (Thread thread : stopping) {
         thread.join();
       }
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
     if (!keep) {

@@ -8,7 +8,7 @@ import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.cli.json.CliJson;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.config.AddressSettings;
-import dev.sorcha.peer.node.enrollment.Networks;
+import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

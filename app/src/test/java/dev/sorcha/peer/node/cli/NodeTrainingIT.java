@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartupLog;
 import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.enrollment.Networks;
+import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -86,7 +86,7 @@ public final class Reachability {
   }
 
   /** An operator asks for a new series at once. */
-  public void hurry(Instant now, Effects out) {
+  public void expedite(Instant now, Effects out) {
     answers.clear();
     asked.clear();
     schedule(Duration.ofMillis(1), now, out);

@@ -30,7 +30,7 @@ public sealed interface Effect {
   }
 
   /**
-   * Sends a frame on a link. If the link is gone, the frame is dropped, and a {@link
+   * Sends a frame on a link. If the link has closed, the frame is dropped, and a {@link
    * Input.LinkDown} follows.
    */
   record Send(LinkId link, Dialect dialect, Frame frame) implements ForAdapter {}

@@ -26,11 +26,11 @@ final class AnnouncementQueue {
   private static final int MAX_RELAYED = 4_096;
 
   private final PushConfig config;
-  private final Few<Announcement> relayed = new Few<>();
-  private final Few<Announcement> own = new Few<>();
+  private final CompactSet<Announcement> relayed = new CompactSet<>();
+  private final CompactSet<Announcement> own = new CompactSet<>();
 
   /** Own submissions whose submitter waits for this peer's copy. */
-  private final Few<Announcement> urgent = new Few<>();
+  private final CompactSet<Announcement> urgent = new CompactSet<>();
 
   private int calls;
   private Instant sentAt = Instant.MIN;
@@ -107,7 +107,7 @@ final class AnnouncementQueue {
     Batches.send(to, ownList, Frame.MAX_ANNOUNCED, list -> new Frame.Announce(list, true), out);
   }
 
-  private List<Announcement> take(Few<Announcement> waiting, boolean hasStream) {
+  private List<Announcement> take(CompactSet<Announcement> waiting, boolean hasStream) {
     List<Announcement> taken = new ArrayList<>(waiting.size());
     while (!waiting.isEmpty() && (hasStream || calls < MAX_CALLS)) {
       taken.add(waiting.removeFirst());

@@ -186,12 +186,12 @@ public final class BodyIntake {
    * nearly all, the body counts as pushed. Otherwise each of them would announce it to all others,
    * just when the network is late.
    */
-  private Path pathOfRequested(PeerId from, TxId id) {
+  private BodyPath pathOfRequested(PeerId from, TxId id) {
     int told = neighbours.find(from).map(Neighbour::reach).orElse(0);
     boolean isFromOrigin = pulls.wantsCustody(from, id);
     return isFromOrigin && Neighbours.isNearlyAll(told, neighbours.others())
-        ? new Path(1, told)
-        : Path.PULLED;
+        ? new BodyPath(1, told)
+        : BodyPath.PULLED;
   }
 
   /** Whether a body is valid and missing here, without a request, and there is room for it. */
@@ -206,7 +206,7 @@ public final class BodyIntake {
 
   /** Takes a body without a request. */
   public BodyVerdict onUnasked(PeerId from, Transaction transaction, Instant now, Effects out) {
-    learn(from, transaction, Optional.empty(), Path.PULLED, false, now, out);
+    learn(from, transaction, Optional.empty(), BodyPath.PULLED, false, now, out);
     return BodyVerdict.UNASKED;
   }
 
@@ -253,7 +253,7 @@ public final class BodyIntake {
     neighbour.onKnown(what);
     credits.onPushed(from, id, true, now);
 
-    learn(from, transaction, pusher, Path.of(pushed), wantsCustody, now, out);
+    learn(from, transaction, pusher, BodyPath.of(pushed), wantsCustody, now, out);
     if (wantsCustody) {
       acks.onWanted(from, id);
     }
@@ -264,7 +264,7 @@ public final class BodyIntake {
       PeerId from,
       Transaction transaction,
       Optional<Neighbour> pushedBy,
-      Path path,
+      BodyPath path,
       boolean isFromOrigin,
       Instant now,
       Effects out) {
@@ -312,7 +312,7 @@ public final class BodyIntake {
   /** A large transaction from peers is on disk: it is announced to others. */
   public void onLargeLearned(Announcement what, List<PeerId> informed, Instant now, Effects out) {
     if (!untold.remove(what.id())) {
-      broadcast.spread(what, Optional.empty(), false, Path.PULLED, informed, now, out);
+      broadcast.spread(what, Optional.empty(), false, BodyPath.PULLED, informed, now, out);
     }
   }
 }

@@ -81,7 +81,7 @@ public final class Broadcast {
       Announcement what,
       Optional<Transaction> body,
       boolean own,
-      Path path,
+      BodyPath path,
       Collection<PeerId> informed,
       Instant now,
       Effects out) {
@@ -120,7 +120,7 @@ public final class Broadcast {
    */
   public void onOffered(Announcement what, List<PeerId> informed, Instant now, Effects out) {
     if (!offers.isReading(what.id())) {
-      spread(what, holdings.inMemory(what.id()), true, Path.ORIGIN, informed, now, out);
+      spread(what, holdings.inMemory(what.id()), true, BodyPath.ORIGIN, informed, now, out);
     }
   }
 
@@ -134,7 +134,7 @@ public final class Broadcast {
       TxId id, Optional<Transaction> body, List<PeerId> informed, Instant now, Effects out) {
     Optional<Announcement> read = offers.onRead(id);
     Optional.ofNullable(awaited.remove(id)).ifPresent(peers -> onAwaited(id, peers));
-    read.ifPresent(what -> spread(what, body, true, Path.ORIGIN, informed, now, out));
+    read.ifPresent(what -> spread(what, body, true, BodyPath.ORIGIN, informed, now, out));
   }
 
   /** These peers must flush an own submission at once. Its first push or announcement says so. */

@@ -10,14 +10,14 @@ import java.time.Instant;
  * Grants peers the credit to push bodies here, and decides how long to wait for a push.
  *
  * <p>Every peer that supports pushes gets credit; the more neighbours, the smaller it is. A few,
- * the eager peers ({@link Providers}), get more and are asked to push every body. None are needed
+ * the eager peers ({@link EagerPeers}), get more and are asked to push every body. None are needed
  * where origins push to all. With an explicit fan-out there are no pushes.
  */
 final class Credits {
 
   private GossipConfig config;
   private final Neighbours neighbours;
-  private final Providers providers = new Providers();
+  private final EagerPeers eagerPeers = new EagerPeers();
   private final Origins origins = new Origins();
   private final PushWait wait;
 
@@ -36,11 +36,11 @@ final class Credits {
 
   /** Notes that a neighbour supports pushes. May be called repeatedly. */
   void onOurs(PeerId peer) {
-    newcomers |= providers.onPeerUp(peer);
+    newcomers |= eagerPeers.onPeerUp(peer);
   }
 
   void onPeerDown(PeerId peer) {
-    providers.onPeerDown(peer);
+    eagerPeers.onPeerDown(peer);
   }
 
   /**
@@ -54,9 +54,9 @@ final class Credits {
       return false;
     }
     boolean pushable = what.sizeBytes() <= config.push().pushBytes();
-    providers.onWord(what.id(), from.id(), isNew, false, now);
+    eagerPeers.onHeard(what.id(), from.id(), isNew, false, now);
     if (!pushable || !from.window().fits(what.sizeBytes())) {
-      providers.excuse(what.id(), from.id());
+      eagerPeers.excuse(what.id(), from.id());
     }
     return pushable;
   }
@@ -67,11 +67,11 @@ final class Credits {
    * @param isNew whether the transaction was missing here
    */
   void onPushed(PeerId from, TxId id, boolean isNew, Instant now) {
-    providers.onWord(id, from, isNew, true, now).ifPresent(wait::onPushed);
+    eagerPeers.onHeard(id, from, isNew, true, now).ifPresent(wait::onPushed);
   }
 
   /** Notes that a body arrived for the first time. */
-  void onLearned(int sizeBytes, Path path) {
+  void onLearned(int sizeBytes, BodyPath path) {
     if (sizeBytes <= config.push().smallBytes()) {
       origins.onLearned(path.hops() == 1);
     }
@@ -89,22 +89,22 @@ final class Credits {
 
   /** Ends a batch: peers whose credit changed are notified. */
   void onBatchEnded() {
-    if (providers.look(providersWanted()) || (newcomers && config.fanout() == 0)) {
+    if (eagerPeers.review(eagerPeersWanted()) || (newcomers && config.fanout() == 0)) {
       newcomers = false;
       neighbours.all().stream()
-          .filter(neighbour -> providers.knows(neighbour.id()))
+          .filter(neighbour -> eagerPeers.knows(neighbour.id()))
           .forEach(this::grantCredit);
     }
   }
 
   /** Eager peers needed. A node linked to nearly all peers gets each body from its origin. */
-  private int providersWanted() {
+  private int eagerPeersWanted() {
     boolean needsNone = config.fanout() > 0 || (neighbours.areNearlyAll() && origins.pushHere());
     return needsNone ? 0 : config.push().providers();
   }
 
   private void grantCredit(Neighbour neighbour) {
-    boolean provides = providers.chosen().contains(neighbour.id());
+    boolean provides = eagerPeers.chosen().contains(neighbour.id());
     PushConfig push = config.push();
     // Rounded to a power of two, so that few newcomers change the credit of all peers.
     long share = push.creditShared() / Math.max(2, Integer.highestOneBit(neighbours.size()));

@@ -48,8 +48,8 @@ final class Lags {
     }
 
     /** Reuses the row for another transaction, to avoid an allocation. */
-    private void reuse(Instant firstWord) {
-      since = firstWord;
+    private void reuse(Instant firstAnnounced) {
+      since = firstAnnounced;
       Arrays.fill(lags, NEVER);
     }
 
@@ -73,7 +73,7 @@ final class Lags {
     }
 
     /** A peer announced a body that it should have pushed. */
-    void word(int column) {
+    void missPush(int column) {
       set(column, lag(column) == NEVER ? MISSED : lag(column));
     }
 
@@ -122,9 +122,9 @@ final class Lags {
   /** How many of the last transactions a peer announced without pushing the body. */
   int missed(int column, int last) {
     int missed = 0;
-    int looked = 0;
+    int reviewedAt = 0;
     for (Row row : rows.sequencedValues().reversed()) {
-      if (looked++ == last) {
+      if (reviewedAt++ == last) {
         break;
       }
       missed += column < row.lags.length && row.lags[column] == MISSED ? 1 : 0;

@@ -132,7 +132,7 @@ public final class Pulls {
     int announced;
 
     /** Those of them that this peer can be asked for. */
-    final Few<TxId> waiting = new Few<>();
+    final CompactSet<TxId> waiting = new CompactSet<>();
 
     int inFlight;
     long inFlightBytes;
@@ -264,7 +264,7 @@ public final class Pulls {
         worst = peer;
         break;
       }
-      if (Mix.rank(secret, entry.id, peer) > Mix.rank(secret, entry.id, worst)) {
+      if (KeyedRank.rank(secret, entry.id, peer) > KeyedRank.rank(secret, entry.id, worst)) {
         worst = peer;
       }
     }
@@ -399,7 +399,7 @@ public final class Pulls {
       if (side == null || entry.asked.containsKey(peer)) {
         continue;
       }
-      long rank = Mix.rank(secret, entry.id, peer) >>> 1;
+      long rank = KeyedRank.rank(secret, entry.id, peer) >>> 1;
       rank |= side.unserved >= DOUBTFUL ? LATER : 0;
       if (rank <= best) {
         best = rank;

@@ -78,7 +78,7 @@ final class Relay {
       Announcement what,
       Optional<Transaction> body,
       boolean own,
-      Path path,
+      BodyPath path,
       Collection<PeerId> informed) {
     int others = neighbours.others();
     // A node linked to nearly all peers sends each body once either way, pushed or on request.
@@ -134,7 +134,7 @@ final class Relay {
   }
 
   /** One object serves all neighbours, each of which keeps it until the batch ends. */
-  private Pushed pushed(Transaction body, Path path) {
+  private Pushed pushed(Transaction body, BodyPath path) {
     return new Pushed(
         body.id(),
         body,
@@ -147,7 +147,7 @@ final class Relay {
   }
 
   /** In a full mesh, an origin pushes to every link. */
-  private int earlyMost(Path path) {
+  private int earlyMost(BodyPath path) {
     return path.hops() == 0 ? 4 * config.earlyMost() : config.earlyMost();
   }
 

@@ -20,10 +20,10 @@ public final class StoredAcks {
   private final Holdings holdings;
 
   /** On its way to the disk, with the peers that want an acknowledgement. */
-  private final LinkedHashMap<TxId, Few<PeerId>> uncommitted = new LinkedHashMap<>();
+  private final LinkedHashMap<TxId, CompactSet<PeerId>> uncommitted = new LinkedHashMap<>();
 
   /** Committed but not flushed, with the peers that want an acknowledgement. */
-  private LinkedHashMap<TxId, Few<PeerId>> unflushed = new LinkedHashMap<>();
+  private LinkedHashMap<TxId, CompactSet<PeerId>> unflushed = new LinkedHashMap<>();
 
   /**
    * Transactions whose submitter waits for an acknowledgement, until they have one; the oldest is
@@ -32,7 +32,7 @@ public final class StoredAcks {
   private final LinkedHashSet<TxId> urgent = new LinkedHashSet<>();
 
   /** Whether the store flushes at once for an urgent body. */
-  private boolean isHurrying;
+  private boolean isUrgentFlushDue;
 
   StoredAcks(Neighbours neighbours, Holdings holdings) {
     this.neighbours = neighbours;
@@ -53,13 +53,13 @@ public final class StoredAcks {
   /** Notes that a body goes to the disk. Returns whether a submitter waits for its fsync. */
   boolean onSaving(TxId id) {
     boolean isUrgent = urgent.contains(id);
-    isHurrying |= isUrgent;
+    isUrgentFlushDue |= isUrgent;
     return isUrgent;
   }
 
   /** Whether a flush is on its way that further urgent bodies can share. */
-  public boolean isHurrying() {
-    return isHurrying;
+  public boolean isUrgentFlushDue() {
+    return isUrgentFlushDue;
   }
 
   /**
@@ -68,10 +68,10 @@ public final class StoredAcks {
    * @param wantCustody the peers that asked before the body was here
    */
   void onKept(TxId id, Collection<PeerId> wantCustody) {
-    Few<PeerId> meanwhile = uncommitted.remove(id);
-    Few<PeerId> waiting = meanwhile == null ? new Few<>() : meanwhile;
+    CompactSet<PeerId> meanwhile = uncommitted.remove(id);
+    CompactSet<PeerId> waiting = meanwhile == null ? new CompactSet<>() : meanwhile;
     wantCustody.forEach(waiting::add);
-    Few<PeerId> earlier = unflushed.put(id, waiting);
+    CompactSet<PeerId> earlier = unflushed.put(id, waiting);
     if (earlier != null) {
       earlier.forEach(waiting::add);
     }
@@ -79,7 +79,7 @@ public final class StoredAcks {
 
   /** Acknowledges an own submission to the peers to which the same bytes were submitted. */
   void onOwnFlushed(TxId id) {
-    Few<PeerId> waiting = uncommitted.remove(id);
+    CompactSet<PeerId> waiting = uncommitted.remove(id);
     if (waiting != null) {
       waiting.forEach(peer -> confirm(peer, id));
     }
@@ -92,7 +92,7 @@ public final class StoredAcks {
 
   /** Notes an fsync: all waiting peers get their acknowledgement. */
   public void onFlushed() {
-    isHurrying = false;
+    isUrgentFlushDue = false;
     if (!unflushed.isEmpty()) {
       unflushed.forEach((id, waiting) -> waiting.forEach(peer -> confirm(peer, id)));
       urgent.removeAll(unflushed.keySet());
@@ -107,9 +107,9 @@ public final class StoredAcks {
    * @return whether the bytes are being written, so that it follows their fsync
    */
   boolean onWanted(PeerId peer, TxId id) {
-    Few<PeerId> waiting = unflushed.get(id);
+    CompactSet<PeerId> waiting = unflushed.get(id);
     if (waiting == null && holdings.isSaving(id)) {
-      waiting = uncommitted.computeIfAbsent(id, _ -> new Few<>());
+      waiting = uncommitted.computeIfAbsent(id, _ -> new CompactSet<>());
     }
     if (waiting != null) {
       waiting.add(peer);

@@ -32,7 +32,7 @@ final class UnaryReplay {
    */
   private static final int MAX_REFUSED = 10;
 
-  private final Few<Announcement> left = new Few<>();
+  private final CompactSet<Announcement> left = new CompactSet<>();
   private Duration pause = Duration.ZERO;
 
   /** Whether a pause begins at the end of the batch. */

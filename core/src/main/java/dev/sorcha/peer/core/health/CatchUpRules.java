@@ -102,7 +102,7 @@ final class CatchUpRules {
         new Finding(
             FindingCode.HISTORY_LOST,
             certain > 0
-                ? "this node has missed at least %s, which no peer has any more"
+                ? "this node has missed at least %s, which no peer still has"
                     .formatted(Text.count(certain, "transaction"))
                 : "the log of %s no longer shows everything that this node may have missed"
                     .formatted(source)));

@@ -45,7 +45,7 @@ public final class TransactionRules {
               FindingCode.DEDUP_SATURATED,
               String.format(
                   Locale.ROOT,
-                  "the Bloom filter of a segment sends %.1f %% of new IDs to the disk in vain",
+                  "the Bloom filter of a segment sends %.1f %% of new IDs to the disk needlessly",
                   100 * rate)));
     }
     NodeStatus.Queue queue = facts.status().queue();

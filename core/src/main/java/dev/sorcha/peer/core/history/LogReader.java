@@ -145,7 +145,7 @@ public final class LogReader {
   public void onPeerDown(PeerId peer, Instant now, Effects out) {
     LogSource source = sources.get(peer);
     if (source != null) {
-      source.read().ifPresent(_ -> end(source, "the link is gone", now, out));
+      source.read().ifPresent(_ -> end(source, "the link has closed", now, out));
       source.onUnlinked();
       abandoned.remove(peer);
       progress.onUnlinked(peer);

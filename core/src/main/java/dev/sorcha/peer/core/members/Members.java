@@ -70,6 +70,11 @@ public final class Members {
     return permits.containsKey(peer);
   }
 
+  /** Whether a peer has shown a certificate and is not removed. */
+  public boolean isPresent(PeerId peer) {
+    return isCertified(peer) && !isRemoved(peer);
+  }
+
   /** Used and maximum entries for removals. */
   public Usage usage() {
     return new Usage(Usage.Resource.REMOVALS, removed.size(), MAX_REMOVED);

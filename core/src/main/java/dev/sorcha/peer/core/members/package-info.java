@@ -7,8 +7,8 @@
  * agree. Removals also travel in frames of their own, which earlier releases understand.
  *
  * <p>{@code Lineage} decides which keys a removal covers. The core asks {@code Members} whether a
- * peer is removed, and the adapters ask {@code Roster}. {@code Exclusions} in the root package ends
- * the links of a removed member.
+ * peer is removed, and the adapters ask {@code Roster}. {@code MembershipControl} ends the links of
+ * a removed member.
  */
 @NullMarked
 package dev.sorcha.peer.core.members;

@@ -12,11 +12,11 @@ import java.util.random.RandomGenerator;
 final class CustodyRule {
 
   private final int wantedPeers;
-  private final PeerSnapshot around;
+  private final PeerSnapshot knownPeers;
 
-  CustodyRule(int wantedPeers, PeerSnapshot around) {
+  CustodyRule(int wantedPeers, PeerSnapshot knownPeers) {
     this.wantedPeers = wantedPeers;
-    this.around = around;
+    this.knownPeers = knownPeers;
   }
 
   /**
@@ -30,7 +30,7 @@ final class CustodyRule {
     }
     int wanted =
         custody >= wantedPeers ? wantedPeers : Math.min(wantedPeers, possible(receipt, refusers));
-    int groups = Math.min(wanted, around.groups());
+    int groups = Math.min(wanted, knownPeers.groups());
     return custody >= wanted && (groups < 2 || receipt.custodyGroups() >= 2);
   }
 
@@ -47,16 +47,17 @@ final class CustodyRule {
    */
   List<PeerId> quorum(RandomGenerator random) {
     List<PeerId> peers =
-        new ArrayList<>(around.reachable().stream().filter(around::countsForCustody).toList());
+        new ArrayList<>(
+            knownPeers.reachable().stream().filter(knownPeers::countsForCustody).toList());
     int max = 2 * wantedPeers;
     if (peers.size() <= max) {
       return peers;
     }
     Collections.shuffle(peers, random);
-    NetGroup first = around.groupOf(peers.getFirst());
+    NetGroup first = knownPeers.groupOf(peers.getFirst());
     List<PeerId> quorum = new ArrayList<>(max);
     peers.stream()
-        .filter(peer -> !around.groupOf(peer).equals(first))
+        .filter(peer -> !knownPeers.groupOf(peer).equals(first))
         .limit(wantedPeers)
         .forEach(quorum::add);
     peers.removeAll(quorum);
@@ -69,7 +70,7 @@ final class CustodyRule {
    * peers cannot tell, and assumes enough.
    */
   private int possible(Holders receipt, Set<PeerId> refusers) {
-    int peers = around.peers();
+    int peers = knownPeers.peers();
     if (peers == 0 || peers - refusers.size() >= wantedPeers) {
       return wantedPeers;
     }
@@ -79,9 +80,9 @@ final class CustodyRule {
   /** Number of reachable peers that may still take it, counted up to those that are wanted. */
   private int open(Holders receipt, Set<PeerId> refusers) {
     return (int)
-        around.reachable().stream()
+        knownPeers.reachable().stream()
             .filter(peer -> !receipt.hasCustody(peer) && !refusers.contains(peer))
-            .filter(around::countsForCustody)
+            .filter(knownPeers::countsForCustody)
             .limit(wantedPeers)
             .count();
   }
@@ -91,10 +92,11 @@ final class CustodyRule {
    * If every reachable peer was notified, custody of most of them is enough.
    */
   boolean isConfirmed(Holders receipt) {
-    if (receipt.hasEcho() || around.peers() <= receipt.contacts(around::countsForCustody)) {
+    if (receipt.hasEcho() || knownPeers.peers() <= receipt.contacts(knownPeers::countsForCustody)) {
       return true;
     }
-    List<PeerId> reachable = around.reachable().stream().filter(around::countsForCustody).toList();
+    List<PeerId> reachable =
+        knownPeers.reachable().stream().filter(knownPeers::countsForCustody).toList();
     return reachable.stream().allMatch(receipt::isContact)
         && 2 * reachable.stream().filter(receipt::hasCustody).count() > reachable.size();
   }

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 /**
  * What only peers of version 0.1.0 need, because they keep no cursor in a log. They read the IDs in
  * this node's memory when a round leaves some out, and both ends infer losses from samples of what
- * has expired ({@link Expiries}, {@link Misses}).
+ * has expired ({@link Expiries}, {@link SampledLosses}).
  */
 final class EarlierReleases {
 
@@ -58,7 +58,7 @@ final class EarlierReleases {
   private final long life;
 
   private final Expiries expiries;
-  private final Misses misses;
+  private final SampledLosses misses;
   private final LinkedHashMap<PeerId, Peer> peers = new LinkedHashMap<>();
 
   EarlierReleases(ReconcileConfig config, Held held, long life) {
@@ -66,7 +66,7 @@ final class EarlierReleases {
     this.held = held;
     this.life = life;
     this.expiries = new Expiries(held);
-    this.misses = new Misses(held, config.quietInterval());
+    this.misses = new SampledLosses(held, config.quietInterval());
   }
 
   void onPeerUp(Partner partner, Instant now) {

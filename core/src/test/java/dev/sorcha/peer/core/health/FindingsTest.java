@@ -614,7 +614,7 @@ final class FindingsTest {
   }
 
   @Test
-  void wordsAreUniqueAndFoundAgain() {
+  void findingCodesAreUniqueAndRoundTrip() {
     assertThat(Arrays.stream(FindingCode.values()).map(FindingCode::word)).doesNotHaveDuplicates();
     for (FindingCode code : FindingCode.values()) {
       assertThat(FindingCode.of(code.word())).contains(code);

@@ -146,7 +146,7 @@ final class CopyCallersTest {
   }
 
   @Test
-  void hurriesTwiceAsManyPeersAsNeededInTwoNetGroups() {
+  void urgesTwiceAsManyPeersAsNeededInTwoNetGroups() {
     for (int i = 1; i <= 20; i++) {
       bench.up(peer(i), i == 20 ? "far" : "near");
     }

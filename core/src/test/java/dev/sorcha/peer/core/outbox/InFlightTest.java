@@ -115,9 +115,9 @@ final class InFlightTest {
   }
 
   @Test
-  void oneEntryInEachQuarterHurries() {
-    long hurried = IntStream.range(0, 1_000).filter(i -> window.needsUrgentFlush(entry())).count();
-    assertThat(hurried).isEqualTo(4);
+  void oneEntryInEachQuarterIsUrgent() {
+    long urgent = IntStream.range(0, 1_000).filter(i -> window.needsUrgentFlush(entry())).count();
+    assertThat(urgent).isEqualTo(4);
 
     InFlight narrow = new InFlight(1_000, 10 * 1_024);
     assertThat(narrow.needsUrgentFlush(entry())).isFalse();

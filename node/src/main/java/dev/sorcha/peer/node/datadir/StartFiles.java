@@ -2,9 +2,9 @@ package dev.sorcha.peer.node.datadir;
 
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.auth.TokenFile;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.tls.Authority;
-import dev.sorcha.peer.node.tls.KeyFiles;
+import dev.sorcha.peer.node.network.authority.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -107,8 +107,7 @@ public final class EmbeddedNode implements AutoCloseable {
    */
   public CompletionStage<Receipt> submit(byte[] transaction) {
     if (transaction.length == 0) {
-      return CompletableFuture.failedFuture(
-          new NodeException.Empty("a transaction has at least one byte"));
+      return CompletableFuture.failedFuture(new NodeException.Empty("the transaction is empty"));
     }
     return node.submit(Transaction.of(transaction.clone()))
         .handle(

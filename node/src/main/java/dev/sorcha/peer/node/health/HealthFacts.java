@@ -158,7 +158,7 @@ final class HealthFacts {
         context.mailbox().ask(replyTo -> new Input.AddressAsked(false, replyTo));
     try {
       address = Optional.of(asked.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).view());
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException stuck) {
       // The loop is busy, stuck or dead, which another finding reports.

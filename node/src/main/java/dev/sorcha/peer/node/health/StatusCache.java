@@ -54,7 +54,7 @@ public final class StatusCache implements Supplier<NodeStatus> {
     try {
       last =
           mailbox.ask(Input.NodeAsked::new).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).status();
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException stuck) {
       // The loop is busy, stuck or dead, which another probe reports.

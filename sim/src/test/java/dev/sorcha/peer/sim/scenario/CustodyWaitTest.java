@@ -121,7 +121,7 @@ final class CustodyWaitTest {
   }
 
   @Test
-  void fewNodesOfManyAreAskedToHurry() {
+  void fewNodesOfManyAreAskedToFlushAtOnce() {
     Submitter many = new Submitter(30, true);
     assertThat(many.median()).isLessThan(Duration.ofMillis(200));
   }

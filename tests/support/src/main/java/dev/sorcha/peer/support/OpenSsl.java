@@ -22,7 +22,7 @@ public final class OpenSsl {
       return new ProcessBuilder("openssl", "version").start().waitFor() == 0;
     } catch (IOException notInstalled) {
       return false;
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
       return false;
     }

@@ -61,7 +61,7 @@ final class ArchitectureTest {
 
   static final List<String> MACHINES =
       List.of(
-          "membership",
+          "peers",
           "members",
           "link",
           "gossip",
@@ -216,7 +216,9 @@ final class ArchitectureTest {
   @FieldSource("MACHINES")
   void machinesDoNotKnowEachOther(String machine) {
     String itself = CORE + "." + machine;
-    knowsOfOurs(itself, List.of(itself, CORE + ".boundary", CORE + ".model"));
+    // The settings of the peer table have a package of their own, because its name is released.
+    String settings = machine.equals("peers") ? CORE + ".membership" : itself;
+    knowsOfOurs(itself, List.of(itself, settings, CORE + ".boundary", CORE + ".model"));
   }
 
   @Test

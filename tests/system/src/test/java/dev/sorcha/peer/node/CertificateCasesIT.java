@@ -16,13 +16,13 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.Certificates.Authority;
 import dev.sorcha.peer.node.Certificates.Wish;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.loop.CoreInbox;
+import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.peerport.PeerPort;
 import dev.sorcha.peer.node.peerport.TestOptions;
 import dev.sorcha.peer.node.tls.NoRules;
-import dev.sorcha.peer.node.tls.NodeIdentity;
 import dev.sorcha.peer.node.tls.PeerTls;
-import dev.sorcha.peer.node.tls.StatementStore;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
@@ -404,7 +404,7 @@ final class CertificateCasesIT {
   @Test
   void removedMemberIsRefusedOnItsNextConnection() throws Exception {
     var authority =
-        dev.sorcha.peer.node.tls.Authority.create(
+        dev.sorcha.peer.node.network.authority.Authority.create(
             "acme", here.resolve("ca.key"), here.resolve("ca.crt"), new char[0], Instant.now());
     NodeIdentity self = issued(authority, "first");
     NodeIdentity thief = issued(authority, "thief");
@@ -434,8 +434,8 @@ final class CertificateCasesIT {
     }
   }
 
-  private NodeIdentity issued(dev.sorcha.peer.node.tls.Authority authority, String name)
-      throws Exception {
+  private NodeIdentity issued(
+      dev.sorcha.peer.node.network.authority.Authority authority, String name) throws Exception {
     KeyPair key = Certificates.ec("secp256r1");
     return Certificates.identity(
         key,

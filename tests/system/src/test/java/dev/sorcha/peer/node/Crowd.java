@@ -25,7 +25,7 @@ final class Crowd implements AutoCloseable {
   }
 
   /** Membership settings with checks after seconds instead of an hour. */
-  static MembershipConfig hurried() {
+  static MembershipConfig impatient() {
     return MembershipConfig.DEFAULT
         .withRefreshInterval(Duration.ofSeconds(4))
         .withPeerTimeout(Duration.ofSeconds(1));
@@ -40,7 +40,7 @@ final class Crowd implements AutoCloseable {
               changes.anyPorts();
               changes.localListeners = false;
               changes.bootstrap = bootstrap;
-              changes.membership = hurried();
+              changes.membership = impatient();
             });
   }
 

@@ -13,7 +13,7 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
-import dev.sorcha.peer.node.tls.NodeIdentity;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.tls.OpenTrust;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.config.ListenerSettings;
 import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.tls.KeyFiles;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.wire.node.v1.GetNodeRequest;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.ManagedChannel;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
-import dev.sorcha.peer.node.tls.NodeIdentity;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.support.Blamed;

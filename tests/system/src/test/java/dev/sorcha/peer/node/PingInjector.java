@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.node.tls.NodeIdentity;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;

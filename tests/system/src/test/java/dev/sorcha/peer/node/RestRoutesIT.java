@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.tls.NodeIdentity;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.tls.OpenTrust;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

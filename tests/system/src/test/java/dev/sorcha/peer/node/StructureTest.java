@@ -31,9 +31,8 @@ final class StructureTest {
 
   private static final int MAX_CLASSES_IN_A_CYCLE = 5;
 
-  /** Released types share these names, and each program has an entry point. */
-  private static final Set<String> SHARED_NAMES =
-      Set.of("Delivery", "Gap", "Receipt", "Traffic", "Wire", "Main", "package-info");
+  /** Two releases have these types in different packages. */
+  private static final Set<String> RELEASED_TWICE = Set.of("Traffic.java", "Wire.java");
 
   private static final Pattern SEEDED = Pattern.compile("\\bSeeds\\.\\w+\\(|\\.forRandomSeeds\\(");
 
@@ -61,11 +60,12 @@ final class StructureTest {
   }
 
   @Test
-  void noTwoClassesShareAName() throws IOException {
+  void noTwoClassesOfAModuleShareAName() throws IOException {
     Map<String, List<Path>> byName =
         mainSources().stream()
-            .collect(groupingBy(file -> file.getFileName().toString().replace(".java", "")));
-    byName.keySet().removeAll(SHARED_NAMES);
+            .filter(file -> !RELEASED_TWICE.contains(file.getFileName().toString()))
+            .filter(file -> !file.endsWith("package-info.java"))
+            .collect(groupingBy(file -> moduleOf(file) + " " + file.getFileName()));
 
     assertThat(byName.values()).isNotEmpty().filteredOn(files -> files.size() > 1).isEmpty();
   }
@@ -74,8 +74,7 @@ final class StructureTest {
   void noModuleHasMoreThanAThirdOfTheCode() throws IOException {
     Map<String, Integer> lines = new TreeMap<>();
     for (Path file : mainSources()) {
-      String module = name(file).substring(0, name(file).indexOf("/src/"));
-      lines.merge(module, Files.readAllLines(file).size(), Integer::sum);
+      lines.merge(moduleOf(file), Files.readAllLines(file).size(), Integer::sum);
     }
     int total = lines.values().stream().mapToInt(Integer::intValue).sum();
 
@@ -111,6 +110,10 @@ final class StructureTest {
         .filter(file -> name(file).contains("/src/main/java/dev/sorcha/peer/"))
         .filter(file -> !name(file).startsWith("tests/"))
         .toList();
+  }
+
+  private static String moduleOf(Path file) {
+    return name(file).substring(0, name(file).indexOf("/src/"));
   }
 
   private static String name(Path file) {

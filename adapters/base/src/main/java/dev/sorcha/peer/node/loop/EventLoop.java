@@ -165,7 +165,7 @@ public final class EventLoop implements AutoCloseable {
     mailbox.turns().wake();
     try {
       mailbox.turns().join(TIMEOUT);
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }

@@ -89,7 +89,7 @@ public final class Turns {
   }
 
   /** Runs one time slice. Returns whether it was the last. */
-  boolean have() {
+  boolean runSlice() {
     due = NOW;
     // Cleared before the slice: a later request may concern something that this slice does not see.
     wanted = false;

@@ -98,7 +98,7 @@ public final class WorkerThread implements WorkerRunner {
     } else {
       // The slice took time, and another worker may have been woken: check all again.
       pause = 0;
-      if (turns.have()) {
+      if (turns.runSlice()) {
         workers.remove(turns);
         at--;
       }

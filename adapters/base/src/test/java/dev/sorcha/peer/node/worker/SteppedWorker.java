@@ -30,7 +30,7 @@ public final class SteppedWorker implements WorkerRunner {
     if (turns == null || pauseNanos == Worker.OVER) {
       return Worker.OVER;
     }
-    turns.have();
+    turns.runSlice();
     return pauseNanos;
   }
 }

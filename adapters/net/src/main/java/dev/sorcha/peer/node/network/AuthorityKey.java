@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.network;
 
 import dev.sorcha.peer.node.files.PrivateFile;
-import dev.sorcha.peer.node.tls.Authority;
+import dev.sorcha.peer.node.network.authority.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

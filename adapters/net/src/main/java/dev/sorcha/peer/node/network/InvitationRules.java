@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.network;
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
-import dev.sorcha.peer.node.tls.Authority;
+import dev.sorcha.peer.node.network.authority.Authority;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Guest;
-import dev.sorcha.peer.node.tls.PeerIds;
+import dev.sorcha.peer.node.keys.PeerIds;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.security.SecureRandom;

@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
-import dev.sorcha.peer.node.tls.Authority;
+import dev.sorcha.peer.node.network.authority.Authority;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;

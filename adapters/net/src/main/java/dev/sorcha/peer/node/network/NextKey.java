@@ -2,8 +2,8 @@ package dev.sorcha.peer.node.network;
 
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.node.files.PrivateFile;
-import dev.sorcha.peer.node.tls.KeyFiles;
-import dev.sorcha.peer.node.tls.StatementStore;
+import dev.sorcha.peer.node.keys.KeyFiles;
+import dev.sorcha.peer.node.network.authority.StatementStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

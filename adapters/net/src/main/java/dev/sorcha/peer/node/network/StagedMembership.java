@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.network;
 
-import dev.sorcha.peer.node.tls.NodeIdentity;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

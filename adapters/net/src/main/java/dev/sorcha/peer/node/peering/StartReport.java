@@ -2,9 +2,9 @@ package dev.sorcha.peer.node.peering;
 
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.lifecycle.StageLog;
 import dev.sorcha.peer.node.lifecycle.StartContext;
-import dev.sorcha.peer.node.tls.NodeIdentity;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import java.io.IOException;
 import java.nio.file.Path;

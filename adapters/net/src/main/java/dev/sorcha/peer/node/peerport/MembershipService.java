@@ -145,7 +145,7 @@ final class MembershipService extends PeerMembershipGrpc.PeerMembershipImplBase 
       signature.initVerify(key);
       signature.update(proofOf(peer));
       if (!signature.verify(request.getProof().toByteArray())) {
-        throw new GeneralSecurityException("the proof does not fit");
+        throw new GeneralSecurityException("the proof is invalid");
       }
       return key;
     } catch (GeneralSecurityException wrong) {

@@ -54,7 +54,7 @@ final class PeerAuthorizer {
   /** Guarded by this. */
   private final Map<PeerId, Instant> reported = new LinkedHashMap<>();
 
-  /** Peers with a certificate, the first one first. Guarded by itself. */
+  /** Certified peers, oldest first. Guarded by itself. */
   private final LinkedHashSet<PeerId> vouched = new LinkedHashSet<>();
 
   private record Decision(String named, Admission admission, Instant until) {}

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.facts.Resource;
+import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.memory.ByteBudget;
 import dev.sorcha.peer.node.peerport.carrier.Connector;
@@ -27,7 +28,6 @@ import dev.sorcha.peer.node.peerport.limits.ReceiveWindows;
 import dev.sorcha.peer.node.peerport.limits.SlowCalls;
 import dev.sorcha.peer.node.sockets.Buffers;
 import dev.sorcha.peer.node.sockets.InternalErrors;
-import dev.sorcha.peer.node.tls.PeerIds;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
 import io.grpc.Server;
@@ -368,7 +368,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
       if (!server.awaitTermination(2, TimeUnit.SECONDS)) {
         server.shutdownNow();
       }
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
       server.shutdownNow();
     }

@@ -2,13 +2,13 @@ package dev.sorcha.peer.node.peerport;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Admission;
+import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.peerport.carrier.WebSocketAcceptor;
 import dev.sorcha.peer.node.peerport.limits.ConnectionLimiter;
 import dev.sorcha.peer.node.peerport.limits.FrameMeter;
 import dev.sorcha.peer.node.peerport.limits.InflateGuard;
 import dev.sorcha.peer.node.peerport.limits.PortLimits;
 import dev.sorcha.peer.node.sockets.TightFrames;
-import dev.sorcha.peer.node.tls.PeerIds;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.tls;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Admission;
 import dev.sorcha.peer.node.facts.Admission.Admitted;
+import dev.sorcha.peer.node.keys.PeerIds;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;

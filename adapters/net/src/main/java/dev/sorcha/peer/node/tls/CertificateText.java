@@ -1,6 +1,9 @@
 package dev.sorcha.peer.node.tls;
 
 import dev.sorcha.peer.node.facts.CertificateFacts;
+import dev.sorcha.peer.node.keys.KeyStrength;
+import dev.sorcha.peer.node.keys.PeerIds;
+import dev.sorcha.peer.node.network.authority.MemberCertificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;

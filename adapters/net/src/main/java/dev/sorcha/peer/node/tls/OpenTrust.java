@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.facts.Admission;
 import dev.sorcha.peer.node.facts.Admission.Admitted;
 import dev.sorcha.peer.node.facts.Admission.Refused;
 import dev.sorcha.peer.node.facts.ExcludedException;
+import dev.sorcha.peer.node.keys.PeerIds;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.tls;
 
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;

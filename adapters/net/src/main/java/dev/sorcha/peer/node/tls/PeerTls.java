@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.tls;
 
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;

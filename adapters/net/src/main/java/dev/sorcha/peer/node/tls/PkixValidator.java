@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.tls;
 
+import dev.sorcha.peer.node.keys.KeyFiles;
+import dev.sorcha.peer.node.keys.KeyReader;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

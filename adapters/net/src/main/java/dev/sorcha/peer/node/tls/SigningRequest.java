@@ -1,5 +1,9 @@
 package dev.sorcha.peer.node.tls;
 
+import dev.sorcha.peer.node.keys.KeyFiles;
+import dev.sorcha.peer.node.keys.NodeIdentity;
+import dev.sorcha.peer.node.keys.OwnCertificate;
+import dev.sorcha.peer.node.network.authority.MemberCertificate;
 import java.io.IOException;
 import java.security.PublicKey;
 import javax.security.auth.x500.X500Principal;

@@ -113,7 +113,7 @@ final class StunServer implements AutoCloseable {
     socket.close();
     try {
       thread.join();
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }

@@ -175,7 +175,7 @@ final class UdpRouter implements AutoCloseable {
     socket.close();
     try {
       thread.join();
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }

@@ -195,7 +195,7 @@ final class UpnpRouter implements AutoCloseable {
     http.stop(0);
     try {
       thread.join();
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }

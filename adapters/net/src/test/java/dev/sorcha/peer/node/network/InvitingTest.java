@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.VirtualNetwork.Node;
-import dev.sorcha.peer.node.tls.Authority;
+import dev.sorcha.peer.node.network.authority.Authority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.VirtualNetwork.Node;
-import dev.sorcha.peer.node.tls.Authority;
-import dev.sorcha.peer.node.tls.KeyFiles;
-import dev.sorcha.peer.node.tls.RootCertificates;
+import dev.sorcha.peer.node.network.authority.Authority;
+import dev.sorcha.peer.node.network.authority.RootCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

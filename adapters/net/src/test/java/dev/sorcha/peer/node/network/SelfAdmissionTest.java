@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.network;
 import static dev.sorcha.peer.node.network.VirtualNetwork.HOUR;
 import static dev.sorcha.peer.node.network.VirtualNetwork.NO_PASSPHRASE;
 import static dev.sorcha.peer.node.network.VirtualNetwork.exchange;
-import static dev.sorcha.peer.node.tls.MembershipStatements.duplicateNames;
+import static dev.sorcha.peer.node.network.authority.MembershipStatements.duplicateNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

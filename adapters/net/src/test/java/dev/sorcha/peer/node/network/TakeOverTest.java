@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.network;
 
 import static dev.sorcha.peer.node.network.VirtualNetwork.LIFETIME;
 import static dev.sorcha.peer.node.network.VirtualNetwork.exchange;
-import static dev.sorcha.peer.node.tls.MembershipStatements.duplicateNames;
+import static dev.sorcha.peer.node.network.authority.MembershipStatements.duplicateNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

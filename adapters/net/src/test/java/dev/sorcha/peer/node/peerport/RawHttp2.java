@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.peerport;
 
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.node.tls.NodeIdentity;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.tls.OpenTrust;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;

@@ -3,6 +3,10 @@ package dev.sorcha.peer.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.facts.Admission;
+import dev.sorcha.peer.node.keys.KeyFiles;
+import dev.sorcha.peer.node.keys.OwnCertificate;
+import dev.sorcha.peer.node.keys.PeerIds;
+import dev.sorcha.peer.node.network.authority.Authority;
 import dev.sorcha.peer.support.FuzzTarget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

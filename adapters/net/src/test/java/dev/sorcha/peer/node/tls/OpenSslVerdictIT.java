@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.facts.Admission;
 import dev.sorcha.peer.node.facts.Admission.Refused;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.seeds.Seeds;
 import dev.sorcha.peer.support.OpenSsl;
 import java.io.IOException;

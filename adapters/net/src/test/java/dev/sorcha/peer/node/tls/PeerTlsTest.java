@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.keys.KeyFiles;
+import dev.sorcha.peer.node.keys.NodeIdentity;
+import dev.sorcha.peer.node.keys.OwnCertificate;
+import dev.sorcha.peer.node.keys.PeerIds;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;

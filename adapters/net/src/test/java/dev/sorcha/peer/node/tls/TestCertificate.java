@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.tls;
 
+import dev.sorcha.peer.node.keys.KeyFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

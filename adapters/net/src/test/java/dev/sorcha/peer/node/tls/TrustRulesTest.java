@@ -15,6 +15,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Admission.Admitted;
 import dev.sorcha.peer.node.facts.Admission.Refused;
 import dev.sorcha.peer.node.facts.Member;
+import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.tls.TrustRules.Mode;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -47,7 +47,7 @@ final class EventThinnerTest {
   }
 
   @Test
-  void hostilePeerCannotDisplaceAPartition() {
+  void eventFloodDoesNotEvictPartitionEvent() {
     List<EventLine> kept = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
       kept.addAll(keep(new NodeEvent.Offended(PEER, Offence.WRONG_BYTES, "x", -10), 1));

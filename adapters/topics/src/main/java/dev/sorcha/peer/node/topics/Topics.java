@@ -132,7 +132,7 @@ public final class Topics implements AutoCloseable {
     indexer.stop();
     try {
       var _ = indexing.join(STOP_TIMEOUT);
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }

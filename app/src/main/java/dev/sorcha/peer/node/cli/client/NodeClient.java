@@ -266,7 +266,7 @@ public final class NodeClient implements AutoCloseable {
   public void acknowledge(String subscriber, long sequence) throws NodeUnreachable, ApiProblem {
     post(
         "/api/v1/subscribers/" + encoded(subscriber) + "/ack",
-        new RequestJson.Acknowledged(sequence, null),
+        new RequestJson.AcknowledgeRequest(sequence, null),
         SubscriberJson.Acknowledgement.class);
   }
 

@@ -105,7 +105,7 @@ public final class OutboxClient {
 
   /** Starts a drain. The node reports its progress as one line of JSON per second. */
   public InputStream drain(Duration timeout) throws NodeUnreachable, ApiProblem {
-    return node.stream("/api/v1/drain", new RequestJson.Drained(timeout.toMillis()));
+    return node.stream("/api/v1/drain", new RequestJson.DrainRequest(timeout.toMillis()));
   }
 
   /**
@@ -118,7 +118,7 @@ public final class OutboxClient {
     int changed = 0;
     for (int from = 0; from < hashes.size(); from += MAX_HASHES) {
       List<String> batch = hashes.subList(from, Math.min(from + MAX_HASHES, hashes.size()));
-      RequestJson.Selected request = new RequestJson.Selected(batch, null, null);
+      RequestJson.SelectionRequest request = new RequestJson.SelectionRequest(batch, null, null);
       changed +=
           node.post("/api/v1/dead-letters/" + verb, request, OutboxJson.Change.class)
               .value()

@@ -5,7 +5,7 @@ import dev.sorcha.peer.node.cli.command.Subcommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
-import dev.sorcha.peer.node.enrollment.OwnCertificates;
+import dev.sorcha.peer.node.network.enrollment.OwnCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

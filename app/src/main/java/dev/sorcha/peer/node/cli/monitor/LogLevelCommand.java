@@ -71,7 +71,7 @@ public final class LogLevelCommand extends NodeCommand {
             ? client.get("/api/v1/log-level", LogLevelJson.Shown.class)
             : client.post(
                 "/api/v1/log-level",
-                new RequestJson.Logged(word, time.toSeconds()),
+                new RequestJson.SetLogLevelRequest(word, time.toSeconds()),
                 LogLevelJson.Shown.class);
     console().print(output.isJson() ? response : text(response.value()));
     return ExitCode.OK;

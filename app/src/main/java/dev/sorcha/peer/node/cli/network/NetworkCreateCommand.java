@@ -7,7 +7,7 @@ import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.config.Quantities;
-import dev.sorcha.peer.node.enrollment.Networks;
+import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

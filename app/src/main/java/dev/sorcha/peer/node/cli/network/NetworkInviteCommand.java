@@ -82,8 +82,8 @@ final class NetworkInviteCommand extends AuthorityCommand {
                             + "' (expected: a time such as 1h or 7d)"));
     // An older node refuses members that it does not know, so the default is left out.
     Long maxUses = uses == 1 ? null : Long.valueOf(uses);
-    RequestJson.Invited request =
-        new RequestJson.Invited(name, role, time.toSeconds(), maxUses, addresses, operator());
+    RequestJson.InviteRequest request =
+        new RequestJson.InviteRequest(name, role, time.toSeconds(), maxUses, addresses, operator());
     Document<InvitationJson.Invited> response =
         client().post("/api/v1/network/invitations", request, InvitationJson.Invited.class);
     switch (output.format()) {

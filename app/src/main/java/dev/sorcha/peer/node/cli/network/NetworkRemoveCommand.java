@@ -43,7 +43,7 @@ final class NetworkRemoveCommand extends AuthorityCommand {
         client()
             .post(
                 "/api/v1/network/members/" + NodeClient.encoded(member) + "/remove",
-                new RequestJson.Removed(reason, operator()),
+                new RequestJson.RemoveRequest(reason, operator()),
                 NetworkJson.Removed.class);
     NetworkJson.Row removed = Document.orEmpty(response.value().member(), NetworkJson.Row.class);
     switch (output.format()) {

@@ -29,7 +29,7 @@ final class NetworkRenewRootCommand extends AuthorityCommand {
         client()
             .post(
                 "/api/v1/network/root",
-                new RequestJson.Attributed(operator()),
+                new RequestJson.OperatorRequest(operator()),
                 NetworkJson.Network.class);
     switch (output.format()) {
       case TEXT ->

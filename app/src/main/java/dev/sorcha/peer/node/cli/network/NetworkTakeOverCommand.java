@@ -13,8 +13,8 @@ import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.InputFiles;
-import dev.sorcha.peer.node.enrollment.Networks;
 import dev.sorcha.peer.node.files.EditedText;
+import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -63,8 +63,8 @@ final class NetworkTakeOverCommand extends NodeCommand {
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
-    RequestJson.TakenOver request =
-        new RequestJson.TakenOver(
+    RequestJson.TakeOverRequest request =
+        new RequestJson.TakeOverRequest(
             readKey(),
             console().environment().getOrDefault(Networks.PASSPHRASE, ""),
             addresses,

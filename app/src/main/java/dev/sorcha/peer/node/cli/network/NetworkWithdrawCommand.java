@@ -35,7 +35,7 @@ final class NetworkWithdrawCommand extends AuthorityCommand {
         client()
             .post(
                 "/api/v1/network/invitations/" + NodeClient.encoded(invitation) + "/withdraw",
-                new RequestJson.Attributed(operator()),
+                new RequestJson.OperatorRequest(operator()),
                 InvitationJson.Invitations.class);
     switch (output.format()) {
       case TEXT -> response.value().invitations().forEach(this::print);

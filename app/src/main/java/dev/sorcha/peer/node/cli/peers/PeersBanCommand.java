@@ -102,8 +102,8 @@ final class PeersBanCommand extends NodeCommand {
     return length;
   }
 
-  private RequestJson.Banned request(Optional<Duration> length) {
-    return new RequestJson.Banned(length.map(Duration::toSeconds).orElse(null), reason);
+  private RequestJson.BanRequest request(Optional<Duration> length) {
+    return new RequestJson.BanRequest(length.map(Duration::toSeconds).orElse(null), reason);
   }
 
   /** Returns what the node would answer to this ban. */

@@ -94,7 +94,7 @@ public final class PingCommand extends NodeCommand {
               .put("name", peer.name().text())
               .put("nameCertified", peer.name().certified())
               .put("reply", false)
-              .put("failure", "it is gone, and the node has no link to it");
+              .put("failure", "it has left the network, and the node has no link to it");
       return Document.of(result, PeerPingJson.Result.class);
     }
   }

@@ -23,7 +23,7 @@ final class ServiceStatus {
     }
     try {
       return Optional.of(line(node.status().get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)));
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     } catch (ExecutionException | TimeoutException busy) {

@@ -8,10 +8,7 @@ import java.util.Arrays;
  */
 final class Row {
 
-  /**
-   * IDs that make their steps in turns. The steps of one ID depend on each other; those of several
-   * overlap in the processor.
-   */
+  /** The number of IDs that are processed together, so that their computations overlap. */
   private static final int BLOCK = 256;
 
   private long[] ids;

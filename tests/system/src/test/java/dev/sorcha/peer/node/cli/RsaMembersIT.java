@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.NodeProcess;
-import dev.sorcha.peer.node.tls.KeyFiles;
-import dev.sorcha.peer.node.tls.NodeIdentity;
+import dev.sorcha.peer.node.keys.KeyFiles;
+import dev.sorcha.peer.node.keys.NodeIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,10 +1,11 @@
 package dev.sorcha.peer.node.membership;
 
+import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.facts.AuthorityLocation;
+import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.Issuer;
 import dev.sorcha.peer.node.network.MemberClient;
-import dev.sorcha.peer.node.tls.PeerIds;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;

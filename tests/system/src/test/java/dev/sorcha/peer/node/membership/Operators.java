@@ -2,14 +2,14 @@ package dev.sorcha.peer.node.membership;
 
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.keys.KeyFiles;
+import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.lifetime.Folders;
 import dev.sorcha.peer.node.network.Founding;
 import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.Issuer;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.tls.KeyFiles;
-import dev.sorcha.peer.node.tls.PeerIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;

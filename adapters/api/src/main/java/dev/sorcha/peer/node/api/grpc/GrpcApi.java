@@ -248,7 +248,7 @@ public final class GrpcApi implements AutoCloseable {
       if (!server.awaitTermination(1, TimeUnit.SECONDS)) {
         server.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
       }
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
       server.shutdownNow();
     }

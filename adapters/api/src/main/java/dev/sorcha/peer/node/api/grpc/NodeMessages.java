@@ -39,7 +39,7 @@ final class NodeMessages {
       PARSER.merge(ApiJson.tree(document).toString(), message);
       return message;
     } catch (InvalidProtocolBufferException otherType) {
-      throw new IllegalStateException("a member has another type than its field", otherType);
+      throw new IllegalStateException("a JSON member has the wrong type", otherType);
     }
   }
 

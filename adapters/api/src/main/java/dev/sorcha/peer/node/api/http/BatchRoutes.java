@@ -116,7 +116,7 @@ final class BatchRoutes {
 
   static List<byte[]> parse(byte[] body) {
     if (body.length == 0) {
-      throw new ApiException(ErrorCode.EMPTY, "a batch has at least one transaction");
+      throw new ApiException(ErrorCode.EMPTY, "the batch is empty");
     }
     List<byte[]> bodies = new ArrayList<>();
     ByteBuffer rest = ByteBuffer.wrap(body);

@@ -350,7 +350,7 @@ final class Operations {
                 "Acknowledge deliveries",
                 on -> on.subscribers::acknowledge)
             .forTopics()
-            .takes(RequestJson.Acknowledged.class)
+            .takes(RequestJson.AcknowledgeRequest.class)
             .answers(SubscriberJson.Acknowledgement.class),
         read(
                 "release",
@@ -358,7 +358,7 @@ final class Operations {
                 "Give deliveries of a shared subscriber back for a later attempt",
                 on -> on.subscribers::release)
             .forTopics()
-            .takes(RequestJson.Released.class)
+            .takes(RequestJson.ReleaseRequest.class)
             .answers(SubscriberJson.Release.class),
         // A rejection can stop the node from spreading a transaction.
         submit(
@@ -366,7 +366,7 @@ final class Operations {
                 "POST /api/v1/subscribers/{name}/verdicts",
                 "Record a verdict",
                 on -> on.subscribers::judge)
-            .takes(RequestJson.Judged.class)
+            .takes(RequestJson.VerdictRequest.class)
             .answers(SubscriberJson.Judged.class),
         operate(
                 "resumeSubscriber",
@@ -412,21 +412,21 @@ final class Operations {
                 "POST /api/v1/dead-letters/retry",
                 "Return dead letters to the outbox",
                 on -> on.outbox::retry)
-            .takes(RequestJson.Selected.class)
+            .takes(RequestJson.SelectionRequest.class)
             .answers(OutboxJson.Change.class),
         operate(
                 "discardDeadLetters",
                 "POST /api/v1/dead-letters/discard",
                 "Give dead letters up",
                 on -> on.outbox::discard)
-            .takes(RequestJson.Selected.class)
+            .takes(RequestJson.SelectionRequest.class)
             .answers(OutboxJson.Change.class),
         operate(
                 "drain",
                 "POST /api/v1/drain",
                 "Empty the outbox and end the node",
                 on -> on.drain::drain)
-            .mayTake(RequestJson.Drained.class)
+            .mayTake(RequestJson.DrainRequest.class)
             .answers(new Content.JsonLines(DrainJson.Line.class)));
   }
 
@@ -473,7 +473,7 @@ final class Operations {
                 "POST /api/v1/log-level",
                 "Change the log level for a time",
                 on -> on.logLevel::change)
-            .takes(RequestJson.Logged.class)
+            .takes(RequestJson.SetLogLevelRequest.class)
             .answers(LogLevelJson.Shown.class),
         read(
                 "getConfiguration",
@@ -528,7 +528,7 @@ final class Operations {
         read("listBans", "GET /api/v1/bans", "List bans", on -> on.bans::list)
             .answers(BanJson.Listed.class),
         operate("banPeer", "POST /api/v1/peers/{id}/ban", "Ban a peer", on -> on.bans::ban)
-            .takes(RequestJson.Banned.class)
+            .takes(RequestJson.BanRequest.class)
             .answers(BanJson.Made.class),
         operate("unbanPeer", "DELETE /api/v1/peers/{id}/ban", "Lift a ban", on -> on.bans::unban)
             .answers(BanJson.Lifted.class));
@@ -561,7 +561,7 @@ final class Operations {
                 "POST /api/v1/network/members/{member}/remove",
                 "Remove a member from the network",
                 on -> on.network::remove)
-            .mayTake(RequestJson.Removed.class)
+            .mayTake(RequestJson.RemoveRequest.class)
             .answers(NetworkJson.Removed.class),
         read(
                 "listInvitations",
@@ -574,28 +574,28 @@ final class Operations {
                 "POST /api/v1/network/invitations",
                 "Invite a node",
                 on -> on.invitations::invite)
-            .takes(RequestJson.Invited.class)
+            .takes(RequestJson.InviteRequest.class)
             .answers(InvitationJson.Invited.class),
         operate(
                 "withdrawInvitation",
                 "POST /api/v1/network/invitations/{invitation}/withdraw",
                 "Withdraw an invitation",
                 on -> on.invitations::withdraw)
-            .mayTake(RequestJson.Attributed.class)
+            .mayTake(RequestJson.OperatorRequest.class)
             .answers(InvitationJson.Invitations.class),
         operate(
                 "takeOver",
                 "POST /api/v1/network/authority",
                 "Make this node the authority",
                 on -> on.network::takeOver)
-            .takes(RequestJson.TakenOver.class)
+            .takes(RequestJson.TakeOverRequest.class)
             .answers(NetworkJson.Network.class),
         operate(
                 "renewRoot",
                 "POST /api/v1/network/root",
                 "Renew the root certificate",
                 on -> on.network::renewRoot)
-            .mayTake(RequestJson.Attributed.class)
+            .mayTake(RequestJson.OperatorRequest.class)
             .answers(NetworkJson.Network.class));
   }
 
@@ -632,7 +632,7 @@ final class Operations {
                 "POST /api/v1/session",
                 "Open a session of the dashboard",
                 on -> on.dashboard.signIn()::open)
-            .mayTake(RequestJson.SignedIn.class)
+            .mayTake(RequestJson.SignInRequest.class)
             .answers(SessionJson.Opened.class),
         read(
                 "signOut",

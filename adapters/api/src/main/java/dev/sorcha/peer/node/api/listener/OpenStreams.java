@@ -102,7 +102,7 @@ public final class OpenStreams {
     writers.keySet().forEach(Thread::interrupt);
     try {
       return slots.tryAcquire(MAX, 1, TimeUnit.SECONDS);
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
       return false;
     }

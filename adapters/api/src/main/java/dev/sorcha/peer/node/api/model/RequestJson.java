@@ -8,24 +8,24 @@ public final class RequestJson {
 
   private RequestJson() {}
 
-  public record Acknowledged(@Nullable Long sequence, @Nullable List<Long> sequences) {}
+  public record AcknowledgeRequest(@Nullable Long sequence, @Nullable List<Long> sequences) {}
 
-  public record Released(List<Long> sequences, @Nullable Long delayMillis) {}
+  public record ReleaseRequest(List<Long> sequences, @Nullable Long delayMillis) {}
 
-  public record Judged(String hash, boolean accepted, @Nullable String reason) {}
+  public record VerdictRequest(String hash, boolean accepted, @Nullable String reason) {}
 
-  public record Selected(
+  public record SelectionRequest(
       @Nullable List<String> hashes, @Nullable String reason, @Nullable Boolean all) {}
 
-  public record Drained(long atMostMillis) {}
+  public record DrainRequest(long atMostMillis) {}
 
-  public record Logged(String level, long seconds) {}
+  public record SetLogLevelRequest(String level, long seconds) {}
 
-  public record Banned(@Nullable Long seconds, @Nullable String reason) {}
+  public record BanRequest(@Nullable Long seconds, @Nullable String reason) {}
 
-  public record Removed(@Nullable String reason, @Nullable String by) {}
+  public record RemoveRequest(@Nullable String reason, @Nullable String by) {}
 
-  public record Invited(
+  public record InviteRequest(
       String name,
       @Nullable String role,
       @Nullable Long seconds,
@@ -33,13 +33,13 @@ public final class RequestJson {
       @Nullable List<String> addresses,
       @Nullable String by) {}
 
-  public record Attributed(@Nullable String by) {}
+  public record OperatorRequest(@Nullable String by) {}
 
-  public record TakenOver(
+  public record TakeOverRequest(
       String key,
       @Nullable String passphrase,
       @Nullable List<String> addresses,
       @Nullable String by) {}
 
-  public record SignedIn(@Nullable String code) {}
+  public record SignInRequest(@Nullable String code) {}
 }

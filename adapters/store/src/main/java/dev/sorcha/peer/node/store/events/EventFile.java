@@ -250,7 +250,7 @@ public final class EventFile implements AutoCloseable {
     deliveries.close();
     try {
       writer.join(Duration.ofSeconds(3));
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
     writer.interrupt();

@@ -1,0 +1,32 @@
+package dev.sorcha.peer.node.keys;
+
+import dev.sorcha.peer.core.model.PeerId;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+
+/** Derives peer IDs from certificates. */
+public final class PeerIds {
+
+  private PeerIds() {}
+
+  /**
+   * SHA-256 of the SubjectPublicKeyInfo, which is what {@code PublicKey.getEncoded} gives for X.509
+   * keys.
+   */
+  public static PeerId of(X509Certificate certificate) {
+    return of(certificate.getPublicKey());
+  }
+
+  /** The ID of a key's holder. */
+  public static PeerId of(PublicKey key) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
+      return new PeerId(HexFormat.of().formatHex(digest));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new AssertionError(impossible);
+    }
+  }
+}

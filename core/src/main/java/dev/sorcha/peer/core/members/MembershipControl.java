@@ -1,0 +1,214 @@
+package dev.sorcha.peer.core.members;
+
+import dev.sorcha.peer.core.boundary.CloseReason;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.Removal;
+import dev.sorcha.peer.core.boundary.Request;
+import dev.sorcha.peer.core.boundary.Response;
+import dev.sorcha.peer.core.boundary.Statement;
+import dev.sorcha.peer.core.boundary.StatementPage;
+import dev.sorcha.peer.core.boundary.Usage;
+import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.core.model.PeerId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the certificates and statements of a private network to the connections of this node. */
+public final class MembershipControl {
+
+  /** The connections of this node. */
+  public interface Connections {
+    List<PeerId> reachable();
+
+    /** Where a peer without a stream is called. */
+    Optional<PeerAddress> unaryAddressOf(PeerId peer);
+
+    /** Closes every connection to a peer. */
+    void cutOff(PeerId peer, CloseReason why, String reason, Instant now, Effects out);
+
+    /** The authority has removed a member, so nothing of it counts. */
+    void onRemoved(PeerId peer, Instant now, Effects out);
+
+    /** Closes every connection of this node for good. */
+    void retire(String reason, Instant now, Effects out);
+  }
+
+  /** A node that still runs this long after its key was replaced does not have the new one. */
+  private static final Duration KEY_CHANGE_TIMEOUT = Duration.ofMinutes(1);
+
+  private final PeerId self;
+  private final Members members;
+  private final Replication replication = new Replication();
+  private final Connections connections;
+  private Instant changingKeyUntil = Instant.MIN;
+
+  public MembershipControl(PeerId self, Members members, Connections connections) {
+    this.self = self;
+    this.members = members;
+    this.connections = connections;
+  }
+
+  /** A peer showed a certificate. */
+  public void onVouched(Input.Vouched vouched, Instant now, Effects out) {
+    members
+        .onVouched(vouched.peer(), vouched.roles(), vouched.left(), now)
+        .ifPresent(
+            peer ->
+                connections.cutOff(
+                    peer, CloseReason.FULL, "too many certificates to watch", now, out));
+    if (!vouched.left().isPositive()) {
+      cutOff(vouched.peer(), "its certificate is no longer accepted", now, out);
+    }
+  }
+
+  /** Whether the authority removed a peer. */
+  public boolean isRemoved(PeerId peer) {
+    return members.isRemoved(peer);
+  }
+
+  /** Whether this node's key was just replaced, so that it is about to start with the new one. */
+  public boolean isChangingKey(Instant now) {
+    return now.isBefore(changingKeyUntil);
+  }
+
+  /** A hello showed that the peer understands our frames. */
+  public void onOurs(PeerId peer, Effects out) {
+    members.onPeerUp(peer, out);
+    if (members.isCertified(peer)) {
+      replication.onPeerUp(peer, out);
+    }
+  }
+
+  /** Ends the connections of peers whose certificates have expired, and looks for statements. */
+  public void onLinksDue(Instant now, Effects out) {
+    members
+        .expired(connections.reachable(), now)
+        .forEach(peer -> cutOff(peer, "its certificate has expired", now, out));
+    replication.onTick(certified(), now, out);
+    ask(out);
+  }
+
+  /**
+   * Asks peers without a stream for news: they cannot tell this node unasked, and it may have no
+   * other peers.
+   */
+  private void ask(Effects out) {
+    if (members.isPrivate()) {
+      for (PeerId peer : connections.reachable()) {
+        call(peer, members.question(0), out);
+        if (members.isCertified(peer) && connections.unaryAddressOf(peer).isPresent()) {
+          call(peer, replication.firstCall(), out);
+        }
+      }
+    }
+  }
+
+  /** A peer answered with removals. A full page has a next one. */
+  public void onAnswered(PeerId from, Response.Removals answer, Instant now, Effects out) {
+    onRemovals(answer.removals(), from, now, out);
+    int next = answer.request().from() + Frame.Members.MAX_REMOVALS;
+    if (answer.removals().size() == Frame.Members.MAX_REMOVALS && next < Members.MAX_REMOVED) {
+      call(from, members.question(next), out);
+    }
+  }
+
+  /** A peer asks for removals. */
+  public Response.Removals onAsked(Request.Removals asked) {
+    return members.onAsked(asked);
+  }
+
+  /** A peer without a stream compares its statements with ours. */
+  public Response.Statements onCalled(
+      PeerId from, Request.Statements call, Instant now, Effects out) {
+    onStatements(StatementPage.of(call.offered()), Optional.of(from), now, out);
+    return members.isPresent(from) ? replication.onCalled(call) : Response.Statements.none(call);
+  }
+
+  /** A peer without a stream answered with statements. */
+  public void onAnswered(PeerId from, Response.Statements answer, Instant now, Effects out) {
+    onStatements(answer.page(), Optional.of(from), now, out);
+    if (members.isPresent(from)) {
+      replication.nextCall(answer).ifPresent(next -> call(from, next, out));
+    }
+  }
+
+  public void onFrame(PeerId from, Frame.Members frame, Instant now, Effects out) {
+    switch (frame) {
+      case Frame.Members.Held held -> members.onHeld(from, held, out);
+      case Frame.Members.Ask() -> members.onAsk(from, out);
+      case Frame.Members.Removed(var removals) -> onRemovals(removals, from, now, out);
+      case Frame.Members.Digest(var digest) -> replication.onDigest(from, digest, out);
+      case Frame.Members.Query(var query) -> {
+        if (members.isPresent(from)) {
+          replication.onQuery(from, query, out);
+        }
+      }
+      case Frame.Members.Statements(var page) -> {
+        onStatements(page, Optional.of(from), now, out);
+        replication.onPage(from, page, out);
+      }
+    }
+  }
+
+  private void onRemovals(List<Removal> removals, PeerId from, Instant now, Effects out) {
+    List<Statement> statements = removals.stream().map(Statement::of).toList();
+    onStatements(StatementPage.of(statements), Optional.of(from), now, out);
+  }
+
+  /**
+   * Learns of statements: passes them on, and ends all connections to every key of a removed
+   * member. If this node is removed itself, it ends all its connections, and makes no new ones:
+   * every member would refuse them.
+   *
+   * @param from the peer that sent them; empty if they come from this machine
+   */
+  public void onStatements(StatementPage page, Optional<PeerId> from, Instant now, Effects out) {
+    List<Statement> statements = page.statements();
+    if (statements.isEmpty()) {
+      return;
+    }
+    List<PeerId> others = new ArrayList<>(certified());
+    from.ifPresent(others::remove);
+    List<Statement> added = replication.merge(page, others, out);
+    List<Removal> removals =
+        new ArrayList<>(
+            members.onRemovals(
+                Statement.removalsIn(statements), from, connections.reachable(), out));
+    if (Replication.affectRemovals(added)) {
+      removals.addAll(members.onCovered(replication.coveredKeys(), out));
+    }
+    for (Removal removal : removals) {
+      if (removal.peer().equals(self)) {
+        removal.successor().ifPresent(_ -> changingKeyUntil = now.plus(KEY_CHANGE_TIMEOUT));
+        connections.retire("this node is removed from the network", now, out);
+      } else {
+        connections.onRemoved(removal.peer(), now, out);
+      }
+    }
+  }
+
+  /** Calls a peer, unless it has a stream. */
+  private void call(PeerId peer, Request request, Effects out) {
+    connections.unaryAddressOf(peer).ifPresent(at -> out.call(peer, at, request));
+  }
+
+  private List<PeerId> certified() {
+    return members.isPrivate()
+        ? connections.reachable().stream().filter(members::isCertified).toList()
+        : List.of();
+  }
+
+  private void cutOff(PeerId peer, String reason, Instant now, Effects out) {
+    connections.cutOff(peer, CloseReason.EXCLUDED, reason, now, out);
+  }
+
+  /** Used and maximum entries for removals and other statements. */
+  public List<Usage> usages() {
+    return List.of(members.usage(), replication.usage());
+  }
+}

@@ -1,0 +1,223 @@
+package dev.sorcha.peer.core.peers;
+
+import dev.sorcha.peer.core.model.NetGroup;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * Peers that left the table because they stopped answering. The node retries them for 30 days, with
+ * a pause that doubles from a minute to six hours. After a long partition both sides must still
+ * know each other. Hearsay can only bring the next try forward.
+ */
+final class Departed {
+
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+  private static final Duration MAX_PAUSE = Duration.ofHours(6);
+
+  /** Least time between two tries caused by hearsay, which may be false. A guess. */
+  private static final Duration HINTS_APART = Duration.ofMinutes(5);
+
+  private final Duration keptFor;
+  private final int max;
+  private final LinkedHashMap<PeerId, Entry> entries = new LinkedHashMap<>();
+  private final LinkedHashSet<PeerId> changed = new LinkedHashSet<>();
+  private final LinkedHashSet<PeerId> gone = new LinkedHashSet<>();
+
+  /** A departed peer. */
+  static final class Entry {
+    final PeerInfo info;
+    final NetGroup source;
+    final Instant firstSeen;
+    final Optional<Instant> lastSeen;
+    final boolean bootstrap;
+
+    /** Whether the peer had a link and should get one again; not kept on disk. */
+    final boolean wasLost;
+
+    /** Whether the peer had said goodbye. */
+    final boolean hasLeft;
+
+    int attempts;
+    Instant triedAt;
+    Instant nextTry;
+
+    /**
+     * Whether the node retries this peer. A peer known only by hearsay is not retried. It is
+     * remembered, so that more hearsay cannot bring it back for 30 days.
+     */
+    boolean isTried() {
+      return lastSeen.isPresent();
+    }
+
+    /** An entry for a row that leaves the table. */
+    Entry(PeerRecord row, boolean wasLost, boolean hasLeft, Instant now) {
+      this(row.info, row.source, row.firstSeen, row.lastSeen, row.bootstrap, wasLost, hasLeft, now);
+    }
+
+    Entry(
+        PeerInfo info,
+        NetGroup source,
+        Instant firstSeen,
+        Optional<Instant> lastSeen,
+        boolean bootstrap,
+        boolean wasLost,
+        boolean hasLeft,
+        Instant now) {
+      this.info = info;
+      this.source = source;
+      this.firstSeen = firstSeen;
+      this.lastSeen = lastSeen;
+      this.bootstrap = bootstrap;
+      this.wasLost = wasLost;
+      this.hasLeft = hasLeft;
+      this.triedAt = now;
+      this.nextTry = now;
+    }
+  }
+
+  Departed(Duration keptFor, int max) {
+    this.keptFor = keptFor;
+    this.max = max;
+  }
+
+  int size() {
+    return entries.size();
+  }
+
+  boolean contains(PeerId peer) {
+    return entries.containsKey(peer);
+  }
+
+  Collection<Entry> entries() {
+    return entries.values();
+  }
+
+  Optional<Entry> find(PeerId peer) {
+    return Optional.ofNullable(entries.get(peer));
+  }
+
+  /**
+   * Restores an entry from disk. The next try is capped, because the clock may have been set back.
+   */
+  boolean restore(Entry entry, Instant now) {
+    if (entries.size() < max) {
+      entry.nextTry = Jitter.earlier(entry.nextTry, now.plus(MAX_PAUSE));
+      entries.put(entry.info.id(), entry);
+      return true;
+    }
+    return false;
+  }
+
+  /**
+   * Adds a peer that was just removed from the table. At the bound, the oldest entry that was never
+   * seen alive makes room, and otherwise the oldest of all. Invented peers must not push out real
+   * ones.
+   */
+  void add(Entry entry, Instant now, RandomGenerator random) {
+    if (entries.size() >= max) {
+      entries.values().stream()
+          .filter(it -> it.lastSeen.isEmpty())
+          .findFirst()
+          .or(() -> Optional.of(entries.firstEntry().getValue()))
+          .ifPresent(it -> forget(it.info.id()));
+    }
+    entries.put(entry.info.id(), entry);
+    pause(entry, now, random);
+  }
+
+  /** The peer did not answer a retry. */
+  void onFailed(PeerId peer, Instant now, RandomGenerator random) {
+    Entry entry = entries.get(peer);
+    if (entry == null) {
+      return;
+    }
+    Instant last = entry.lastSeen.orElse(entry.firstSeen);
+    if (last.plus(keptFor).isBefore(now)) {
+      forget(peer);
+      return;
+    }
+    entry.attempts++;
+    pause(entry, now, random);
+  }
+
+  private void pause(Entry entry, Instant now, RandomGenerator random) {
+    entry.triedAt = now;
+    entry.nextTry =
+        now.plus(Jitter.around(Jitter.doubled(FIRST_PAUSE, entry.attempts, MAX_PAUSE), random));
+    changed.add(entry.info.id());
+    gone.remove(entry.info.id());
+  }
+
+  /** Hearsay names the peer. */
+  void onHearsay(PeerId peer, Instant now) {
+    Entry entry = entries.get(peer);
+    if (entry != null) {
+      Instant soonest = entry.triedAt.plus(HINTS_APART);
+      Instant hinted = soonest.isAfter(now) ? soonest : now;
+      if (hinted.isBefore(entry.nextTry)) {
+        entry.nextTry = hinted;
+      }
+    }
+  }
+
+  /** Makes all entries due, because a partition may be over. */
+  void allDue(Instant now) {
+    entries.values().forEach(entry -> entry.nextTry = now);
+  }
+
+  /** Removes a peer that is back in the table or that the operator removed. */
+  boolean forget(PeerId peer) {
+    if (entries.remove(peer) == null) {
+      return false;
+    }
+    changed.remove(peer);
+    gone.add(peer);
+    return true;
+  }
+
+  /** The entries to retry, the longest overdue first. */
+  List<Entry> due(int timeout, Instant now) {
+    return timeout <= 0
+        ? List.of()
+        : entries.values().stream()
+            .filter(entry -> entry.isTried() && !entry.nextTry.isAfter(now))
+            .sorted((a, b) -> a.nextTry.compareTo(b.nextTry))
+            .limit(timeout)
+            .toList();
+  }
+
+  /** The time of the next retry. */
+  Optional<Instant> nextDue() {
+    return entries.values().stream()
+        .filter(Entry::isTried)
+        .map(entry -> entry.nextTry)
+        .min(Instant::compareTo);
+  }
+
+  boolean hasChanges() {
+    return !changed.isEmpty() || !gone.isEmpty();
+  }
+
+  List<Entry> takeChanged() {
+    List<Entry> taken = new ArrayList<>();
+    changed.forEach(peer -> taken.add(entries.get(peer)));
+    changed.clear();
+    return taken;
+  }
+
+  Set<PeerId> takeGone() {
+    Set<PeerId> taken = new LinkedHashSet<>(gone);
+    gone.clear();
+    return taken;
+  }
+}

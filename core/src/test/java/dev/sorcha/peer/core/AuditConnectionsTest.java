@@ -1,0 +1,128 @@
+package dev.sorcha.peer.core;
+
+import static dev.sorcha.peer.core.Samples.address;
+import static dev.sorcha.peer.core.Samples.info;
+import static dev.sorcha.peer.core.Samples.only;
+import static dev.sorcha.peer.core.Samples.peer;
+import static dev.sorcha.peer.core.Samples.tx;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.link.LinkConfig;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.Transaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class AuditConnectionsTest {
+
+  private static final int NEIGHBOURS = LinkConfig.DEFAULT.outbound();
+
+  private final TestNode node = TestNode.alone();
+
+  /** The node has all its dialled links and knows this many other peers. */
+  private void knows(int others) {
+    for (int i = 1; i <= NEIGHBOURS; i++) {
+      node.passes(Duration.ofSeconds(1));
+      node.dialledUp(i);
+    }
+    List<PeerInfo> told = new ArrayList<>();
+    for (int i = 0; i < others; i++) {
+      told.add(info(1_000 + i));
+    }
+    node.sends(peer(1), new Frame.Peers(told, others));
+    node.passes(Duration.ofMinutes(1));
+    node.written();
+  }
+
+  /** The number of the peer that the node dials for an audit connection. */
+  private Optional<Integer> audits() {
+    node.fired(new Timer.VisitDue());
+    return only(Effect.Dial.class, node.written()).stream().map(dial -> number(dial)).findFirst();
+  }
+
+  private static int number(Effect.Dial dial) {
+    int number = 1_000;
+    while (!address(number).equals(dial.address())) {
+      number++;
+    }
+    return number;
+  }
+
+  /** The peers whose links the node closes at the end of the visit. */
+  private List<PeerId> leaves(PeerId... candidates) {
+    node.passes(Duration.ofSeconds(5));
+    node.fired(new Timer.VisitDue());
+    List<Effect.Close> closed = only(Effect.Close.class, node.written());
+    return List.of(candidates).stream()
+        .filter(peer -> closed.stream().anyMatch(close -> close.link().equals(node.linkOf(peer))))
+        .toList();
+  }
+
+  private String pathTo(int number) {
+    return node.status().peers().stream()
+        .filter(view -> view.info().id().equals(peer(number)))
+        .findFirst()
+        .orElseThrow()
+        .path();
+  }
+
+  @Test
+  void visitsUnlinkedPeerAndLeaves() {
+    knows(90);
+    int visited = audits().orElseThrow();
+    node.dialledUp(visited);
+    assertThat(leaves(peer(visited), peer(NEIGHBOURS))).containsExactly(peer(visited));
+  }
+
+  @Test
+  void peerWithWithheldTransactionsReplacesYoungestLink() {
+    knows(90);
+    int visited = audits().orElseThrow();
+    node.dialledUp(visited);
+    Transaction withheld = tx("withheld");
+    node.announces(peer(visited), withheld);
+    node.written();
+    node.serves(peer(visited), withheld);
+    assertThat(leaves(peer(visited), peer(1), peer(NEIGHBOURS))).containsExactly(peer(NEIGHBOURS));
+  }
+
+  @Test
+  void visitedPeerStaysIfLinksAreLacking() {
+    knows(90);
+    int visited = audits().orElseThrow();
+    node.dialledUp(visited);
+    node.peerDown(peer(3));
+    assertThat(leaves(peer(visited), peer(NEIGHBOURS))).isEmpty();
+  }
+
+  @Test
+  void leavesUnaryPeer() {
+    knows(90);
+    int visited = audits().orElseThrow();
+    node.unaryPeerUp(visited);
+    assertThat(pathTo(visited)).isEqualTo("unary");
+    leaves();
+    assertThat(pathTo(visited)).isEmpty();
+  }
+
+  @Test
+  void makesNoVisitsWithTooFewLinks() {
+    knows(90);
+    node.peerDown(peer(3));
+    node.written();
+    assertThat(audits()).isEmpty();
+  }
+
+  @Test
+  void makesNoVisitsInFullMesh() {
+    knows(0);
+    assertThat(audits()).isEmpty();
+  }
+}
