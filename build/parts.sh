@@ -130,7 +130,7 @@ run_long_class() {
 }
 
 part_scenarios() {
-  ./sorcha-peer simulate all sim/scenarios.txt
+  ./sorcha-peer simulate all sim/scenarios.txt --page sim/results.md
 }
 
 part_packages() {

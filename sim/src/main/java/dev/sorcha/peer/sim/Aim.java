@@ -79,6 +79,21 @@ record Aim(String title, List<Figure> figures, List<String> options) {
     return figures.stream().allMatch(figure -> figure.isReached(report));
   }
 
+  /** A row of the {@link ResultsPage}. Full coverage goes without saying there. */
+  String pageRow(Map<String, Double> report) {
+    List<String> shown =
+        figures.stream()
+            .filter(
+                figure ->
+                    !(figure.name().equals("coverage")
+                        && figure.bound() == 1
+                        && figure.isReached(report)))
+            .map(figure -> figure.shown(report) + (figure.isReached(report) ? "" : " **missed**"))
+            .toList();
+    return "| %s | %s | `%s` |"
+        .formatted(title, String.join("; ", shown), String.join(" ", options));
+  }
+
   /** A row of a table in Markdown. */
   String row(Map<String, Double> report, long elapsedMs) {
     String measured =

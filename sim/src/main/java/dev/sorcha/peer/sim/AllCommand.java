@@ -55,38 +55,57 @@ final class AllCommand implements Callable<Integer> {
       description = "Draws the spreading of all runs with --scenario, as SVG.")
   private Optional<Path> picture = Optional.empty();
 
+  @Option(
+      names = "--page",
+      paramLabel = "FILE",
+      description = "Writes the results as Markdown, with the lines that begin with > as its text.")
+  private Optional<Path> page = Optional.empty();
+
   private final List<Picture.Curve> curves = new ArrayList<>();
 
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    List<Aim> aims = aims();
+    List<String> lines = Files.readAllLines(file);
+    // A mistake in the last line must not show only after all other runs.
+    lines.forEach(this::aimOf);
+    ResultsPage results = new ResultsPage();
     out.println("| scenario | measured (to reach) | | `./sorcha-peer simulate` | took |");
     out.println("|---|---|---|---|---|");
     boolean reached = true;
-    for (Aim aim : aims) {
+    for (String line : lines) {
+      Aim aim = aimOf(line).orElse(null);
+      if (aim == null) {
+        results.addText(line);
+        continue;
+      }
       long begin = System.nanoTime();
       Map<String, Double> report = run(aim);
       out.println(aim.row(report, (System.nanoTime() - begin) / 1_000_000));
       out.flush();
+      results.addResult(aim, report);
       reached &= aim.isReached(report);
+    }
+    if (page.isPresent()) {
+      Files.writeString(page.get(), results.text());
     }
     picture.ifPresent(path -> Picture.write(curves, path));
     return reached ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
   }
 
-  private List<Aim> aims() throws IOException {
-    List<Aim> aims = new ArrayList<>();
-    for (String line : Files.readAllLines(file)) {
-      if (!line.isBlank() && !line.startsWith("#") && line.contains(only)) {
-        try {
-          aims.add(Aim.parse(line));
-        } catch (IllegalArgumentException wrong) {
-          throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
-        }
-      }
+  /** Returns the scenario of a line, unless it has none or is not selected. */
+  private Optional<Aim> aimOf(String line) {
+    if (line.isBlank()
+        || line.startsWith("#")
+        || line.startsWith(ResultsPage.TEXT_MARK)
+        || !line.contains(only)) {
+      return Optional.empty();
     }
-    return aims;
+    try {
+      return Optional.of(Aim.parse(line));
+    } catch (IllegalArgumentException wrong) {
+      throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+    }
   }
 
   /** The figures of the report by their names in JSON; none if there was no report. */

@@ -98,7 +98,7 @@ class AllCommandTest {
 
   private static List<Aim> projectAims() throws IOException {
     return Files.readAllLines(Path.of("scenarios.txt")).stream()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .filter(line -> !line.isBlank() && !line.startsWith("#") && !line.startsWith(">"))
         .map(Aim::parse)
         .toList();
   }

@@ -42,12 +42,19 @@ public record CatchUpState(
    * This node has stored, or recorded as a loss, everything in another node's log up to a position.
    *
    * @param joinedAt the last position there that predates this node
+   * @param passedOver the last position that this node may have left out without recording a loss,
+   *     as at its first contact
    * @param ownPosition where this node's log ended before it could have stored any later record
    * @param asOf when the other log last ended at or before the position; the epoch if it never did
    * @param isDirect whether this node has read the log itself, rather than adopted a cursor
    */
   public record Cursor(
-      LogPosition position, long joinedAt, long ownPosition, Instant asOf, boolean isDirect) {}
+      LogPosition position,
+      long joinedAt,
+      long passedOver,
+      long ownPosition,
+      Instant asOf,
+      boolean isDirect) {}
 
   /**
    * A loss, with the time at which it was recorded.

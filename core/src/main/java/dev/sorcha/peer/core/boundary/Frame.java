@@ -347,8 +347,12 @@ public sealed interface Frame {
       }
     }
 
-    /** A position in a node's log, with the time since that log ended there or earlier. */
-    record SharedCursor(PeerId log, LogPosition position, Duration age) {}
+    /**
+     * A position in a node's log, with the time since that log ended there or earlier.
+     *
+     * @param passedOver the sender may have left out the records up to this position
+     */
+    record SharedCursor(PeerId log, LogPosition position, long passedOver, Duration age) {}
 
     /**
      * Requested bodies: at most {@link #MAX_PUSHED}, and {@link #MAX_PUSHED_BYTES} unless there is

@@ -91,7 +91,12 @@ public final class Cursors {
     cursors.replaceAll(
         (_, it) ->
             new CatchUpState.Cursor(
-                it.position(), it.joinedAt(), it.ownPosition(), Instant.EPOCH, it.isDirect()));
+                it.position(),
+                it.joinedAt(),
+                it.passedOver(),
+                it.ownPosition(),
+                Instant.EPOCH,
+                it.isDirect()));
     isDirty = true;
   }
 
@@ -139,7 +144,10 @@ public final class Cursors {
   boolean stopsBefore(Frame.History.SharedCursor shared, Instant since) {
     return !covers(shared.log(), shared.position().position())
         && of(shared.log())
-            .filter(own -> Ages.later(own.asOf(), joinedAt).isBefore(since))
+            .filter(
+                own ->
+                    Math.max(own.position().position(), own.joinedAt()) < shared.passedOver()
+                        || Ages.later(own.asOf(), joinedAt).isBefore(since))
             .isPresent();
   }
 
@@ -148,7 +156,8 @@ public final class Cursors {
     if (!covers(shared.log(), shared.position().position())) {
       vouched.putLast(
           shared.log(),
-          new CatchUpState.Cursor(shared.position(), 0, 0, now.minus(shared.age()), false));
+          new CatchUpState.Cursor(
+              shared.position(), 0, shared.passedOver(), 0, now.minus(shared.age()), false));
       if (vouched.size() > MAX_ROWS) {
         vouched.pollFirstEntry();
       }
@@ -201,6 +210,7 @@ public final class Cursors {
         new CatchUpState.Cursor(
             shared.position(),
             0,
+            own.map(CatchUpState.Cursor::passedOver).orElse(shared.passedOver()),
             isRecent ? memory.end() : own.map(CatchUpState.Cursor::ownPosition).orElse(0L),
             asOf,
             own.filter(CatchUpState.Cursor::isDirect).isPresent()));
@@ -217,7 +227,7 @@ public final class Cursors {
               if (cursor.position().run() != 0 && cursor.asOf().isAfter(Instant.EPOCH)) {
                 shared.add(
                     new Frame.History.SharedCursor(
-                        peer, cursor.position(), Ages.of(cursor.asOf(), now)));
+                        peer, cursor.position(), cursor.passedOver(), Ages.of(cursor.asOf(), now)));
               }
             });
     return new Frame.History.Cursors(

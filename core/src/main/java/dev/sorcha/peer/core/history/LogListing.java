@@ -137,7 +137,7 @@ public final class LogListing {
   private PageDetails.FirstContact firstContact(LogQuery query, long start) {
     Instant completeSince = start == 0 ? Instant.EPOCH : storedAfter(start - 1);
     return new PageDetails.FirstContact(
-        lastBefore(now.minus(query.joinedAge())), ageOf(completeSince));
+        start, lastBefore(now.minus(query.joinedAge())), ageOf(completeSince));
   }
 
   /** The last position that was stored before a time; 0 if no remembered one was. */

@@ -238,7 +238,7 @@ public final class LogServer {
                 .map(
                     it ->
                         new PageDetails.FirstContact(
-                            it.joinedAt(), Ages.shorter(it.completeAge(), complete))));
+                            it.start(), it.joinedAt(), Ages.shorter(it.completeAge(), complete))));
     return new Frame.History.Page(
         page.after(), old, recent, next, page.end(), ask.query().map(_ -> details));
   }

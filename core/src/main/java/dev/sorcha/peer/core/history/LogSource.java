@@ -56,16 +56,19 @@ final class LogSource {
 
   private LogPosition reached;
   private long joinedAt;
+  private long passedOver;
   private Optional<Shortfall> shortfall = Optional.empty();
 
   /** Whether the read in progress began without a cursor. */
   private boolean isFirstRead;
 
   /**
-   * Whether the latest reads have found missing transactions, so that the next ones may be missing
-   * too.
+   * Whether the latest reads have found missing transactions although this node was up to date. No
+   * other neighbour has that backlog, so its rest is missing too.
    */
   private boolean hasBacklog;
+
+  private boolean wasUpToDate;
 
   /** The neighbour's own cursors, until this node has read its log far enough to adopt them. */
   private Optional<Frame.History.Cursors> offered = Optional.empty();
@@ -83,6 +86,7 @@ final class LogSource {
     this.random = random;
     this.reached = cursors.of(peer).map(CatchUpState.Cursor::position).orElse(LogPosition.NONE);
     this.joinedAt = cursors.of(peer).map(CatchUpState.Cursor::joinedAt).orElse(0L);
+    this.passedOver = cursors.of(peer).map(CatchUpState.Cursor::passedOver).orElse(0L);
   }
 
   PeerId peer() {
@@ -157,6 +161,7 @@ final class LogSource {
     if (read.isEmpty()) {
       dueAt = Optional.empty();
       read = Optional.of(new LogRead(peer, kind, reached, config, local, now));
+      wasUpToDate = cursors.completeUntil().isAfter(now.minus(config.again()));
     }
     LogRead current = read.get();
     current.fetch(now, out);
@@ -218,11 +223,12 @@ final class LogSource {
 
   private void onComplete(ReadPage page, Instant now) {
     reached = page.next();
-    hasBacklog |= page.lackedSome();
+    hasBacklog |= wasUpToDate && page.lackedSome();
     page.details().ifPresent(details -> noteDetails(page, details, now));
     if (reached.position() <= joinedAt) {
       if (!page.missing().isEmpty()) {
         cursors.onPassedOver(Ages.earlier(page.oldAt(), cursors.joinedAt()));
+        passedOver = reached.position();
       }
     } else if (kind != Kind.EARLIER_RELEASE) {
       if (!page.missing().isEmpty()) {
@@ -244,6 +250,7 @@ final class LogSource {
       Instant since = page.arrivedAt().minus(first.get().completeAge());
       isFirstRead = true;
       cursors.onPassedOver(since);
+      passedOver = first.get().start();
       if (since.isAfter(cursors.completeUntil())) {
         shortfall(now).addUnknown(Optional.empty(), since, reached, false);
       }
@@ -257,6 +264,9 @@ final class LogSource {
               : reached.position() <= joinedAt;
       if (omission.source().isPresent() && !cursors.hasRead(omission.source().get(), newest)) {
         cursors.onPassedOver(newest);
+      }
+      if (isKnown && omission.source().isEmpty()) {
+        passedOver = reached.position();
       }
       if (!isKnown) {
         shortfall(now).addUnknown(omission.source(), newest, reached, !isFirstRead);
@@ -293,7 +303,7 @@ final class LogSource {
     agreedRound = dueAt.isPresent() ? agreedRound : 0;
     readAt = Optional.of(ended.startedAt());
     isFirstRead = false;
-    hasBacklog = ended.lacksSome();
+    hasBacklog &= ended.lacksSome();
     moveCursor(ended.startedAt(), Long.MAX_VALUE);
     if (kind == Kind.EARLIER_ARCHIVE) {
       plan(now.plus(config.again()), 0);
@@ -328,6 +338,7 @@ final class LogSource {
         new CatchUpState.Cursor(
             reached,
             joinedAt,
+            passedOver,
             isCurrent ? own + Math.min(maxOwnStep, cursors.memory().end() - own) : own,
             Ages.later(endedAt, before.map(CatchUpState.Cursor::asOf).orElse(Instant.EPOCH)),
             true));
@@ -376,6 +387,7 @@ final class LogSource {
   void onAdopted(LogPosition position, LogReader.Local local, Instant now) {
     if (kind == Kind.LOG && position.position() > reached.position()) {
       reached = position;
+      passedOver = cursors.of(peer).orElseThrow().passedOver();
       read = read.map(_ -> new LogRead(peer, kind, position, config, local, now));
     }
   }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.CatchUpState;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
@@ -65,7 +66,18 @@ final class CursorsTest {
     assertThat(cursors.covers(SOURCE, 9)).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"100, false", "101, true"})
+  void neighbourThatBeganAfterTheOwnCursorIsNoticedWithoutClocks(
+      long passedOver, boolean stopsBefore) {
+    cursors.put(SOURCE, cursor(new LogPosition(1, 100), NOW));
+    var shared =
+        new Frame.History.SharedCursor(SOURCE, new LogPosition(1, 900), passedOver, Duration.ZERO);
+
+    assertThat(cursors.stopsBefore(shared, Instant.EPOCH)).isEqualTo(stopsBefore);
+  }
+
   private static CatchUpState.Cursor cursor(LogPosition position, Instant asOf) {
-    return new CatchUpState.Cursor(position, 0, 0, asOf, true);
+    return new CatchUpState.Cursor(position, 0, 0, 0, asOf, true);
   }
 }

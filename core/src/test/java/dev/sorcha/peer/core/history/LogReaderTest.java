@@ -170,7 +170,8 @@ final class LogReaderTest implements LogReader.Local {
     page(OTHER, List.of(), List.of());
 
     link(HUB);
-    var stale = new Frame.History.SharedCursor(OTHER, new LogPosition(7, 500), Duration.ofHours(1));
+    var stale =
+        new Frame.History.SharedCursor(OTHER, new LogPosition(7, 500), 0, Duration.ofHours(1));
     reader.onCursors(HUB, new Frame.History.Cursors(0, FOREVER, List.of(stale)), now);
     page(HUB, List.of(), List.of());
 
@@ -297,7 +298,8 @@ final class LogReaderTest implements LogReader.Local {
 
   private void readHubThatHasReadOtherThrough(long position) {
     link(HUB);
-    var shared = new Frame.History.SharedCursor(OTHER, new LogPosition(1, position), Duration.ZERO);
+    var shared =
+        new Frame.History.SharedCursor(OTHER, new LogPosition(1, position), 0, Duration.ZERO);
     reader.onCursors(HUB, new Frame.History.Cursors(0, FOREVER, List.of(shared)), now);
     page(HUB, List.of(), List.of());
   }
@@ -308,7 +310,7 @@ final class LogReaderTest implements LogReader.Local {
     reader.onPeerDown(OTHER, now, out);
     now = now.plus(Duration.ofDays(10));
     link(HUB);
-    var shared = new Frame.History.SharedCursor(OTHER, new LogPosition(1, 500), Duration.ZERO);
+    var shared = new Frame.History.SharedCursor(OTHER, new LogPosition(1, 500), 0, Duration.ZERO);
     reader.onCursors(HUB, new Frame.History.Cursors(0, age, List.of(shared)), now);
     page(HUB, List.of(), List.of());
     pass(40);
@@ -321,7 +323,7 @@ final class LogReaderTest implements LogReader.Local {
 
   /** The only page of a log that has never passed anything over. */
   private void page(PeerId from, List<Announcement> entries, List<TxId> pruned) {
-    var first = new PageDetails.FirstContact(0, Duration.between(Instant.EPOCH, now));
+    var first = new PageDetails.FirstContact(0, 0, Duration.between(Instant.EPOCH, now));
     var details =
         new PageDetails(1, true, pruned, Duration.ZERO, List.of(), List.of(), Optional.of(first));
     int end = entries.size() + pruned.size();

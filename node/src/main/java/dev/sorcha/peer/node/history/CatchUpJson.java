@@ -37,6 +37,7 @@ final class CatchUpJson {
     json.put("run", cursor.position().run());
     json.put("position", cursor.position().position());
     json.put("joinedAt", cursor.joinedAt());
+    json.put("passedOver", cursor.passedOver());
     json.put("ownPosition", cursor.ownPosition());
     json.put("asOf", cursor.asOf().toEpochMilli());
     json.put("direct", cursor.isDirect());
@@ -96,7 +97,7 @@ final class CatchUpJson {
             cursors.put(
                 peer,
                 new CatchUpState.Cursor(
-                    new LogPosition(0, position.asLong(0)), 0, 0, Instant.EPOCH, true)));
+                    new LogPosition(0, position.asLong(0)), 0, 0, 0, Instant.EPOCH, true)));
     return cursors;
   }
 
@@ -104,6 +105,7 @@ final class CatchUpJson {
     return new CatchUpState.Cursor(
         new LogPosition(number(row, "run"), number(row, "position")),
         number(row, "joinedAt"),
+        number(row, "passedOver"),
         number(row, "ownPosition"),
         time(row, "asOf"),
         row.path("direct").asBoolean(false));

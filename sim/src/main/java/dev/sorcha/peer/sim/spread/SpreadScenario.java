@@ -150,7 +150,10 @@ public record SpreadScenario(
     return report(net, silent, measured, begun, links);
   }
 
-  /** Peers in a table: all up to 200, 510 of 1,000 (sim/results.md), and 1,000 at most. */
+  /**
+   * Peers in a table: all up to 200, 510 of 1,000 (as {@code simulate discovery} shows), and 1,000
+   * at most.
+   */
   private static int known(int nodes) {
     return nodes <= 200 ? nodes - 1 : (int) Math.min(1_000, 200 + (nodes - 200) * 0.39);
   }

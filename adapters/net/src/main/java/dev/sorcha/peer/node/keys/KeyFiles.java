@@ -27,13 +27,13 @@ public final class KeyFiles {
   private KeyFiles() {}
 
   /** Makes a key for a node or an authority: EC P-256, which every TLS library supports. */
-  public static KeyPair newKey() throws IOException {
+  public static KeyPair newKey() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException unusable) {
-      throw new IOException("cannot create a key: " + unusable.getMessage(), unusable);
+      throw new IllegalStateException("every JDK has the curve P-256", unusable);
     }
   }
 

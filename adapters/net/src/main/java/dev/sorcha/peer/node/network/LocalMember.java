@@ -10,10 +10,12 @@ import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * This node as a member of a private network. It has no threads or sockets of its own: the caller
@@ -25,6 +27,7 @@ public final class LocalMember {
    * What a member needs.
    *
    * @param statements the one instance that this node uses
+   * @param newKeys makes the key for a change of key
    */
   public record Parts(
       Path dataDir,
@@ -33,7 +36,8 @@ public final class LocalMember {
       AuthorityKey key,
       MemberClient contacts,
       MemberListener listener,
-      InstantSource clock) {}
+      InstantSource clock,
+      Supplier<KeyPair> newKeys) {}
 
   private final Parts parts;
   private final MemberState state;
@@ -58,16 +62,7 @@ public final class LocalMember {
     AuthoritySearch search =
         new AuthoritySearch(state, parts.contacts(), parts.network().contactsFile());
     this.watch = new AuthorityWatch(state, parts.contacts(), search);
-    this.renewer =
-        new Renewer(
-            state,
-            issuer,
-            search,
-            parts.key(),
-            parts.contacts(),
-            parts.listener(),
-            parts.dataDir(),
-            parts.clock());
+    this.renewer = new Renewer(state, issuer, search, parts);
     this.lastAuthority = state.authority();
     adoptions.onCertificate(state.certificate());
   }

@@ -28,10 +28,10 @@ public final class NextKey {
     return Files.exists(folder(dataDir).resolve("node.key"));
   }
 
-  /** Makes a next key, which replaces any earlier draft. */
-  static void draft(Path dataDir) throws IOException {
+  /** Saves a next key, which replaces any earlier draft. */
+  static void draft(Path dataDir, KeyPair key) throws IOException {
     Path next = Files.createDirectories(folder(dataDir));
-    KeyFiles.writeKey(next.resolve("node.key"), KeyFiles.newKey().getPrivate(), new char[0]);
+    KeyFiles.writeKey(next.resolve("node.key"), key.getPrivate(), new char[0]);
   }
 
   /** Reads the drafted key. */

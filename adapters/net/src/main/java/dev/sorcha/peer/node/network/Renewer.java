@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,7 @@ final class Renewer {
   private final MemberListener listener;
   private final Path dataDir;
   private final InstantSource clock;
+  private final Supplier<KeyPair> newKeys;
   private final RetryTimer retry = new RetryTimer();
   private volatile String problem = "";
 
@@ -50,23 +52,16 @@ final class Renewer {
   /** Whether the next key is ready, so that the node is about to restart. */
   private boolean keyChanged;
 
-  Renewer(
-      MemberState state,
-      Issuer issuer,
-      AuthoritySearch search,
-      AuthorityKey authorityKey,
-      MemberClient contacts,
-      MemberListener listener,
-      Path dataDir,
-      InstantSource clock) {
+  Renewer(MemberState state, Issuer issuer, AuthoritySearch search, LocalMember.Parts parts) {
     this.state = state;
     this.issuer = issuer;
     this.search = search;
-    this.authorityKey = authorityKey;
-    this.contacts = contacts;
-    this.listener = listener;
-    this.dataDir = dataDir;
-    this.clock = clock;
+    this.authorityKey = parts.key();
+    this.contacts = parts.contacts();
+    this.listener = parts.listener();
+    this.dataDir = parts.dataDir();
+    this.clock = parts.clock();
+    this.newKeys = parts.newKeys();
     // An earlier release may have stored a certificate from a wrong key, or a key change was cut
     // off.
     this.urgent =
@@ -156,7 +151,7 @@ final class Renewer {
     // The key is on disk before the authority hears of it, so a crash cannot lose the membership.
     // An earlier draft is kept, because some authority may have registered it without a response.
     if (!NextKey.isDrafted(dataDir) || isDraftRetired()) {
-      NextKey.draft(dataDir);
+      NextKey.draft(dataDir, newKeys.get());
     }
     return changeToDraft();
   }

@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.node.config.SecuritySettings;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.lifecycle.StartContext;
 import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.network.AuthorityKey;
@@ -97,7 +98,8 @@ public final class TrustMaintenance implements AutoCloseable {
                     parts.mailbox(),
                     parts.bootstrap()),
                 new Changes(parts),
-                parts.clock()));
+                parts.clock(),
+                KeyFiles::newKey));
     store.subscribe(known -> parts.mailbox().put(new Input.StatementsKnown(known)));
     store.shown().subscribe(opened::onCertificate);
     parts.port().serveMemberships(new ServedMember(opened, network));

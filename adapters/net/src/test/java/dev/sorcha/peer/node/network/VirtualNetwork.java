@@ -166,7 +166,9 @@ final class VirtualNetwork {
       store = network.statements();
       AuthorityKey key = new AuthorityKey(network, configuredKey, passphrase);
       member =
-          LocalMember.open(new LocalMember.Parts(dataDir, network, store, key, this, this, clock));
+          LocalMember.open(
+              new LocalMember.Parts(
+                  dataDir, network, store, key, this, this, clock, KeyFiles::newKey));
       store.shown().subscribe(member::onCertificate);
       up = true;
       restartWanted = false;

@@ -226,6 +226,17 @@ final class Faults {
     start(node);
   }
 
+  /** Restores a stopped node from its backup, or rolls it back to the snapshot of that time. */
+  void returnToBackup(Node node) {
+    world.gapCauses.onFault(Fault.RESTORE);
+    Saved saved = Objects.requireNonNull(backups.get(node));
+    if (world.random.nextBoolean()) {
+      restore(node, saved);
+    } else {
+      rollBack(node, saved);
+    }
+  }
+
   private void backUpOrReturn(NodeRun run, BiConsumer<Node, Saved> returnTo) {
     Node node = run.node;
     Saved saved = backups.get(node);
@@ -236,11 +247,13 @@ final class Faults {
     }
   }
 
-  /** Backs a running node up, unless one of its files may still be damaged. */
-  void backUp(Node node) {
+  /**
+   * Backs a running node up, unless one of its files may still be damaged. Returns whether it did.
+   */
+  boolean backUp(Node node) {
     if (damaged.contains(node)
         || node.running().orElseThrow().store.status().awaitingRepair() > 0) {
-      return;
+      return false;
     }
     Path folder = world.root.resolve(node + ".backup");
     world.transcript.note("%s is backed up at sequence %d", node, node.history.lastSequence());
@@ -263,6 +276,7 @@ final class Faults {
     } catch (StoreException e) {
       world.transcript.violated(Promise.NODES_WORK, "the backup of %s fails: %s", node, e);
     }
+    return backups.containsKey(node);
   }
 
   private void restore(Node node, Saved saved) {

@@ -1,6 +1,9 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.node.network.Issuer;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -74,6 +77,33 @@ final class Lifetime {
             PlantedBug.NONE,
             Optional.of(Messaging.Bug.NONE)),
         Lifetime::live);
+  }
+
+  /** What operators do to a private network of four members. */
+  interface MemberScript {
+    void play(MemberEvents events) throws IOException, Issuer.RefusedException;
+  }
+
+  /**
+   * Runs a life with real certificates, in which members join, change their keys and are removed.
+   */
+  static Transcript runWithMembers(long seed, Path root, MemberScript script) {
+    World world = new World(seed, root, _ -> Scenario.small(true, 0), PlantedBug.NONE);
+    return run(
+        world,
+        lifetime -> {
+          try {
+            MemberEvents events = new MemberEvents(lifetime);
+            events.found();
+            script.play(events);
+            events.promises.connectAndCheckAll();
+          } catch (AssertionError
+              | IOException
+              | GeneralSecurityException
+              | Issuer.RefusedException e) {
+            world.transcript.violated(Promise.MEMBERS_AGREE, "%s", e);
+          }
+        });
   }
 
   /** Runs the given course of events, and stops the nodes. */

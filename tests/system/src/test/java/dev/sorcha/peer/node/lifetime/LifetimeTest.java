@@ -2,8 +2,6 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import dev.sorcha.peer.seeds.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,14 +13,11 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs whole lives of small networks in virtual time. These properties change a run:
@@ -34,26 +29,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code -Dtrace=REGEX} adds the cores' matching inputs and effects to a failure's history.
  * </ul>
  */
+@ExtendWith(QuietNodes.class)
 final class LifetimeTest {
-
-  private static final Logger NODE_LOG = (Logger) LoggerFactory.getLogger("dev.sorcha.peer");
-  private static final Logger EVENT_LOG =
-      (Logger) LoggerFactory.getLogger("dev.sorcha.peer.node.metrics.EventLog");
-
-  private final @Nullable Level nodeLevel = NODE_LOG.getLevel();
-  private final @Nullable Level eventLevel = EVENT_LOG.getLevel();
-
-  @BeforeEach
-  void silenceTheExpectedErrors() {
-    NODE_LOG.setLevel(Level.toLevel(System.getProperty("log"), Level.OFF));
-    EVENT_LOG.setLevel(NODE_LOG.getLevel());
-  }
-
-  @AfterEach
-  void restoreTheLog() {
-    NODE_LOG.setLevel(nodeLevel);
-    EVENT_LOG.setLevel(eventLevel);
-  }
 
   @Test
   @Tag("random")

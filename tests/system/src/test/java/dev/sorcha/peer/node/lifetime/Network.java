@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -70,12 +72,20 @@ final class Network {
     this.tunnels = new Tunnels(world);
   }
 
-  /** In a private network, each side learns from the handshake that the other is a member. */
-  void shakeHands(NodeRun one, NodeRun other) {
+  /**
+   * In a private network, each side learns from the handshake that the other is a member.
+   *
+   * @return whether they accept each other
+   */
+  boolean shakeHands(NodeRun one, NodeRun other) {
+    if (one.node.member.isPresent()) {
+      return one.node.member.get().node().shakeHands(other.node.member.orElseThrow().node());
+    }
     if (world.scenario.isPrivate() && world.bug != PlantedBug.MEMBERS_HOLD_NOTHING) {
       one.mailbox.put(new Input.Vouched(other.node.id, Roles.DEFAULT, Duration.ofDays(90)));
       other.mailbox.put(new Input.Vouched(one.node.id, Roles.DEFAULT, Duration.ofDays(90)));
     }
+    return true;
   }
 
   /** Whether two nodes have a working link that has been open for at least this time. */
@@ -134,7 +144,7 @@ final class Network {
       if (input instanceof Input.LinkDown) {
         ends.remove(end.id);
       }
-      end.run.mailbox.put(input);
+      end.run.receive(input);
     }
   }
 
@@ -161,7 +171,10 @@ final class Network {
 
     /** Reaches the process at an address after a delay, or reports why that is not possible. */
     private void connect(
-        PeerAddress address, Consumer<NodeRun> reached, Function<Failure, Input> failed) {
+        PeerAddress address,
+        Optional<PeerId> expected,
+        Consumer<NodeRun> reached,
+        BiFunction<Failure, Optional<PeerId>, Input> failed) {
       run.after(
           latency(),
           () -> {
@@ -171,25 +184,21 @@ final class Network {
                         it ->
                             it.address.equals(address) && it.isDialable && it.hasRouteTo(run.node))
                     .findFirst();
+            Optional<NodeRun> peer = there.flatMap(Node::running);
+            Optional<PeerId> presented = peer.map(it -> it.node.id);
+            BiConsumer<Failure.Kind, String> fail =
+                (kind, detail) ->
+                    run.mailbox.put(failed.apply(new Failure(kind, detail), presented));
             if (there.isEmpty()) {
-              run.after(
-                  CONNECT_TIMEOUT,
-                  () ->
-                      run.mailbox.put(
-                          failed.apply(new Failure(Failure.Kind.TIMED_OUT, "no answer"))));
+              run.after(CONNECT_TIMEOUT, () -> fail.accept(Failure.Kind.TIMED_OUT, "no answer"));
+            } else if (peer.isEmpty()) {
+              fail.accept(Failure.Kind.NOT_LISTENING, "connection refused");
+            } else if (expected.isPresent() && !expected.equals(presented)) {
+              fail.accept(Failure.Kind.IDENTITY, "another key");
+            } else if (!shakeHands(run, peer.get())) {
+              fail.accept(Failure.Kind.EXCLUDED, "not a member");
             } else {
-              there
-                  .get()
-                  .running()
-                  .ifPresentOrElse(
-                      peer -> {
-                        shakeHands(run, peer);
-                        reached.accept(peer);
-                      },
-                      () ->
-                          run.mailbox.put(
-                              failed.apply(
-                                  new Failure(Failure.Kind.NOT_LISTENING, "connection refused"))));
+              reached.accept(peer.get());
             }
           });
     }
@@ -198,6 +207,7 @@ final class Network {
     public void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung) {
       connect(
           address,
+          expected,
           peer -> {
             if (rung == Protocol.GRPC_STREAM) {
               open(peer);
@@ -205,8 +215,8 @@ final class Network {
               run.mailbox.put(new Input.DialAnswered(address, rung, peer.node.id));
             }
           },
-          failure ->
-              new Input.DialFailed(address, rung, DialStage.CONNECT, Optional.empty(), failure));
+          (failure, presented) ->
+              new Input.DialFailed(address, rung, DialStage.CONNECT, presented, failure));
     }
 
     private void open(NodeRun peer) {
@@ -262,21 +272,23 @@ final class Network {
       Function<Failure, Input> failed = failure -> new Input.CallFailed(to, request, failure);
       connect(
           at,
+          Optional.of(to),
           peer -> {
             Caller caller = new Caller(run.node.id, run.node.address.host());
             CompletableFuture<Response> answer =
                 peer.mailbox.ask(reply -> new Input.Received(caller, request, reply));
+            peer.node.member.ifPresent(it -> it.node().onCalled(request));
             var _ = answer.thenAccept(response -> noteAcknowledgement(peer, response));
             run.after(CONNECT_TIMEOUT, () -> answer.cancel(false));
             var _ =
                 answer.whenComplete(
                     (response, problem) ->
-                        run.mailbox.put(
+                        run.receive(
                             problem == null
                                 ? new Input.Answered(to, response)
                                 : failed.apply(new Failure(Failure.Kind.TIMED_OUT, "no answer"))));
           },
-          failed);
+          (failure, _) -> failed.apply(failure));
     }
 
     private void noteAcknowledgement(NodeRun peer, Response response) {

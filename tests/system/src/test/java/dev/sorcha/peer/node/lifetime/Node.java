@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A machine of the simulated network: an identity, a disk, and a process while it is running. */
 final class Node {
   final String name;
-  final PeerId id;
+
   final PeerAddress address;
   final boolean isArchive;
   final boolean isDialable;
@@ -23,6 +23,14 @@ final class Node {
 
   final Disk disk;
   final NodeHistory history;
+
+  /** It changes with a member's key. */
+  PeerId id;
+
+  /**
+   * Present if the node has the files of a private network. Otherwise membership is only asserted.
+   */
+  Optional<Member> member = Optional.empty();
 
   /** The side of a partition; nodes reach only those on the same side. */
   int side;

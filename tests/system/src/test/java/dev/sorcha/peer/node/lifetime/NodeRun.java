@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.DeadLetterMatch;
 import dev.sorcha.peer.core.boundary.Effect;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
 
 /** One process of a node, from its start to its end: the real core on the real store. */
 final class NodeRun implements SimulatedStore.Hardware {
@@ -95,7 +97,9 @@ final class NodeRun implements SimulatedStore.Hardware {
               world.network.transportOf(this),
               this::stepped,
               this::crashed);
-      engine = new SteppedNode(node.id, settings, scenario::scale, store, mailbox, around);
+      UnaryOperator<NodeConfig> scaled =
+          config -> scenario.scale(config).withPinsKeys(node.member.isEmpty());
+      engine = new SteppedNode(node.id, settings, scaled, store, mailbox, around);
       backend = new Backend(mailbox, store, new SimulatedWaiter());
       submitter = new Submitter(node.id, backend, ApiCallObserver.NOBODY, () -> {});
     } catch (StoreException e) {
@@ -119,6 +123,13 @@ final class NodeRun implements SimulatedStore.Hardware {
     world.ledger.stepped(node, input, effects);
     world.gapCauses.stepped(node, effects);
     world.cursorCheck.stepped(node, effects);
+  }
+
+  /** Hands the core a message of a peer. */
+  void receive(Input input) {
+    if (isAlive && node.member.map(it -> it.node().takes(input)).orElse(true)) {
+      mailbox.put(input);
+    }
   }
 
   boolean isAlive() {

@@ -44,6 +44,9 @@ enum Promise {
   BYTES_ARE_VERIFIED,
   /** D10: damaged bytes come back if a peer has them, and are reported otherwise. */
   DAMAGE_IS_REPAIRED,
+  /** Connected members agree on the list, no removed one has a link, and all others can renew. */
+  MEMBERS_AGREE,
+
   /** An archive node deletes nothing. */
   ARCHIVE_KEEPS,
   /** Nodes start, back up, restore and run without a defect, and blame no honest peer. */

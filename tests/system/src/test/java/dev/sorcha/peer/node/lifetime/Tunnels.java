@@ -50,8 +50,9 @@ final class Tunnels {
   private void request(long id) {
     Call call = calls.get(id);
     for (NodeRun member : world.running()) {
-      if (call != null && member.node.id.equals(call.ask().member())) {
-        world.network.shakeHands(call.caller(), member);
+      if (call != null
+          && member.node.id.equals(call.ask().member())
+          && world.network.shakeHands(call.caller(), member)) {
         member.mailbox.put(new Input.CopiesRequested(id, call.caller().node.id, call.ask().ids()));
       }
     }

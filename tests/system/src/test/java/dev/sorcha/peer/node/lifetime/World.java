@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.node.store.StoreException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,13 @@ final class World {
   }
 
   List<BootstrapNode> bootstrapOf(Node node) {
+    if (node.member.isPresent()) {
+      // Keys change, and any machine may be lost.
+      return nodes.stream()
+          .filter(it -> it != node)
+          .map(it -> new BootstrapNode(it.address, Optional.empty()))
+          .toList();
+    }
     return nodes.stream()
         .filter(it -> it != node && it.isDialable)
         .limit(2)
@@ -78,11 +86,13 @@ final class World {
       if (hasTopics) {
         messaging.beforeStart(node);
       }
+      MemberRun member = node.member.isPresent() ? node.member.get().open() : null;
       NodeRun run = new NodeRun(node, this);
       node.run = run;
+      Optional.ofNullable(member).ifPresent(MemberRun::onStarted);
       node.disturbedAt = simulation.nanos();
       ledger.started(run);
-    } catch (StoreException | RuntimeException e) {
+    } catch (StoreException | IOException | RuntimeException e) {
       transcript.violated(Promise.NODES_WORK, "%s does not start: %s", node, e);
     }
   }

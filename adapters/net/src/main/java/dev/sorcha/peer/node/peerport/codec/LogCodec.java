@@ -88,6 +88,7 @@ final class LogCodec {
             first ->
                 message.setFirstContact(
                     FirstContact.newBuilder()
+                        .setStart(first.start())
                         .setJoinedAt(first.joinedAt())
                         .setCompleteAge(first.completeAge().toMillis())));
     return message.build();
@@ -123,7 +124,9 @@ final class LogCodec {
         message.hasFirstContact()
             ? Optional.of(
                 new PageDetails.FirstContact(
-                    sequence("joined_at", first.getJoinedAt()), age(first.getCompleteAge())))
+                    sequence("start", first.getStart()),
+                    sequence("joined_at", first.getJoinedAt()),
+                    age(first.getCompleteAge())))
             : Optional.empty());
   }
 
@@ -138,6 +141,7 @@ final class LogCodec {
               .setLog(bytes(cursor.log()))
               .setRun(cursor.position().run())
               .setPosition(cursor.position().position())
+              .setPassedOver(cursor.passedOver())
               .setAge(cursor.age().toMillis()));
     }
     return message.build();
@@ -150,6 +154,7 @@ final class LogCodec {
           new History.SharedCursor(
               peer(it.getLog()),
               new LogPosition(it.getRun(), sequence("position", it.getPosition())),
+              sequence("passed_over", it.getPassedOver()),
               age(it.getAge())));
     }
     return new History.Cursors(

@@ -79,7 +79,7 @@ public final class LinkMessages implements FuzzTarget {
             age,
             List.of(new PageDetails.Omission(age, Optional.of(source))),
             List.of(new Loss(1, source, new LogPosition(7, 2), 3, 4)),
-            Optional.of(new PageDetails.FirstContact(5, age)));
+            Optional.of(new PageDetails.FirstContact(4, 5, age)));
     frames.add(new Frame.History.Page(7, offered, offered, 9, 20, Optional.of(details)));
     frames.add(new Frame.History.Unavailable(List.of(id), List.of(id)));
     frames.add(new Frame.History.Ack(new LogPosition(1, 2)));
@@ -88,7 +88,7 @@ public final class LinkMessages implements FuzzTarget {
         new Frame.History.Cursors(
             3,
             Duration.ofDays(7),
-            List.of(new Frame.History.SharedCursor(source, new LogPosition(1, 2), age))));
+            List.of(new Frame.History.SharedCursor(source, new LogPosition(1, 2), 1, age))));
     frames.addAll(SummaryCodecTest.FRAMES);
     List<byte[]> examples = new ArrayList<>();
     for (Frame frame : frames) {

@@ -1,8 +1,7 @@
-package dev.sorcha.peer.node.membership;
+package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.members.Roster;
-import dev.sorcha.peer.node.lifetime.Folders;
 import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import java.io.IOException;
@@ -11,11 +10,11 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 
 /** Draws what happens to a network. Operators act on whichever node they reach, wisely or not. */
-final class History {
+final class MemberEvents {
 
   /** The kinds of event, each with its weight in the draw. */
   enum Event {
@@ -49,53 +48,69 @@ final class History {
   private static final int EVENTS = 14;
   private static final int MAX_MACHINES = 8;
 
-  private final World world;
-  private final Ledger ledger;
-  private final Operators operators;
-  private final Promises promises;
+  private static final List<Fault> STORAGE_FAULTS =
+      List.of(
+          Fault.KILL,
+          Fault.POWER_CUT,
+          Fault.POWER_CUT_IN_FSYNC,
+          Fault.LOW_DISK,
+          Fault.IO_ERROR,
+          Fault.DATABASE_DAMAGED);
+
+  final Members members;
+  final Operators operators;
+  final MemberPromises promises;
+  private final MemberLedger ledger;
+  private final Workload workload;
+  private final RandomGenerator random;
   private final List<Invitation> invitations = new ArrayList<>();
 
-  History(World world) throws IOException, GeneralSecurityException {
-    this.world = world;
-    this.ledger = world.ledger;
-    this.operators = new Operators(world);
-    this.promises = new Promises(world, ledger, operators);
+  MemberEvents(Lifetime lifetime) throws IOException, GeneralSecurityException {
+    this.members = new Members(lifetime);
+    this.workload = lifetime.workload;
+    this.random = lifetime.world.random;
+    this.ledger = members.ledger;
+    this.operators = new Operators(members);
+    this.promises = new MemberPromises(members, ledger, operators);
   }
 
-  /**
-   * Runs the history and checks the promises.
-   *
-   * @param counts gains one for each event that was not refused
-   */
-  void run(Map<Event, Integer> counts)
-      throws IOException, RefusedException, GeneralSecurityException {
-    Machine founder = world.machines.getFirst();
+  /** Lets three members join the founder, which is backed up after the first. */
+  void found() throws IOException, RefusedException {
+    Member founder = members.machines.getFirst();
     Invitation first = operators.invite(founder, "site", 5);
     invitations.add(first);
     operators.join(first);
-    founder.backUp();
+    members.run(Duration.ofSeconds(1));
+    operators.backUp(founder);
     operators.join(first);
     operators.join(first);
-    world.note("m0 founds the network, m1 joins, m0 is backed up, and m2 and m3 join");
-    world.settle(0.7);
+    members.settle();
+  }
+
+  /** Draws the events. Transactions and storage faults come just before each of them. */
+  void drawAll() throws IOException {
     for (int done = 0; done < EVENTS; ) {
       Event event = draw();
       try {
-        world.note(happen(event));
-        counts.merge(event, 1, Integer::sum);
+        members.note(happen(event));
+
       } catch (ImpossibleException skipped) {
         continue;
       } catch (RefusedException refused) {
-        world.note("(" + event + " fails: " + refused.getMessage() + ")");
+        members.note("(" + event + " fails: " + refused.getMessage() + ")");
       }
       done++;
       // Otherwise the next event overtakes the frames of this one.
-      if (world.random.nextInt(5) > 0) {
-        world.settle(0.7);
+      if (random.nextInt(5) > 0) {
+        members.settle();
         promises.checkLinks();
       }
+      workload.submit(3);
+      members.world.simulation.run(Duration.ofMillis(random.nextInt(30)));
+      if (random.nextBoolean()) {
+        members.faults.inject(any(STORAGE_FAULTS));
+      }
     }
-    promises.connectAndCheckAll();
   }
 
   private Event draw() {
@@ -105,96 +120,92 @@ final class History {
         lots.add(event);
       }
     }
-    return lots.get(world.random.nextInt(lots.size()));
+    return lots.get(random.nextInt(lots.size()));
   }
 
   private <T> T any(List<T> all) {
     if (all.isEmpty()) {
       throw new ImpossibleException();
     }
-    return all.get(world.random.nextInt(all.size()));
+    return all.get(random.nextInt(all.size()));
   }
 
-  private Machine anyMachine(Predicate<Machine> condition) {
-    return any(world.machines.stream().filter(condition).toList());
+  private Member anyMachine(Predicate<Member> condition) {
+    return any(members.machines.stream().filter(condition).toList());
   }
 
   /** A node that takes itself for the authority. During a partition there may be several. */
-  private Machine anyAuthority() {
+  private Member anyAuthority() {
     return anyMachine(
         one ->
             one.isRunning()
                 && one.node().member.status().issues()
-                && Files.exists(one.dataDir.resolve("network/ca.key")));
+                && Files.exists(one.dataDir().resolve("network/ca.key")));
   }
 
-  private String happen(Event event)
-      throws IOException, RefusedException, GeneralSecurityException {
+  private String happen(Event event) throws IOException, RefusedException {
     return switch (event) {
       case INVITE -> {
-        Machine at = anyAuthority();
+        Member at = anyAuthority();
         String name = any(List.of("lab", "office", "site"));
-        int uses = 1 + world.random.nextInt(2);
+        int uses = 1 + random.nextInt(2);
         invitations.add(operators.invite(at, name, uses));
         yield "%s invites '%s' for %d uses".formatted(at, name, uses);
       }
       case JOIN -> {
         requireRoom();
-        Invitation invitation =
-            world.random.nextBoolean() ? invitations.getLast() : any(invitations);
+        Invitation invitation = random.nextBoolean() ? invitations.getLast() : any(invitations);
         yield operators.join(invitation) + " joins at " + invitation.addresses();
       }
-      case CHANGE_KEY -> changeKey(anyMachine(Machine::isRunning));
+      case CHANGE_KEY -> changeKey(anyMachine(Member::isRunning));
       case REMOVE -> remove(anyAuthority());
       case BACK_UP -> {
-        Machine machine =
-            world.random.nextBoolean() ? anyAuthority() : anyMachine(Machine::isRunning);
-        machine.backUp();
+        Member machine = random.nextBoolean() ? anyAuthority() : anyMachine(Member::isRunning);
+        operators.backUp(machine);
         yield machine + " is backed up";
       }
       case RESTORE -> {
-        Machine machine = anyMachine(one -> one.hasBackup() && isDispensable(one));
+        Member machine = anyMachine(one -> one.keyInBackup.isPresent() && isDispensable(one));
         operators.restore(machine);
         yield machine + " is restored";
       }
       case TAKE_OVER -> {
-        Machine machine = anyMachine(one -> one.isRunning() && !one.hostile);
+        Member machine = anyMachine(one -> one.isRunning() && !one.hostile);
         operators.takeOver(machine);
         yield machine + " takes over";
       }
       case DESTROY -> {
-        Machine machine = anyAuthority();
+        Member machine = anyAuthority();
         requireDispensable(machine);
         operators.destroy(machine);
         yield machine + " loses its disk";
       }
       case PARTITION -> {
-        world.machines.forEach(one -> one.side = world.random.nextInt(2));
-        world.links.closeBroken();
+        members.machines.forEach(one -> members.faults.move(List.of(one.host), random.nextInt(2)));
         yield "a partition cuts off "
-            + world.machines.stream().filter(one -> one.side > 0).toList();
+            + members.machines.stream().filter(one -> one.host.side > 0).toList();
       }
       case HEAL -> {
-        anyMachine(one -> one.side > 0);
-        world.machines.forEach(one -> one.side = 0);
+        anyMachine(one -> one.host.side > 0);
+        members.faults.move(members.world.nodes, 0);
         yield "the partition ends";
       }
       case STOP -> {
-        Machine machine = anyMachine(Machine::isRunning);
-        world.stop(machine);
+        Member machine = anyMachine(Member::isRunning);
+        members.stop(machine);
         yield machine + " stops";
       }
       case START -> {
-        Machine machine = anyMachine(one -> !one.isRunning() && !one.destroyed);
-        world.start(machine);
+        Member machine = anyMachine(one -> one.isStopped && !one.destroyed);
+        members.start(machine);
         yield machine + " starts";
       }
       case MONTHS -> {
-        int months = 1 + world.random.nextInt(4);
+        int months = 1 + random.nextInt(4);
         // In steps that are shorter than the time for a renewal.
         for (int i = 0; i < months; i++) {
-          world.pass(Duration.ofDays(28));
-          world.settle(0.7);
+          members.pass(Duration.ofDays(28));
+          members.settle();
         }
         yield months + " months have passed";
       }
@@ -202,74 +213,65 @@ final class History {
     };
   }
 
-  private String changeKey(Machine machine) throws IOException, RefusedException {
-    int variant = world.random.nextInt(4);
-    world.note(machine + " asks for a new key" + (variant == 0 ? ", but responses are lost" : ""));
-    if (variant != 1 || world.machines.size() >= MAX_MACHINES) {
+  private String changeKey(Member machine) throws IOException, RefusedException {
+    int variant = random.nextInt(4);
+    members.note(
+        machine + " asks for a new key" + (variant == 0 ? ", but responses are lost" : ""));
+    if (variant != 1 || members.machines.size() >= MAX_MACHINES) {
       operators.changeKey(machine, variant == 0);
       return machine + " has a new key";
     }
-    Machine copy = operators.copy(machine);
-    boolean changed = false;
-    try {
-      operators.changeKey(machine, false);
-      changed = true;
-    } finally {
-      if (!changed) {
-        Folders.delete(copy.dataDir);
-      }
-    }
-    copy.side = world.random.nextInt(2);
-    world.machines.add(copy);
-    world.start(copy);
+    Member copy = operators.changeStolenKey(machine);
+    members.faults.move(List.of(copy.host), random.nextInt(2));
     return "%s has a new key, and the hostile %s runs with the old one".formatted(machine, copy);
   }
 
-  private String remove(Machine at) throws IOException, RefusedException {
+  private String remove(Member at) throws IOException, RefusedException {
     Roster.Member listed =
         any(at.node().member.roster().members().stream().filter(one -> !one.isRemoved()).toList());
-    String who = world.random.nextBoolean() ? listed.name() : any(listed.keys()).hex();
-    List<Machine> victims =
-        world.machines.stream().filter(one -> listed.keys().contains(one.member)).toList();
-    for (Machine victim : victims) {
+    String who = random.nextBoolean() ? listed.name() : any(listed.keys()).hex();
+    List<Member> victims =
+        members.machines.stream().filter(one -> listed.keys().contains(one.id)).toList();
+    for (Member victim : victims) {
       requireDispensable(victim);
     }
     Removal removal = operators.remove(at, who);
-    boolean hostile = world.random.nextBoolean();
-    for (Machine victim : victims) {
-      victim.hostile |= hostile && !Files.exists(victim.dataDir.resolve("network/ca.key"));
+    boolean hostile = random.nextBoolean();
+    for (Member victim : victims) {
+      victim.hostile |= hostile && !Files.exists(victim.dataDir().resolve("network/ca.key"));
     }
     return "%s removes '%s' on %s%s"
         .formatted(at, removal.name(), victims, hostile ? ", which a thief has" : "");
   }
 
-  private String downtime() throws IOException {
-    List<Machine> stopped = world.running();
-    stopped.forEach(world::stop);
+  private String downtime() {
+    members.faults.recoverAll();
+    List<Member> stopped = members.running();
+    stopped.forEach(members::stop);
     // Sometimes even the root certificate has ended.
-    int days = world.random.nextInt(5) == 0 ? 3_700 : 30 + world.random.nextInt(300);
-    world.pass(Duration.ofDays(days));
-    for (Machine machine : stopped) {
-      world.start(machine);
+    int days = random.nextInt(5) == 0 ? 3_700 : 30 + random.nextInt(300);
+    members.pass(Duration.ofDays(days));
+    for (Member machine : stopped) {
+      members.start(machine);
     }
     return "all machines were off for " + days + " days";
   }
 
   private void requireRoom() {
-    if (world.machines.size() >= MAX_MACHINES) {
+    if (members.machines.size() >= MAX_MACHINES) {
       throw new ImpossibleException();
     }
   }
 
   /** At least two members must be left, or there would be nothing to agree on. */
-  private boolean isDispensable(Machine machine) {
-    return world.machines.stream()
+  private boolean isDispensable(Member machine) {
+    return members.machines.stream()
             .filter(one -> !one.equals(machine) && ledger.mustBeMember(one))
             .count()
         >= 2;
   }
 
-  private void requireDispensable(Machine machine) {
+  private void requireDispensable(Member machine) {
     if (!isDispensable(machine)) {
       throw new ImpossibleException();
     }

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.node.membership;
+package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.core.model.PeerAddress;
@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** The calls of one node to others, made directly instead of over TLS. */
-record Calls(World world, RunningNode caller) implements MemberClient {
+record MemberCalls(Members members, MemberRun caller) implements MemberClient {
 
   /** Only linked peers are listed, as if the peer table had forgotten all others. */
   @Override
   public List<Peer> peers() {
-    return world.links.peersOf(caller).stream()
-        .map(peer -> new Peer(peer.id(), Optional.of(peer.machine.address), true))
+    return members.peersOf(caller.machine).stream()
+        .map(peer -> new Peer(peer.host.id, Optional.of(peer.address()), true))
         .toList();
   }
 
@@ -32,13 +32,13 @@ record Calls(World world, RunningNode caller) implements MemberClient {
   public Issuer.Issued renew(Target target, Optional<KeyPair> next, String admission)
       throws IOException, Issuer.RefusedException {
     X509Certificate shown = caller.certificate();
-    next.ifPresent(key -> world.ledger.onKey(PeerIds.of(key.getPublic()), caller.machine.member));
+    next.ifPresent(key -> members.ledger.onKey(PeerIds.of(key.getPublic()), caller.machine.id));
     Issuer.Issued issued =
         connect(target)
             .member
             .issuer()
             .renew(shown, next.map(KeyPair::getPublic).orElse(shown.getPublicKey()), admission);
-    if (world.losesResponses) {
+    if (members.losesResponses) {
       throw new IOException(target.address() + ": the response was lost");
     }
     return issued;
@@ -49,10 +49,11 @@ record Calls(World world, RunningNode caller) implements MemberClient {
     return connect(target).member.locate(caller.certificate());
   }
 
-  private RunningNode connect(Target target) throws IOException {
-    RunningNode called =
-        world.machines.stream()
-            .filter(one -> one.address.equals(target.address()) && World.reach(caller.machine, one))
+  private MemberRun connect(Target target) throws IOException {
+    MemberRun called =
+        members.machines.stream()
+            .filter(
+                one -> one.address().equals(target.address()) && Members.reach(caller.machine, one))
             .findFirst()
             .orElseThrow(() -> new IOException(target.address() + ": unreachable"))
             .node();

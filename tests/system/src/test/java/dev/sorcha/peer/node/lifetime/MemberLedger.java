@@ -1,4 +1,4 @@
-package dev.sorcha.peer.node.membership;
+package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Statement;
@@ -17,7 +17,7 @@ import java.util.Set;
  * removed member. So the ledger distinguishes machines that must be members, machines that a given
  * node must refuse, and the rest, about which nothing is promised.
  */
-final class Ledger {
+final class MemberLedger {
 
   /** The member that each key was ever used by. */
   private final Map<PeerId, PeerId> memberOfKey = new HashMap<>();
@@ -43,20 +43,18 @@ final class Ledger {
   }
 
   /** Whether nobody has ever removed this machine's member, or replaced the key that it has. */
-  boolean mustBeMember(Machine machine) {
-    return !machine.destroyed
-        && !machine.hasReplacedKey
-        && !removedMembers.contains(machine.member);
+  boolean mustBeMember(Member machine) {
+    return !machine.destroyed && !machine.hasReplacedKey && !removedMembers.contains(machine.id);
   }
 
   /** Whether a node holds a removal of any key of this machine's member, or of its present key. */
-  boolean mustRefuse(RunningNode node, Machine machine) {
+  boolean mustRefuse(MemberRun node, Member machine) {
     List<Removal> held = Statement.removalsIn(node.statements.all());
     return held.stream()
         .anyMatch(
             removal ->
                 removal.peer().equals(machine.node().id())
                     || (removal.successor().isEmpty()
-                        && machine.member.equals(memberOfKey.get(removal.peer()))));
+                        && machine.id.equals(memberOfKey.get(removal.peer()))));
   }
 }
