@@ -180,10 +180,12 @@ record MemberPromises(Members members, MemberLedger ledger, Operators operators)
   }
 
   private void checkAll(Member authority, List<Member> removed) throws IOException {
-    Roster agreed = authority.node().member.roster();
+    // Each node also lists keys that only it has seen, if their admission was lost with an
+    // authority.
+    Roster agreed = authority.node().statements.roster();
     for (Member machine : present()) {
       MemberRun node = machine.node();
-      Roster roster = node.member.roster();
+      Roster roster = node.statements.roster();
       assertThat(roster.members()).as("the list of %s", machine).isEqualTo(agreed.members());
       assertThat(roster.invitations())
           .as("the invitations of %s", machine)

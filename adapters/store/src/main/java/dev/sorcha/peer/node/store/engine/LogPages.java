@@ -214,7 +214,10 @@ public final class LogPages {
     /** A body that a peer or a file has brought back is as old as its first record. */
     private Instant firstSeen(LogRecord head) {
       if (head.isLate() && head.is(LogRecord.RETURNED)) {
-        return arrivalAt(head.sequence()).map(Arrival::firstSeen).orElse(Instant.EPOCH);
+        return unchecked(() -> records.headAt(head.sequence()))
+            .filter(first -> first.id().equals(head.id()) && !first.is(LogRecord.RETURNED))
+            .map(this::firstSeen)
+            .orElse(Instant.EPOCH);
       }
       return head.firstSeen().orElse(head.at());
     }
