@@ -98,8 +98,8 @@
     <version.awaitility>4.4.0</version.awaitility>
     <version.archunit>1.5.1</version.archunit>
     <version.bouncycastle>1.87</version.bouncycastle>
-    <version.error-prone>2.50.0</version.error-prone>
-    <version.google-java-format>1.31.0</version.google-java-format>
+    <version.error-prone>2.53.0</version.error-prone>
+    <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.85.1</version.grpc>
     <version.commons-compress>1.28.0</version.commons-compress>
     <version.gson>2.15.0</version.gson>
@@ -114,7 +114,7 @@
     <version.logback>1.6.8</version.logback>
     <version.micrometer>1.18.0</version.micrometer>
     <version.netty>4.2.21.Final</version.netty>
-    <version.nullaway>0.13.8</version.nullaway>
+    <version.nullaway>0.14.4</version.nullaway>
     <version.opentelemetry>1.68.0</version.opentelemetry>
     <version.opentelemetry-proto>1.11.0-alpha</version.opentelemetry-proto>
     <version.picocli>4.7.7</version.picocli>
@@ -545,11 +545,11 @@
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
         </plugin>
-        <!-- Generates Java from the protos; needs no protoc on the machine. -->
+        <!-- Generates Java from the protos; needs no protoc on the machine. Later versions require Maven 3.9. -->
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>3.10.3</version>
           <configuration>
             <protocVersion>${version.protobuf}</protocVersion>
             <binaryMavenPlugins>

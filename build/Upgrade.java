@@ -65,11 +65,10 @@ public final class Upgrade {
     return format.transformClass(
         parsed,
         ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)
-            .andThen(
-                (builder, element) ->
-                    builder.with(
-                        element instanceof ClassFileVersion
-                            ? ClassFileVersion.of(ClassFile.JAVA_8_VERSION, 0)
-                            : element)));
+            .andThen((builder, element) ->
+                builder.with(
+                    element instanceof ClassFileVersion
+                        ? ClassFileVersion.of(ClassFile.JAVA_8_VERSION, 0)
+                        : element)));
   }
 }

@@ -87,22 +87,21 @@ final class Acknowledger {
   private void send(Batch batch) {
     CompletableFuture<Object> response = retrier.retried(() -> request(batch));
     var unused =
-        response.whenComplete(
-            (value, failure) -> {
-              Batch next;
-              synchronized (this) {
-                batches.remove(0);
-                next = batches.isEmpty() ? null : batches.get(0);
-              }
-              if (next != null) {
-                send(next);
-              }
-              if (failure == null) {
-                batch.written.complete(null);
-              } else {
-                batch.written.completeExceptionally(failure);
-              }
-            });
+        response.whenComplete((value, failure) -> {
+          Batch next;
+          synchronized (this) {
+            batches.remove(0);
+            next = batches.isEmpty() ? null : batches.get(0);
+          }
+          if (next != null) {
+            send(next);
+          }
+          if (failure == null) {
+            batch.written.complete(null);
+          } else {
+            batch.written.completeExceptionally(failure);
+          }
+        });
   }
 
   /** Waits until the node has answered every acknowledgement made so far. */

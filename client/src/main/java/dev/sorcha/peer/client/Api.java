@@ -157,12 +157,11 @@ final class Api {
       return;
     }
     var unusedCancellation =
-        result.whenComplete(
-            (value, failure) -> {
-              if (result.isCancelled()) {
-                sent.cancel(true);
-              }
-            });
+        result.whenComplete((value, failure) -> {
+          if (result.isCancelled()) {
+            sent.cancel(true);
+          }
+        });
     var unused =
         sent.whenCompleteAsync(
             (response, failure) -> {
@@ -202,12 +201,11 @@ final class Api {
     var unusedTimer =
         inTime
             .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .thenAccept(
-                arrived -> {
-                  if (!arrived) {
-                    sent.cancel(true);
-                  }
-                });
+            .thenAccept(arrived -> {
+              if (!arrived) {
+                sent.cancel(true);
+              }
+            });
     return sent;
   }
 

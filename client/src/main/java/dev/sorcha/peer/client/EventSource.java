@@ -96,12 +96,11 @@ final class EventSource implements Transport.Source {
   /** Opens the stream of a route with its query. Fails with a {@link PeerException}. */
   static CompletableFuture<EventSource> open(Api api, Retrier retrier, String route) {
     return api.open("/api/v1/" + route)
-        .thenApply(
-            stream -> {
-              EventSource source = new EventSource(api, retrier, stream);
-              source.watch();
-              return source;
-            });
+        .thenApply(stream -> {
+          EventSource source = new EventSource(api, retrier, stream);
+          source.watch();
+          return source;
+        });
   }
 
   /** Ends a connection over which nothing comes, not even the node's sign of life. */
@@ -214,14 +213,13 @@ final class EventSource implements Transport.Source {
   private CompletableFuture<Delivery> fetch(Row row) {
     return retrier
         .<byte[]>retried(() -> api.get("/api/v1/transactions/" + row.hash()))
-        .exceptionally(
-            failure -> {
-              PeerException refusal = Api.refusal(failure);
-              if (refusal instanceof PeerException.NotFound) {
-                return new byte[0];
-              }
-              throw refusal;
-            })
+        .exceptionally(failure -> {
+          PeerException refusal = Api.refusal(failure);
+          if (refusal instanceof PeerException.NotFound) {
+            return new byte[0];
+          }
+          throw refusal;
+        })
         .thenApply(row::with);
   }
 

@@ -30,11 +30,10 @@ final class HttpTopics {
     messages
         .get(0)
         .headers()
-        .forEach(
-            (name, value) ->
-                headers.put(
-                    "Sorcha-Header-" + name,
-                    URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20")));
+        .forEach((name, value) ->
+            headers.put(
+                "Sorcha-Header-" + name,
+                URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20")));
     return post(path + "/messages" + wait.query(), messages.get(0).bytes(), headers);
   }
 
@@ -42,19 +41,18 @@ final class HttpTopics {
       String path, byte[] body, Map<String, String> headers) {
     return api.post(path, body, headers)
         .thenApply(Json::members)
-        .thenApply(
-            json -> {
-              if (!(json.get("envelope") instanceof String envelope)) {
-                throw Refusal.parse(502, "", -1).exception();
-              }
-              return new PublishReceipt(
-                  envelope,
-                  Json.text(json, "epoch", ""),
-                  Json.number(json, "firstNumber", 0),
-                  Json.flag(json, "already"),
-                  Json.flag(json, "reached"),
-                  Json.list(json, "nodes").stream().map(String::valueOf).toList());
-            });
+        .thenApply(json -> {
+          if (!(json.get("envelope") instanceof String envelope)) {
+            throw Refusal.parse(502, "", -1).exception();
+          }
+          return new PublishReceipt(
+              envelope,
+              Json.text(json, "epoch", ""),
+              Json.number(json, "firstNumber", 0),
+              Json.flag(json, "already"),
+              Json.flag(json, "reached"),
+              Json.list(json, "nodes").stream().map(String::valueOf).toList());
+        });
   }
 
   private static byte[] batchOf(List<OutgoingMessage> messages) {

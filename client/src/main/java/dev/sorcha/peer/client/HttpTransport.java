@@ -44,13 +44,12 @@ final class HttpTransport implements Transport {
         ByteBuffer.allocate(transactions.stream().mapToInt(it -> Integer.BYTES + it.length).sum());
     transactions.forEach(each -> batch.putInt(each.length).put(each));
     return api.post(TRANSACTIONS + "/batch", batch.array())
-        .thenApply(
-            response -> {
-              if (response instanceof List<?> outcomes && outcomes.size() == transactions.size()) {
-                return outcomes.stream().map(HttpTransport::receipt).toList();
-              }
-              throw Refusal.parse(502, "", -1).exception();
-            });
+        .thenApply(response -> {
+          if (response instanceof List<?> outcomes && outcomes.size() == transactions.size()) {
+            return outcomes.stream().map(HttpTransport::receipt).toList();
+          }
+          throw Refusal.parse(502, "", -1).exception();
+        });
   }
 
   private static CompletableFuture<Receipt> receipt(@Nullable Object json) {
@@ -101,15 +100,14 @@ final class HttpTransport implements Transport {
   public CompletableFuture<TransactionStatus> status(String hash) {
     return get(hash, "/status")
         .thenApply(HttpTransport::members)
-        .thenApply(
-            status ->
-                new TransactionStatus(
-                    Json.text(status, "hash", hash),
-                    Json.text(status, "stage", ""),
-                    (int) Json.number(status, "custody", 0),
-                    (int) Json.number(status, "attempts", 0),
-                    Json.text(status, "reason", ""),
-                    rows(status, "verdicts", HttpTransport::verdict)));
+        .thenApply(status ->
+            new TransactionStatus(
+                Json.text(status, "hash", hash),
+                Json.text(status, "stage", ""),
+                (int) Json.number(status, "custody", 0),
+                (int) Json.number(status, "attempts", 0),
+                Json.text(status, "reason", ""),
+                rows(status, "verdicts", HttpTransport::verdict)));
   }
 
   private static Verdict verdict(Map<?, ?> row) {
@@ -248,12 +246,11 @@ final class HttpTransport implements Transport {
   @Override
   public CompletableFuture<Health> health() {
     return document("/api/v1/health")
-        .thenApply(
-            health ->
-                new Health(
-                    Json.text(health, "verdict", ""),
-                    Json.text(health, "summary", ""),
-                    rows(health, "findings", HttpTransport::finding)));
+        .thenApply(health ->
+            new Health(
+                Json.text(health, "verdict", ""),
+                Json.text(health, "summary", ""),
+                rows(health, "findings", HttpTransport::finding)));
   }
 
   private static Health.Finding finding(Map<?, ?> row) {

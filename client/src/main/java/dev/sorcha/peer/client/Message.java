@@ -117,12 +117,11 @@ public record Message(
             : Base64.getDecoder().decode(Json.text(json, "data", "")),
         Json.list(json, "missing").stream()
             .map(Json::members)
-            .map(
-                it ->
-                    new Missing(
-                        Json.text(it, "epoch", ""),
-                        Json.number(it, "first", 0),
-                        Json.number(it, "last", 0)))
+            .map(it ->
+                new Missing(
+                    Json.text(it, "epoch", ""),
+                    Json.number(it, "first", 0),
+                    Json.number(it, "last", 0)))
             .toList(),
         Gap.of(json.get("gap")),
         Json.flag(json, "retry"));

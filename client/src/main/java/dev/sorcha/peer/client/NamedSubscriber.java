@@ -278,11 +278,10 @@ public final class NamedSubscriber {
       return client.reject(name(), delivery.sequence(), shortened(reason));
     }
     return reject(delivery.hash(), reason)
-        .exceptionallyCompose(
-            failure ->
-                Api.refusal(failure) instanceof PeerException.MissingRight
-                    ? client.reject(name(), delivery.sequence(), shortened(reason))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Api.refusal(failure) instanceof PeerException.MissingRight
+                ? client.reject(name(), delivery.sequence(), shortened(reason))
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**

@@ -89,17 +89,16 @@ public final class PeerClient implements Peer {
   }
 
   private static <T> CompletableFuture<Optional<T>> emptyIfNotFound(CompletableFuture<T> call) {
-    return call.handle(
-        (value, failure) -> {
-          if (failure == null) {
-            return Optional.of(value);
-          }
-          PeerException refusal = Api.refusal(failure);
-          if (refusal instanceof PeerException.NotFound) {
-            return Optional.empty();
-          }
-          throw refusal;
-        });
+    return call.handle((value, failure) -> {
+      if (failure == null) {
+        return Optional.of(value);
+      }
+      PeerException refusal = Api.refusal(failure);
+      if (refusal instanceof PeerException.NotFound) {
+        return Optional.empty();
+      }
+      throw refusal;
+    });
   }
 
   @Override
@@ -239,14 +238,13 @@ public final class PeerClient implements Peer {
       }
       retrier
           .threads()
-          .execute(
-              () -> {
-                try {
-                  subscription.run();
-                } finally {
-                  subscriptions.remove(subscription);
-                }
-              });
+          .execute(() -> {
+            try {
+              subscription.run();
+            } finally {
+              subscriptions.remove(subscription);
+            }
+          });
     };
   }
 

@@ -153,13 +153,12 @@ final class RunningConsumer implements Consumer {
     var unused =
         subscriber
             .report(entry.delivery.sequence(), reasonOf(thrown))
-            .whenComplete(
-                (isPending, refusal) -> {
-                  isReporting.set(false);
-                  if (Boolean.FALSE.equals(isPending)) {
-                    onSkipped(entry);
-                  }
-                });
+            .whenComplete((isPending, refusal) -> {
+              isReporting.set(false);
+              if (Boolean.FALSE.equals(isPending)) {
+                onSkipped(entry);
+              }
+            });
   }
 
   /** The node has ended an exclusive stream, and the next one repeats the later deliveries. */
@@ -186,12 +185,11 @@ final class RunningConsumer implements Consumer {
     var unused =
         subscriber
             .release(entry.delivery.sequence(), delay)
-            .whenComplete(
-                (response, refusal) -> {
-                  if (refusal != null) {
-                    inbox.retryAfter(entry, delay);
-                  }
-                });
+            .whenComplete((response, refusal) -> {
+              if (refusal != null) {
+                inbox.retryAfter(entry, delay);
+              }
+            });
   }
 
   private Optional<Exception> handle(Delivery delivery) {
@@ -255,18 +253,17 @@ final class RunningConsumer implements Consumer {
     var unused =
         acknowledger
             .acknowledge(sequence)
-            .whenComplete(
-                (none, thrown) -> {
-                  // After NotSent, the restarted node sends the delivery again.
-                  if (thrown instanceof PeerException refusal
-                      && !(refusal instanceof PeerException.NotSent)) {
-                    if (!refusal.isTemporary()) {
-                      fail(refusal);
-                    } else if (!stopping) {
-                      AFTER_A_PAUSE.execute(() -> acknowledge(sequence));
-                    }
-                  }
-                });
+            .whenComplete((none, thrown) -> {
+              // After NotSent, the restarted node sends the delivery again.
+              if (thrown instanceof PeerException refusal
+                  && !(refusal instanceof PeerException.NotSent)) {
+                if (!refusal.isTemporary()) {
+                  fail(refusal);
+                } else if (!stopping) {
+                  AFTER_A_PAUSE.execute(() -> acknowledge(sequence));
+                }
+              }
+            });
   }
 
   private void fail(Throwable reason) {

@@ -73,11 +73,10 @@ final class SubmissionBatcher {
     CompletableFuture<Receipt> sent =
         retrier.retried(() -> transport.submit(bytes, wait, traceparent));
     singles.add(sent);
-    return sent.whenComplete(
-        (receipt, failure) -> {
-          singles.remove(sent);
-          singleSlots.release();
-        });
+    return sent.whenComplete((receipt, failure) -> {
+      singles.remove(sent);
+      singleSlots.release();
+    });
   }
 
   CompletableFuture<Receipt> submit(byte[] transaction) {
@@ -109,13 +108,12 @@ final class SubmissionBatcher {
       CompletableFuture<List<CompletableFuture<Receipt>>> response =
           retrier.once(() -> request(sent));
       var unused =
-          response.whenComplete(
-              (receipts, failure) ->
-                  settle(
-                      sent,
-                      failure == null
-                          ? receipts.stream().map(SubmissionBatcher::outcome).toList()
-                          : Collections.nCopies(sent.size(), failure)));
+          response.whenComplete((receipts, failure) ->
+              settle(
+                  sent,
+                  failure == null
+                      ? receipts.stream().map(SubmissionBatcher::outcome).toList()
+                      : Collections.nCopies(sent.size(), failure)));
     }
   }
 

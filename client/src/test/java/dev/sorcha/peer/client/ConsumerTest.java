@@ -32,21 +32,20 @@ final class ConsumerTest {
 
   /** Returns a node that sends these events, has neither pages nor releases, and takes the rest. */
   private FakeNode streaming(String events, FakeNode.Answer acknowledgements) throws IOException {
-    return new FakeNode(
-        (exchange, request) -> {
-          if (request.contains("/stream")) {
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write(events.getBytes(StandardCharsets.UTF_8));
-            exchange.getResponseBody().flush();
-            over.join();
-          } else if (request.contains("/batch") || request.endsWith("/release")) {
-            FakeNode.refuse(exchange, 404, "NO_SUCH_PATH");
-          } else if (request.endsWith("/ack")) {
-            acknowledgements.give(exchange, request);
-          } else {
-            accept(exchange, request);
-          }
-        });
+    return new FakeNode((exchange, request) -> {
+      if (request.contains("/stream")) {
+        exchange.sendResponseHeaders(200, 0);
+        exchange.getResponseBody().write(events.getBytes(StandardCharsets.UTF_8));
+        exchange.getResponseBody().flush();
+        over.join();
+      } else if (request.contains("/batch") || request.endsWith("/release")) {
+        FakeNode.refuse(exchange, 404, "NO_SUCH_PATH");
+      } else if (request.endsWith("/ack")) {
+        acknowledgements.give(exchange, request);
+      } else {
+        accept(exchange, request);
+      }
+    });
   }
 
   private static void accept(HttpExchange exchange, String request) throws IOException {
@@ -88,23 +87,22 @@ final class ConsumerTest {
     AtomicBoolean first = new AtomicBoolean(true);
     CompletableFuture<Delivery> delivered = new CompletableFuture<>();
     try (FakeNode node =
-            new FakeNode(
-                (exchange, request) -> {
-                  if (request.contains("/stream")) {
-                    String events = first.getAndSet(false) ? events(1) : laterEvents;
-                    exchange.sendResponseHeaders(200, 0);
-                    exchange.getResponseBody().write(events.getBytes(StandardCharsets.UTF_8));
-                    exchange.getResponseBody().flush();
-                    over.join();
-                  } else if (request.contains("/batch")) {
-                    exchange.sendResponseHeaders(200, 0);
-                    exchange.getResponseBody().write(page);
-                  } else if (request.endsWith("/ab")) {
-                    FakeNode.refuse(exchange, 404, "NOT_FOUND");
-                  } else {
-                    accept(exchange, request);
-                  }
-                });
+            new FakeNode((exchange, request) -> {
+              if (request.contains("/stream")) {
+                String events = first.getAndSet(false) ? events(1) : laterEvents;
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(events.getBytes(StandardCharsets.UTF_8));
+                exchange.getResponseBody().flush();
+                over.join();
+              } else if (request.contains("/batch")) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(page);
+              } else if (request.endsWith("/ab")) {
+                FakeNode.refuse(exchange, 404, "NOT_FOUND");
+              } else {
+                accept(exchange, request);
+              }
+            });
         Peer peer = node.client().build()) {
       peer.subscriber("a").consume(delivered::complete);
       return delivered.get();
@@ -114,14 +112,13 @@ final class ConsumerTest {
   @Test
   void subscriberThatTheNodeHasLostIsNotCreatedAgain() throws Exception {
     try (FakeNode node =
-            new FakeNode(
-                (exchange, request) -> {
-                  if (request.contains("/stream")) {
-                    exchange.sendResponseHeaders(200, 0);
-                  } else {
-                    FakeNode.refuse(exchange, 404, "NO_SUCH_SUBSCRIBER");
-                  }
-                });
+            new FakeNode((exchange, request) -> {
+              if (request.contains("/stream")) {
+                exchange.sendResponseHeaders(200, 0);
+              } else {
+                FakeNode.refuse(exchange, 404, "NO_SUCH_SUBSCRIBER");
+              }
+            });
         Peer peer = node.client().build()) {
       assertThatThrownBy(peer.subscriber("a").consume(delivery -> {})::await)
           .isInstanceOf(PeerException.NoSuchSubscriber.class)
@@ -169,12 +166,11 @@ final class ConsumerTest {
         Peer peer = node.client().build()) {
       Consumer consumer =
           peer.subscriber("a")
-              .consume(
-                  delivery -> {
-                    if (delivery.sequence() == 20) {
-                      allHandled.complete(null);
-                    }
-                  });
+              .consume(delivery -> {
+                if (delivery.sequence() == 20) {
+                  allHandled.complete(null);
+                }
+              });
       allHandled.get();
       consumer.close();
       assertThat(node.requests)
@@ -203,14 +199,13 @@ final class ConsumerTest {
       peer.subscriber("a")
           .shared()
           .onFailure(FailurePolicy.retryForever().backoff(SHORT, SHORT))
-          .consume(
-              delivery -> {
-                if (delivery.sequence() == 1) {
-                  retried.countDown();
-                  throw new IOException("poison");
-                }
-                other.complete(null);
-              });
+          .consume(delivery -> {
+            if (delivery.sequence() == 1) {
+              retried.countDown();
+              throw new IOException("poison");
+            }
+            other.complete(null);
+          });
       retried.await();
       assertThat(other).succeedsWithin(Duration.ofSeconds(30));
     }
@@ -244,12 +239,11 @@ final class ConsumerTest {
     try (FakeNode node = streaming(events(1), ConsumerTest::accept);
         Peer peer = node.client().build()) {
       peer.subscriber("a")
-          .consume(
-              delivery -> {
-                Thread.currentThread()
-                    .setUncaughtExceptionHandler((thread, error) -> uncaught.complete(error));
-                throw defect;
-              });
+          .consume(delivery -> {
+            Thread.currentThread()
+                .setUncaughtExceptionHandler((thread, error) -> uncaught.complete(error));
+            throw defect;
+          });
       assertThat(uncaught.get()).isSameAs(defect);
     }
   }

@@ -113,13 +113,12 @@ final class NothingSkippedTest {
   void responseThatStallsAfterItsHeadersIsATemporaryFailure() throws Exception {
     CompletableFuture<Void> over = new CompletableFuture<>();
     try (FakeNode node =
-        new FakeNode(
-            (exchange, request) -> {
-              exchange.sendResponseHeaders(request.endsWith("/refused") ? 503 : 200, 2);
-              exchange.getResponseBody().write('{');
-              exchange.getResponseBody().flush();
-              over.join();
-            })) {
+        new FakeNode((exchange, request) -> {
+          exchange.sendResponseHeaders(request.endsWith("/refused") ? 503 : 200, 2);
+          exchange.getResponseBody().write('{');
+          exchange.getResponseBody().flush();
+          over.join();
+        })) {
       Api api =
           new Api(
               () -> new Access(node.address(), "token", Optional.empty()),
@@ -142,11 +141,10 @@ final class NothingSkippedTest {
   @Test
   void submissionsFailAtOnceIfTheNodeAsksForALongerPauseThanTheyMayWait() throws Exception {
     try (FakeNode node =
-            new FakeNode(
-                (exchange, request) -> {
-                  exchange.getResponseHeaders().add("Retry-After", "3600");
-                  FakeNode.refuse(exchange, 507, "DISK_LOW");
-                });
+            new FakeNode((exchange, request) -> {
+              exchange.getResponseHeaders().add("Retry-After", "3600");
+              FakeNode.refuse(exchange, 507, "DISK_LOW");
+            });
         PeerClient client = node.client().build()) {
       for (int i = 0; i < 2; i++) {
         assertThat(client.submit(new byte[1]))

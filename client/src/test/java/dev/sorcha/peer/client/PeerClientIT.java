@@ -31,15 +31,14 @@ final class PeerClientIT {
   void submissionIsRepeatedUntilItsOutcomeIsKnown() throws Exception {
     AtomicInteger attempts = new AtomicInteger();
     try (FakeNode node =
-            new FakeNode(
-                (exchange, request) -> {
-                  switch (attempts.getAndIncrement()) {
-                    case 0 -> FakeNode.refuse(exchange, 503, "BUSY");
-                    case 1 -> exchange.close();
-                    case 2 -> FakeNode.refuse(exchange, 429, "QUEUE_FULL");
-                    default -> FakeNode.say(exchange, 202, RECEIPT);
-                  }
-                });
+            new FakeNode((exchange, request) -> {
+              switch (attempts.getAndIncrement()) {
+                case 0 -> FakeNode.refuse(exchange, 503, "BUSY");
+                case 1 -> exchange.close();
+                case 2 -> FakeNode.refuse(exchange, 429, "QUEUE_FULL");
+                default -> FakeNode.say(exchange, 202, RECEIPT);
+              }
+            });
         PeerClient client = node.client().build()) {
       assertThat(get(client.submit(new byte[1]))).isEqualTo(new Receipt("ab", 7, false));
       assertThat(attempts).hasValue(4);
@@ -49,14 +48,13 @@ final class PeerClientIT {
   @Test
   void olderNodeGetsOneTransactionPerRequest() throws Exception {
     try (FakeNode node =
-            new FakeNode(
-                (exchange, request) -> {
-                  if (request.endsWith("/batch")) {
-                    FakeNode.refuse(exchange, 405, "METHOD_NOT_ALLOWED");
-                  } else {
-                    FakeNode.say(exchange, 202, RECEIPT);
-                  }
-                });
+            new FakeNode((exchange, request) -> {
+              if (request.endsWith("/batch")) {
+                FakeNode.refuse(exchange, 405, "METHOD_NOT_ALLOWED");
+              } else {
+                FakeNode.say(exchange, 202, RECEIPT);
+              }
+            });
         PeerClient client = node.client().build()) {
       List<CompletionStage<Receipt>> all = new ArrayList<>();
       for (int i = 0; i < 300; i++) {
@@ -99,11 +97,10 @@ final class PeerClientIT {
   @Test
   void closedClientAnswersWhatItHadAccepted() throws Exception {
     try (FakeNode node =
-        new FakeNode(
-            (exchange, request) -> {
-              sleep(200);
-              FakeNode.say(exchange, 202, RECEIPT);
-            })) {
+        new FakeNode((exchange, request) -> {
+          sleep(200);
+          FakeNode.say(exchange, 202, RECEIPT);
+        })) {
       PeerClient client = node.client().build();
       CompletionStage<Receipt> receipt = client.submit(new byte[1]);
 
@@ -123,33 +120,32 @@ final class PeerClientIT {
   void suspendedSubscriberIsResumed() throws Exception {
     AtomicInteger resumed = new AtomicInteger();
     try (FakeNode node =
-            new FakeNode(
-                (exchange, request) -> {
-                  if (request.endsWith("/resume")) {
-                    resumed.incrementAndGet();
-                    FakeNode.say(exchange, 200, "{}");
-                  } else if (request.contains("/stream") && resumed.get() == 0) {
-                    FakeNode.refuse(exchange, 409, "SUBSCRIBER_SUSPENDED");
-                  } else if (request.contains("/stream")) {
-                    exchange.sendResponseHeaders(200, 0);
-                    for (String part :
-                        List.of("id: 3\nevent: transaction\n", data(3, "aa"), event(4, "bb"))) {
-                      exchange.getResponseBody().write(part.getBytes(StandardCharsets.UTF_8));
-                      exchange.getResponseBody().flush();
-                      sleep(20);
-                    }
-                    sleep(500);
-                  } else if (request.contains("/batch")) {
-                    // A node without that route takes the word for a hash.
-                    FakeNode.refuse(exchange, 400, "BAD_HASH");
-                  } else if (request.endsWith("/aa")) {
-                    FakeNode.refuse(exchange, 404, "NOT_FOUND");
-                  } else if (request.endsWith("/release")) {
-                    FakeNode.refuse(exchange, 404, "NO_SUCH_PATH");
-                  } else {
-                    FakeNode.say(exchange, 200, "bytes");
-                  }
-                });
+            new FakeNode((exchange, request) -> {
+              if (request.endsWith("/resume")) {
+                resumed.incrementAndGet();
+                FakeNode.say(exchange, 200, "{}");
+              } else if (request.contains("/stream") && resumed.get() == 0) {
+                FakeNode.refuse(exchange, 409, "SUBSCRIBER_SUSPENDED");
+              } else if (request.contains("/stream")) {
+                exchange.sendResponseHeaders(200, 0);
+                for (String part :
+                    List.of("id: 3\nevent: transaction\n", data(3, "aa"), event(4, "bb"))) {
+                  exchange.getResponseBody().write(part.getBytes(StandardCharsets.UTF_8));
+                  exchange.getResponseBody().flush();
+                  sleep(20);
+                }
+                sleep(500);
+              } else if (request.contains("/batch")) {
+                // A node without that route takes the word for a hash.
+                FakeNode.refuse(exchange, 400, "BAD_HASH");
+              } else if (request.endsWith("/aa")) {
+                FakeNode.refuse(exchange, 404, "NOT_FOUND");
+              } else if (request.endsWith("/release")) {
+                FakeNode.refuse(exchange, 404, "NO_SUCH_PATH");
+              } else {
+                FakeNode.say(exchange, 200, "bytes");
+              }
+            });
         PeerClient client = node.client().build()) {
       Reader reader = new Reader(2);
       client.subscriber("orders").deliveries().subscribe(reader);
@@ -162,14 +158,13 @@ final class PeerClientIT {
   @Test
   void suspensionEndsAReaderThatMayNotResume() throws Exception {
     try (FakeNode node =
-            new FakeNode(
-                (exchange, request) -> {
-                  if (request.endsWith("/resume")) {
-                    FakeNode.refuse(exchange, 403, "MISSING_RIGHT");
-                  } else {
-                    FakeNode.refuse(exchange, 409, "SUBSCRIBER_SUSPENDED");
-                  }
-                });
+            new FakeNode((exchange, request) -> {
+              if (request.endsWith("/resume")) {
+                FakeNode.refuse(exchange, 403, "MISSING_RIGHT");
+              } else {
+                FakeNode.refuse(exchange, 409, "SUBSCRIBER_SUSPENDED");
+              }
+            });
         PeerClient client = node.client().build()) {
       Reader reader = new Reader(1);
       client.subscriber("orders").deliveries().subscribe(reader);

@@ -17,12 +17,11 @@ final class SubmissionQueueTest {
   private List<Waiting> submit(int... sizes) throws InterruptedException {
     List<Waiting> all = new ArrayList<>();
     Thread thread =
-        new Thread(
-            () -> {
-              for (int size : sizes) {
-                all.add(new Waiting(new byte[size], size));
-              }
-            });
+        new Thread(() -> {
+          for (int size : sizes) {
+            all.add(new Waiting(new byte[size], size));
+          }
+        });
     thread.start();
     thread.join();
     all.forEach(queue::addLast);

@@ -22,15 +22,14 @@ final class TokenTest {
   @TempDir Path folder;
 
   private static FakeNode accepting(AtomicReference<String> token) throws IOException {
-    return new FakeNode(
-        (exchange, request) -> {
-          if (("Bearer " + token.get())
-              .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
-            FakeNode.say(exchange, 200, "{}");
-          } else {
-            FakeNode.refuse(exchange, 401, "UNAUTHORIZED");
-          }
-        });
+    return new FakeNode((exchange, request) -> {
+      if (("Bearer " + token.get())
+          .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+        FakeNode.say(exchange, 200, "{}");
+      } else {
+        FakeNode.refuse(exchange, 401, "UNAUTHORIZED");
+      }
+    });
   }
 
   private static Optional<byte[]> find(Peer peer) {

@@ -257,17 +257,16 @@ final class LargeBodies {
     }
     transfers
         .onKept(id)
-        .ifPresent(
-            arrived -> {
-              Announcement what = arrived.what();
-              arrived
-                  .from()
-                  .ifPresent(
-                      from -> out.publish(new NodeEvent.Learned(id, from, (int) what.sizeBytes())));
-              directory.onNewTransaction();
-              gossip.onLargeHeld(what, arrived.wantCustody());
-              gossip.bodies().onLargeLearned(what, arrived.informed(), now, out);
-            });
+        .ifPresent(arrived -> {
+          Announcement what = arrived.what();
+          arrived
+              .from()
+              .ifPresent(
+                  from -> out.publish(new NodeEvent.Learned(id, from, (int) what.sizeBytes())));
+          directory.onNewTransaction();
+          gossip.onLargeHeld(what, arrived.wantCustody());
+          gossip.bodies().onLargeLearned(what, arrived.informed(), now, out);
+        });
   }
 
   /** An own submission is durable. Returns the peers that had announced it before. */

@@ -308,11 +308,10 @@ final class LinkedPeers {
   void onPong(LinkId link, PeerId from, long number, Instant now) {
     liveness
         .onPong(link, number, now)
-        .ifPresent(
-            took -> {
-              directory.onRoundTrip(from, took, now);
-              links.onRoundTrip(from, took);
-            });
+        .ifPresent(took -> {
+          directory.onRoundTrip(from, took, now);
+          links.onRoundTrip(from, took);
+        });
   }
 
   void onAskReach(PeerId from, PeerId target, Instant now, Effects out) {
@@ -330,14 +329,13 @@ final class LinkedPeers {
   void onReachExpired(PeerId peer, Instant now, Effects out) {
     liveness
         .onReachExpired(peer, now, out)
-        .ifPresent(
-            silent -> {
-              String reason =
-                  silent.reached()
-                      ? "the link is silent, but other peers reach the peer"
-                      : "silent, and no other peer reaches it";
-              lifecycle.giveUp(peer, reason, silent.reached(), now, out);
-            });
+        .ifPresent(silent -> {
+          String reason =
+              silent.reached()
+                  ? "the link is silent, but other peers reach the peer"
+                  : "silent, and no other peer reaches it";
+          lifecycle.giveUp(peer, reason, silent.reached(), now, out);
+        });
   }
 
   void onProbeExpired(Instant now, Effects out) {

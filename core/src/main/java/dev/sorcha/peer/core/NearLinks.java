@@ -100,10 +100,9 @@ final class NearLinks {
     boolean tooMany = near.size() > config.outbound() / 2;
     Optional<PeerId> goes =
         tooMany || others.isEmpty() ? farthest() : Optional.of(others.getLast());
-    goes.ifPresent(
-        peer -> {
-          near.remove(peer);
-          lifecycle.leave(peer, "replaced by a nearer peer", now, out);
-        });
+    goes.ifPresent(peer -> {
+      near.remove(peer);
+      lifecycle.leave(peer, "replaced by a nearer peer", now, out);
+    });
   }
 }

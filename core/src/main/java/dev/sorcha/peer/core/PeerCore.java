@@ -514,20 +514,18 @@ public final class PeerCore {
   /** Peers with a link that understand our frames. */
   private List<PeerId> askable() {
     return links.reachable().stream()
-        .filter(
-            peer ->
-                links.route(peer) instanceof Router.Route.Stream(var link, var dialect)
-                    && dialect == Dialect.OURS)
+        .filter(peer ->
+            links.route(peer) instanceof Router.Route.Stream(var link, var dialect)
+                && dialect == Dialect.OURS)
         .toList();
   }
 
   /** Peers that can be asked for a stored body: by our frames, or by the calls of a fallback. */
   private List<PeerId> bodySources() {
     return links.reachable().stream()
-        .filter(
-            peer ->
-                !(links.route(peer) instanceof Router.Route.Stream(_, var dialect))
-                    || dialect == Dialect.OURS)
+        .filter(peer ->
+            !(links.route(peer) instanceof Router.Route.Stream(_, var dialect))
+                || dialect == Dialect.OURS)
         .toList();
   }
 
@@ -699,10 +697,8 @@ public final class PeerCore {
         directory.network(now),
         directory.discovery(),
         directory.view(links::pathOf).stream()
-            .map(
-                view ->
-                    view.with(
-                        links.ladder().view(view.info().id()), guard.scoreOf(view.info().id())))
+            .map(view ->
+                view.with(links.ladder().view(view.info().id()), guard.scoreOf(view.info().id())))
             .toList(),
         budgets.limited(now),
         usages(),

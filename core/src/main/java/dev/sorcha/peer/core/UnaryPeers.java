@@ -156,12 +156,11 @@ final class UnaryPeers {
       return true;
     }
     Optional<PeerAddress> address = directory.addressOf(peer);
-    address.ifPresent(
-        at -> {
-          if (links.addUnary(peer, at, links.transport(peer)) == LinkOutcome.UP) {
-            lifecycle.onUp(peer, now, out);
-          }
-        });
+    address.ifPresent(at -> {
+      if (links.addUnary(peer, at, links.transport(peer)) == LinkOutcome.UP) {
+        lifecycle.onUp(peer, now, out);
+      }
+    });
     return !(links.route(peer) instanceof Router.Route.None);
   }
 

@@ -149,9 +149,8 @@ final class MissedTransactionsTest {
         IntStream.range(0, count).mapToObj(i -> new Announcement(id(i), 1)).toList();
     List<StoredState.Arrival> arrivals =
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    new StoredState.Arrival(id(i), stoppedAt.minus(MINUTE.multipliedBy(count - i))))
+            .mapToObj(i ->
+                new StoredState.Arrival(id(i), stoppedAt.minus(MINUTE.multipliedBy(count - i))))
             .toList();
     node.starts(
         new StoredState(List.of(), List.of(), held, List.of(), List.of(), Optional.empty())

@@ -332,11 +332,10 @@ final class PeerCoreTest {
     assertThat(events(NodeEvent.Offended.class, written)).hasSize(1);
     assertThat(only(Effect.Respond.class, written))
         .singleElement()
-        .satisfies(
-            respond -> {
-              assertThat(respond.replyTo()).isEqualTo(replyTo);
-              assertThat(((Response.Registered) respond.response()).success()).isFalse();
-            });
+        .satisfies(respond -> {
+          assertThat(respond.replyTo()).isEqualTo(replyTo);
+          assertThat(((Response.Registered) respond.response()).success()).isFalse();
+        });
     assertThat(row(peer(2)).info().address()).contains(address(2));
     assertThat(node.status().peers()).hasSize(1);
   }

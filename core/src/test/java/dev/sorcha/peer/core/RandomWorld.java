@@ -161,16 +161,15 @@ final class RandomWorld {
 
   private void frame(Frame frame) {
     anyLink()
-        .ifPresent(
-            link -> {
-              PeerId from = Optional.ofNullable(links.get(link)).orElseThrow();
-              int number = Integer.parseInt(from.hex().substring(56), 16);
-              Frame sent =
-                  frame instanceof Frame.Hello(_, var agent, var alone, var servesLog)
-                      ? new Frame.Hello(claim(number), agent, alone, servesLog)
-                      : frame;
-              happens(new Input.FrameArrived(link, sent, true));
-            });
+        .ifPresent(link -> {
+          PeerId from = Optional.ofNullable(links.get(link)).orElseThrow();
+          int number = Integer.parseInt(from.hex().substring(56), 16);
+          Frame sent =
+              frame instanceof Frame.Hello(_, var agent, var alone, var servesLog)
+                  ? new Frame.Hello(claim(number), agent, alone, servesLog)
+                  : frame;
+          happens(new Input.FrameArrived(link, sent, true));
+        });
   }
 
   private void linkComes() {

@@ -86,12 +86,11 @@ final class ScenarioTest {
       commands
           .lines()
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
-          .forEach(
-              line -> {
-                log.append("> ").append(line).append('\n');
-                List<String> words = List.of(line.split(" |->", 0));
-                command(words.getFirst(), words.get(1), words.getLast(), words);
-              });
+          .forEach(line -> {
+            log.append("> ").append(line).append('\n');
+            List<String> words = List.of(line.split(" |->", 0));
+            command(words.getFirst(), words.get(1), words.getLast(), words);
+          });
       return log.toString();
     }
 
@@ -147,9 +146,8 @@ final class ScenarioTest {
         case Frame.Push(var entries, var custody) ->
             new Frame.Push(
                 entries.stream()
-                    .map(
-                        entry ->
-                            new Pushed(entry.claimed(), tx("forged"), entry.hops(), entry.told()))
+                    .map(entry ->
+                        new Pushed(entry.claimed(), tx("forged"), entry.hops(), entry.told()))
                     .toList(),
                 custody);
         case Frame.Large.Piece(var id, var chunkIndex, var chunk) ->
@@ -229,11 +227,10 @@ final class ScenarioTest {
 
       void crash() {
         List.copyOf(links.values())
-            .forEach(
-                other -> {
-                  unlink(other);
-                  nodes(other).unlink(name);
-                });
+            .forEach(other -> {
+              unlink(other);
+              nodes(other).unlink(name);
+            });
         timers.clear();
       }
 

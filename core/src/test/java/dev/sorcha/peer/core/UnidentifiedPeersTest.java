@@ -54,11 +54,10 @@ final class UnidentifiedPeersTest {
     lists(1, address(7));
     assertThat(dials())
         .singleElement()
-        .satisfies(
-            dial -> {
-              assertThat(dial.address()).isEqualTo(address(7));
-              assertThat(dial.expected()).isEmpty();
-            });
+        .satisfies(dial -> {
+          assertThat(dial.address()).isEqualTo(address(7));
+          assertThat(dial.expected()).isEmpty();
+        });
     node.unaryPeerUp(7);
     assertThat(node.status().peers())
         .extracting(view -> view.info().id())

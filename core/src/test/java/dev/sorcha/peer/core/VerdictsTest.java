@@ -70,10 +70,9 @@ final class VerdictsTest {
 
   private static boolean tells(List<Frame> frames, Transaction body) {
     return frames.stream()
-        .anyMatch(
-            frame ->
-                frame instanceof Frame.Announce(var entries, var custody, _)
-                    && entries.stream().anyMatch(entry -> entry.id().equals(body.id())));
+        .anyMatch(frame ->
+            frame instanceof Frame.Announce(var entries, var custody, _)
+                && entries.stream().anyMatch(entry -> entry.id().equals(body.id())));
   }
 
   @Test

@@ -110,9 +110,8 @@ record ApiFiles(
           .flatMap(NetworkInterface::inetAddresses)
           .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
           .limit(MAX_ADDRESSES)
-          .forEach(
-              address ->
-                  found.add(Hosts.canonical(address.getHostAddress().replaceFirst("%.*", ""))));
+          .forEach(address ->
+              found.add(Hosts.canonical(address.getHostAddress().replaceFirst("%.*", ""))));
     } catch (SocketException unreadable) {
       LOG.debug("no addresses for the certificate", unreadable);
     } catch (IOException unreadable) {
@@ -135,13 +134,12 @@ record ApiFiles(
 
   /** How a client trusts the certificate, for the start; empty without TLS. */
   Optional<String> trust() {
-    return certificate.map(
-        shown ->
-            isOwn
-                ? "TLS with the node's own certificate; clients need "
-                    + shown.file()
-                    + " (curl --cacert, sorcha-peer --api-ca)"
-                : "TLS with the configured certificate");
+    return certificate.map(shown ->
+        isOwn
+            ? "TLS with the node's own certificate; clients need "
+                + shown.file()
+                + " (curl --cacert, sorcha-peer --api-ca)"
+            : "TLS with the configured certificate");
   }
 
   /**
@@ -153,17 +151,16 @@ record ApiFiles(
     Thread thread =
         Thread.ofVirtual()
             .name("api-files")
-            .start(
-                () -> {
-                  try {
-                    while (true) {
-                      Thread.sleep(PAUSE);
-                      look(endRevoked);
-                    }
-                  } catch (InterruptedException stopped) {
-                    Thread.currentThread().interrupt();
-                  }
-                });
+            .start(() -> {
+              try {
+                while (true) {
+                  Thread.sleep(PAUSE);
+                  look(endRevoked);
+                }
+              } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+              }
+            });
     return thread::interrupt;
   }
 

@@ -97,11 +97,10 @@ record LocalListeners(
                   memory,
                   health::isReady));
       parts.add(
-          files.watch(
-              () -> {
-                http.endRevoked();
-                grpc.endRevoked();
-              }));
+          files.watch(() -> {
+            http.endRevoked();
+            grpc.endRevoked();
+          }));
       log.stage(
           "api",
           "ok",

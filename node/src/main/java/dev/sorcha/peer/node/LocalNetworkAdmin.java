@@ -142,27 +142,23 @@ final class LocalNetworkAdmin implements NetworkAdmin {
 
   @Override
   public MemberRow remove(String who, String reason, String by) throws NotPossibleException {
-    return attempt(
-        member -> {
-          Removal removal = member.issuer().remove(roster(member).completeId(who), reason);
-          log("remove", removal.name() + " " + removal.peer(), by);
-          return roster(member).removed(removal);
-        });
+    return attempt(member -> {
+      Removal removal = member.issuer().remove(roster(member).completeId(who), reason);
+      log("remove", removal.name() + " " + removal.peer(), by);
+      return roster(member).removed(removal);
+    });
   }
 
   @Override
   public void takeOver(String key, String passphrase, List<PeerAddress> at, String by)
       throws NotPossibleException {
     PeerId previous =
-        attempt(
-            member -> {
-              PeerId authority = member.status().authority();
-              member.takeOver(
-                  key.getBytes(StandardCharsets.UTF_8),
-                  passphrase.toCharArray(),
-                  orOwnAddresses(at));
-              return authority;
-            });
+        attempt(member -> {
+          PeerId authority = member.status().authority();
+          member.takeOver(
+              key.getBytes(StandardCharsets.UTF_8), passphrase.toCharArray(), orOwnAddresses(at));
+          return authority;
+        });
     log("take-over", ("from " + nameOf(previous)).strip() + " " + previous, by);
   }
 
@@ -223,9 +219,8 @@ final class LocalNetworkAdmin implements NetworkAdmin {
         if (card.isUp()) {
           Collections.list(card.getInetAddresses()).stream()
               .filter(one -> !one.isLinkLocalAddress() && !one.isLoopbackAddress())
-              .map(
-                  one ->
-                      new PeerAddress(one.getHostAddress().replaceFirst("%.*", ""), bound.port()))
+              .map(one ->
+                  new PeerAddress(one.getHostAddress().replaceFirst("%.*", ""), bound.port()))
               .filter(one -> !addresses.contains(one) && addresses.size() < MAX_ADDRESSES)
               .forEach(addresses::add);
         }

@@ -28,15 +28,12 @@ record RosterView(String network, Roster roster) {
   List<MemberRow> members() {
     Stream<Removal> formerKeys =
         roster.removals().stream()
-            .filter(
-                removal ->
-                    roster
-                        .member(removal.peer())
-                        .map(
-                            member ->
-                                !member.key().equals(removal.peer())
-                                    && removal.successor().isPresent())
-                        .orElse(true));
+            .filter(removal ->
+                roster
+                    .member(removal.peer())
+                    .map(member ->
+                        !member.key().equals(removal.peer()) && removal.successor().isPresent())
+                    .orElse(true));
     return Stream.concat(roster.members().stream().map(this::row), formerKeys.map(this::row))
         .toList();
   }

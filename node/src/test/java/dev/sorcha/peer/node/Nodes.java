@@ -42,16 +42,15 @@ public final class Nodes implements AutoCloseable {
   /** Settings of a node with these bootstrap nodes and without a local API. */
   NodeSettings settings(String name, PeerNode... bootstrap) {
     return NodeSettings.defaults(name, root.resolve(name))
-        .with(
-            changes -> {
-              changes.listenHost = "127.0.0.1";
-              changes.anyPorts();
-              changes.localListeners = false;
-              changes.bootstrap =
-                  Arrays.stream(bootstrap)
-                      .map(node -> new BootstrapNode(node.peerAddress(), Optional.empty()))
-                      .toList();
-            });
+        .with(changes -> {
+          changes.listenHost = "127.0.0.1";
+          changes.anyPorts();
+          changes.localListeners = false;
+          changes.bootstrap =
+              Arrays.stream(bootstrap)
+                  .map(node -> new BootstrapNode(node.peerAddress(), Optional.empty()))
+                  .toList();
+        });
   }
 
   PeerNode start(String name, PeerNode... bootstrap) throws StartException {
@@ -129,11 +128,10 @@ public final class Nodes implements AutoCloseable {
       await()
           .alias(node.name() + " holds " + transaction)
           .atMost(SOON)
-          .until(
-              () ->
-                  find(node, transaction.id())
-                      .map(found -> Arrays.equals(found.bytes(), transaction.bytes()))
-                      .orElse(false));
+          .until(() ->
+              find(node, transaction.id())
+                  .map(found -> Arrays.equals(found.bytes(), transaction.bytes()))
+                  .orElse(false));
     }
   }
 

@@ -27,11 +27,10 @@ final class TrustedPeersTest {
       NodeSettings member =
           nodes
               .settings("elm")
-              .with(
-                  changes -> {
-                    changes.localListeners = true;
-                    changes.origins = defaults;
-                  });
+              .with(changes -> {
+                changes.localListeners = true;
+                changes.origins = defaults;
+              });
       Networks.create(member.dataDir(), "acme", "elm", List.of(), open, "", Duration.ofDays(90));
 
       assertThat(nodes.read(nodes.start(member), "config"))

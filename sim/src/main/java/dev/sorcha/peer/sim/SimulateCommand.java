@@ -160,20 +160,19 @@ final class SimulateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return run.run(
-        () -> {
-          if (kind.isPresent()) {
-            SpreadScenario scenario = spread(kind.get());
-            picture.ifPresent(Picture::check);
-            return progress -> {
-              SpreadReport report = scenario.run(progress);
-              picture.ifPresent(file -> Picture.write(List.of(report.curve()), file));
-              return report;
-            };
-          }
-          Scenario scenario = scenario();
-          return progress -> new Simulation(scenario, Sabotage.NONE, progress).run();
-        });
+    return run.run(() -> {
+      if (kind.isPresent()) {
+        SpreadScenario scenario = spread(kind.get());
+        picture.ifPresent(Picture::check);
+        return progress -> {
+          SpreadReport report = scenario.run(progress);
+          picture.ifPresent(file -> Picture.write(List.of(report.curve()), file));
+          return report;
+        };
+      }
+      Scenario scenario = scenario();
+      return progress -> new Simulation(scenario, Sabotage.NONE, progress).run();
+    });
   }
 
   private SpreadScenario spread(SpreadScenario.Kind what) {

@@ -57,11 +57,10 @@ final class SimulationOptions {
 
   /** Runs a membership scenario. */
   int script(Supplier<Script> script) {
-    return run(
-        () -> {
-          Script made = script.get();
-          return progress -> made.run(Sabotage.NONE, progress);
-        });
+    return run(() -> {
+      Script made = script.get();
+      return progress -> made.run(Sabotage.NONE, progress);
+    });
   }
 
   /**

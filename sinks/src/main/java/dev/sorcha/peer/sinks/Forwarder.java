@@ -185,10 +185,8 @@ final class Forwarder {
     for (Delivery each : next) {
       each.gap()
           .map(Item::json)
-          .ifPresent(
-              gap ->
-                  LOG.warn(
-                      "transactions may be missing before sequence {}: {}", each.sequence(), gap));
+          .ifPresent(gap ->
+              LOG.warn("transactions may be missing before sequence {}: {}", each.sequence(), gap));
       each.message()
           .filter(message -> !message.missing().isEmpty())
           .ifPresent(message -> LOG.warn("{} are missing before {}", message.missing(), message));
@@ -302,16 +300,15 @@ final class Forwarder {
         subscriber
             .acknowledge(sequence)
             .toCompletableFuture()
-            .whenComplete(
-                (none, failure) -> {
-                  Throwable refusal =
-                      failure instanceof CompletionException ? failure.getCause() : failure;
-                  if (refusal == null) {
-                    acknowledged = Math.max(acknowledged, sequence);
-                  } else if (!(refusal instanceof PeerException.NotSent)) {
-                    inbox.fail(refusal);
-                  }
-                });
+            .whenComplete((none, failure) -> {
+              Throwable refusal =
+                  failure instanceof CompletionException ? failure.getCause() : failure;
+              if (refusal == null) {
+                acknowledged = Math.max(acknowledged, sequence);
+              } else if (!(refusal instanceof PeerException.NotSent)) {
+                inbox.fail(refusal);
+              }
+            });
   }
 
   private void pause(String what, Exception failure, Duration atLeast) throws InterruptedException {

@@ -84,17 +84,16 @@ final class Main {
   /** SIGTERM and ^C let the current write end. */
   private static void stopAtExit(Forwarder transfer, CountDownLatch ended) {
     Thread stop =
-        new Thread(
-            () -> {
-              transfer.stop();
-              try {
-                if (!ended.await(LAST_WRITE_SECONDS, TimeUnit.SECONDS)) {
-                  System.err.println("the last write did not end; the node sends it again");
-                }
-              } catch (InterruptedException interruption) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          transfer.stop();
+          try {
+            if (!ended.await(LAST_WRITE_SECONDS, TimeUnit.SECONDS)) {
+              System.err.println("the last write did not end; the node sends it again");
+            }
+          } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+          }
+        });
     Runtime.getRuntime().addShutdownHook(stop);
   }
 }

@@ -84,23 +84,22 @@ final class Secrets {
     if (properties == null) {
       return;
     }
-    properties.forEach(
-        (name, value) -> {
-          if (value == null) {
-            return;
-          }
-          if (SECRET_PROPERTY.matcher(name).matches()) {
-            add(value, found);
-          }
-          if (name.endsWith("jaas.config")) {
-            // Its parser quotes the word at which it stops. Only the names of options are safe.
-            String options = value.substring(value.indexOf('=') + 1).replaceAll("\\s\\w+=", " ");
-            found.addAll(List.of(options.split("\\W+", -1)));
-          }
-          for (String address : value.split(",", -1)) {
-            addUserInfo(address, found);
-          }
-        });
+    properties.forEach((name, value) -> {
+      if (value == null) {
+        return;
+      }
+      if (SECRET_PROPERTY.matcher(name).matches()) {
+        add(value, found);
+      }
+      if (name.endsWith("jaas.config")) {
+        // Its parser quotes the word at which it stops. Only the names of options are safe.
+        String options = value.substring(value.indexOf('=') + 1).replaceAll("\\s\\w+=", " ");
+        found.addAll(List.of(options.split("\\W+", -1)));
+      }
+      for (String address : value.split(",", -1)) {
+        addUserInfo(address, found);
+      }
+    });
   }
 
   /** The address may be malformed, which is when a library quotes it. */

@@ -140,13 +140,11 @@ final class WebhookSink implements Sink {
         .orElse(Map.of())
         .forEach(request::header);
     headers.forEach(request::setHeader);
-    signer.ifPresent(
-        mac -> {
-          mac.update((transaction.hash() + "." + time + ".").getBytes(UTF_8));
-          byte[] signature = mac.doFinal(transaction.bytes());
-          request.header(
-              "webhook-signature", "v1," + Base64.getEncoder().encodeToString(signature));
-        });
+    signer.ifPresent(mac -> {
+      mac.update((transaction.hash() + "." + time + ".").getBytes(UTF_8));
+      byte[] signature = mac.doFinal(transaction.bytes());
+      request.header("webhook-signature", "v1," + Base64.getEncoder().encodeToString(signature));
+    });
     return request.build();
   }
 

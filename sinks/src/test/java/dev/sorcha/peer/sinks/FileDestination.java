@@ -33,12 +33,9 @@ record FileDestination(Path folder) implements Destination {
   @Override
   public List<Entry> entries() throws IOException {
     return complete()
-        .map(
-            line ->
-                new Entry(
-                    Long.parseLong(line.group(1)),
-                    line.group(2),
-                    Objects.toString(line.group(3), "")))
+        .map(line ->
+            new Entry(
+                Long.parseLong(line.group(1)), line.group(2), Objects.toString(line.group(3), "")))
         .toList();
   }
 

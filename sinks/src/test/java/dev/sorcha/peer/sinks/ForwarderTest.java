@@ -99,11 +99,10 @@ final class ForwarderTest {
             2,
             secrets);
     started.add(forwarder);
-    return threads.submit(
-        () -> {
-          forwarder.run();
-          return null;
-        });
+    return threads.submit(() -> {
+      forwarder.run();
+      return null;
+    });
   }
 
   private Optional<String> rejection() {

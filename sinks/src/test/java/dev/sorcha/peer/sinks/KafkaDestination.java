@@ -98,12 +98,11 @@ final class KafkaDestination implements Destination {
   @Override
   public List<Entry> entries() {
     return records().stream()
-        .map(
-            it ->
-                new Entry(
-                    Long.parseLong(it.headers().getOrDefault("sorcha-sequence", "")),
-                    it.key(),
-                    it.headers().getOrDefault("sorcha-gap", "")))
+        .map(it ->
+            new Entry(
+                Long.parseLong(it.headers().getOrDefault("sorcha-sequence", "")),
+                it.key(),
+                it.headers().getOrDefault("sorcha-gap", "")))
         .toList();
   }
 

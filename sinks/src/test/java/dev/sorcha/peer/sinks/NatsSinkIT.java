@@ -156,12 +156,11 @@ final class NatsSinkIT {
     AtomicInteger requests = new AtomicInteger();
     try (Connection stream = connect(url)) {
       stream
-          .createDispatcher(
-              message -> {
-                int request = requests.getAndIncrement();
-                String response = responses.get(request < responses.size() ? request : 0);
-                stream.publish(message.getReplyTo(), response.getBytes(UTF_8));
-              })
+          .createDispatcher(message -> {
+            int request = requests.getAndIncrement();
+            String response = responses.get(request < responses.size() ? request : 0);
+            stream.publish(message.getReplyTo(), response.getBytes(UTF_8));
+          })
           .subscribe(SUBJECT);
       stream.flush(Duration.ofSeconds(30));
 

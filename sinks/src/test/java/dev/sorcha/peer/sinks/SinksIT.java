@@ -129,11 +129,10 @@ final class SinksIT {
 
       awaitAll(submit(0, 20), webhook);
       assertThat(webhook.accepted)
-          .allSatisfy(
-              call -> {
-                assertThat(call.signature()).isEqualTo(signature(call));
-                assertThat(call.token()).isEqualTo("Bearer token");
-              });
+          .allSatisfy(call -> {
+            assertThat(call.signature()).isEqualTo(signature(call));
+            assertThat(call.token()).isEqualTo("Bearer token");
+          });
     }
   }
 

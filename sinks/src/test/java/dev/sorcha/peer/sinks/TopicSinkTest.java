@@ -101,11 +101,10 @@ final class TopicSinkTest {
             Secrets.of(settings));
     started.add(forwarder);
     var _ =
-        threads.submit(
-            () -> {
-              forwarder.run();
-              return null;
-            });
+        threads.submit(() -> {
+          forwarder.run();
+          return null;
+        });
   }
 
   @Test

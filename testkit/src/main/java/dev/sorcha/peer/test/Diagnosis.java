@@ -85,12 +85,11 @@ final class Diagnosis {
       return "";
     }
     return answer(origin.peer().statusOf(id))
-        .map(
-            status ->
-                "; %s%s"
-                    .formatted(
-                        status.stage().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        status.reason().isEmpty() ? "" : ": " + status.reason()))
+        .map(status ->
+            "; %s%s"
+                .formatted(
+                    status.stage().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                    status.reason().isEmpty() ? "" : ": " + status.reason()))
         .orElse("");
   }
 
@@ -99,16 +98,15 @@ final class Diagnosis {
       return "killed";
     }
     return answer(node.peer().status())
-        .map(
-            (NodeStatus status) ->
-                "linked to "
-                    + nodes.stream()
-                        .filter(other -> isLinked(status, other))
-                        .map(TestNode::name)
-                        .collect(Collectors.joining(", ", "[", "]"))
-                    + ", "
-                    + status.outbox()
-                    + " in the outbox")
+        .map((NodeStatus status) ->
+            "linked to "
+                + nodes.stream()
+                    .filter(other -> isLinked(status, other))
+                    .map(TestNode::name)
+                    .collect(Collectors.joining(", ", "[", "]"))
+                + ", "
+                + status.outbox()
+                + " in the outbox")
         .orElse("does not answer");
   }
 

@@ -240,28 +240,26 @@ public final class TestNetwork
   private PeerNode run(int number, List<Integer> known) throws StartException {
     NodeSettings chosen =
         NodeSettings.defaults(nameOf(number), folderOf(number))
-            .with(
-                changes -> {
-                  changes.listenHost = LOOPBACK;
-                  changes.anyPorts();
-                  changes.port = ports.get(number);
-                  changes.localListeners = false;
-                  changes.sharesThreads = true;
-                  changes.bootstrap =
-                      known.stream()
-                          .map(port -> new PeerAddress(LOOPBACK, port))
-                          .map(address -> new BootstrapNode(address, Optional.empty()))
-                          .toList();
-                  settings.accept(number, changes);
-                  if (changes.localListeners) {
-                    List<Integer> kept = localPortsOf(number);
-                    changes.apiPort = changes.apiPort == 0 ? kept.get(0) : changes.apiPort;
-                    changes.apiGrpcPort =
-                        changes.apiGrpcPort == 0 ? kept.get(1) : changes.apiGrpcPort;
-                    changes.telemetryPort =
-                        changes.telemetryPort == 0 ? kept.get(2) : changes.telemetryPort;
-                  }
-                });
+            .with(changes -> {
+              changes.listenHost = LOOPBACK;
+              changes.anyPorts();
+              changes.port = ports.get(number);
+              changes.localListeners = false;
+              changes.sharesThreads = true;
+              changes.bootstrap =
+                  known.stream()
+                      .map(port -> new PeerAddress(LOOPBACK, port))
+                      .map(address -> new BootstrapNode(address, Optional.empty()))
+                      .toList();
+              settings.accept(number, changes);
+              if (changes.localListeners) {
+                List<Integer> kept = localPortsOf(number);
+                changes.apiPort = changes.apiPort == 0 ? kept.get(0) : changes.apiPort;
+                changes.apiGrpcPort = changes.apiGrpcPort == 0 ? kept.get(1) : changes.apiGrpcPort;
+                changes.telemetryPort =
+                    changes.telemetryPort == 0 ? kept.get(2) : changes.telemetryPort;
+              }
+            });
     PeerNode started = PeerNode.start(chosen, StartupLog.SILENT, faults.wireOf(number));
     faults.started(number);
     return started;

@@ -35,12 +35,10 @@ final class ArchiveNodesIT {
   @RegisterExtension
   final TestNetwork network =
       TestNetwork.of(2)
-          .with(
-              (number, changes) -> {
-                changes.retention =
-                    RetentionSettings.DEFAULT.withArchive(archive).withOwnAge(RECENT);
-                changes.cacheTtl = RECENT;
-              });
+          .with((number, changes) -> {
+            changes.retention = RetentionSettings.DEFAULT.withArchive(archive).withOwnAge(RECENT);
+            changes.cacheTtl = RECENT;
+          });
 
   private final Set<String> old = new HashSet<>();
 

@@ -58,11 +58,10 @@ final class ClientIT {
 
   private NodeSettings settings(String name) {
     return NodeSettings.defaults(name, root.resolve(name))
-        .with(
-            changes -> {
-              changes.listenHost = "127.0.0.1";
-              changes.anyPorts();
-            });
+        .with(changes -> {
+          changes.listenHost = "127.0.0.1";
+          changes.anyPorts();
+        });
   }
 
   private PeerNode start(NodeSettings settings) throws StartException {

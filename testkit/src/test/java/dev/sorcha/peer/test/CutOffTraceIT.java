@@ -34,11 +34,10 @@ final class CutOffTraceIT {
   final TestNetwork network =
       TestNetwork.of(5)
           .withApi()
-          .with(
-              (number, changes) -> {
-                changes.link = HASTY;
-                changes.trace = TraceConfig.DEFAULT.withShares(true);
-              });
+          .with((number, changes) -> {
+            changes.link = HASTY;
+            changes.trace = TraceConfig.DEFAULT.withShares(true);
+          });
 
   private List<String> trace(String hash) {
     return CommandRun.of(network.node(0), "trace", hash).lines();
@@ -51,14 +50,13 @@ final class CutOffTraceIT {
   private void awaitHops(String hash, List<TestNode> nodes) {
     await()
         .atMost(TestNode.TIMEOUT)
-        .untilAsserted(
-            () -> {
-              List<String> lines = trace(hash);
-              for (TestNode node : nodes) {
-                String hop = HOP.formatted(shortId(node));
-                assertThat(lines).anyMatch(line -> line.matches(hop));
-              }
-            });
+        .untilAsserted(() -> {
+          List<String> lines = trace(hash);
+          for (TestNode node : nodes) {
+            String hop = HOP.formatted(shortId(node));
+            assertThat(lines).anyMatch(line -> line.matches(hop));
+          }
+        });
   }
 
   @Test

@@ -74,11 +74,10 @@ final class EmbeddedCallbacksIT {
     try (EmbeddedNode node = start()) {
       List<CompletableFuture<Optional<Throwable>>> outcomes =
           IntStream.range(0, 30_000)
-              .mapToObj(
-                  i ->
-                      node.submit(bytes("burst " + i))
-                          .handle((_, failure) -> Optional.ofNullable(failure))
-                          .toCompletableFuture())
+              .mapToObj(i ->
+                  node.submit(bytes("burst " + i))
+                      .handle((_, failure) -> Optional.ofNullable(failure))
+                      .toCompletableFuture())
               .toList();
       assertThat(outcomes.stream().flatMap(outcome -> outcome.join().stream()))
           .isNotEmpty()
@@ -92,10 +91,9 @@ final class EmbeddedCallbacksIT {
     try (EmbeddedNode node = start()) {
       node.submit(bytes("one")).toCompletableFuture().join();
       Recorder<Delivery> failing =
-          new Recorder<>(
-              _ -> {
-                throw defect;
-              });
+          new Recorder<>(_ -> {
+            throw defect;
+          });
       node.deliveriesAfter(0).subscribe(failing);
       assertThatThrownBy(failing.end::join).hasCause(defect);
     }

@@ -16,10 +16,9 @@ final class EventsIT {
   private void awaitEvents(String kind, String... words) {
     await()
         .atMost(TestNode.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(CommandRun.of(network.node(0), "events", "--kind", kind).out())
-                    .contains(words));
+        .untilAsserted(() ->
+            assertThat(CommandRun.of(network.node(0), "events", "--kind", kind).out())
+                .contains(words));
   }
 
   @Test

@@ -64,13 +64,12 @@ final class FlushIT {
   void refusedTransactionBecomesADeadLetter() throws Exception {
     try (TestNetwork network =
         TestNetwork.of(3)
-            .with(
-                (number, changes) -> {
-                  changes.outbox = HURRIED;
-                  if (number > 0) {
-                    changes.gossip = changes.gossip.withMaxTransactionBytes(2 * KIBIBYTE);
-                  }
-                })
+            .with((number, changes) -> {
+              changes.outbox = HURRIED;
+              if (number > 0) {
+                changes.gossip = changes.gossip.withMaxTransactionBytes(2 * KIBIBYTE);
+              }
+            })
             .start()) {
       TestNode alder = network.node(0);
       List<byte[]> all = new ArrayList<>(RandomBytes.some(990, KIBIBYTE, 2));

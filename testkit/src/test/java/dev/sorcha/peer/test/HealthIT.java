@@ -86,11 +86,8 @@ final class HealthIT {
       alone.submit(new byte[1]);
       await()
           .atMost(TestNode.TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(readiness(alone))
-                      .startsWith("503")
-                      .contains("1 of 1 submissions wait"));
+          .untilAsserted(() ->
+              assertThat(readiness(alone)).startsWith("503").contains("1 of 1 submissions wait"));
 
       network.join();
       await().atMost(TestNode.TIMEOUT).until(() -> readiness(alone).startsWith("200"));
@@ -102,10 +99,9 @@ final class HealthIT {
     try (TestNetwork network =
         TestNetwork.of(2)
             .withApi()
-            .with(
-                (number, changes) ->
-                    changes.gossip =
-                        changes.gossip.withMaxTransactionBytes(number == 0 ? 4_096 : 1_024))
+            .with((number, changes) ->
+                changes.gossip =
+                    changes.gossip.withMaxTransactionBytes(number == 0 ? 4_096 : 1_024))
             .start()) {
       String hash = network.node(0).submit(new byte[2_000]);
       awaitHealth(
@@ -148,13 +144,12 @@ final class HealthIT {
     try (TestNetwork network =
         TestNetwork.of(1)
             .withApi()
-            .with(
-                (number, changes) -> {
-                  changes.outbox = small;
-                  if (number == 1) {
-                    changes.gossip = changes.gossip.withMaxTransactionBytes(2_048);
-                  }
-                })
+            .with((number, changes) -> {
+              changes.outbox = small;
+              if (number == 1) {
+                changes.gossip = changes.gossip.withMaxTransactionBytes(2_048);
+              }
+            })
             .start()) {
       TestNode elm = network.node(0);
       elm.submitAll(RandomBytes.some(9, 10, 1));

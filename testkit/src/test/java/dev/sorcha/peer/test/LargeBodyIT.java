@@ -19,13 +19,12 @@ final class LargeBodyIT {
   /** Returns a network in which all nodes but the first dial with this protocol. */
   private static TestNetwork on(Protocol rung, Set<Protocol> served) {
     return TestNetwork.of(1)
-        .with(
-            (number, changes) -> {
-              if (number > 0) {
-                changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung));
-                changes.served = served;
-              }
-            })
+        .with((number, changes) -> {
+          if (number > 0) {
+            changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung));
+            changes.served = served;
+          }
+        })
         .start();
   }
 

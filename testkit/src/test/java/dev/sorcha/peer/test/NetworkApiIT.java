@@ -124,9 +124,8 @@ final class NetworkApiIT {
       names = {"GRPC", "REST"})
   void memberWithoutStreamsLearnsOfARemoval(Protocol rung) throws Exception {
     network.kill(1);
-    network.with(
-        (_, changes) ->
-            changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung)));
+    network.with((_, changes) ->
+        changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung)));
     TestNode caller = join("caller");
 
     call(first(), "POST", "/network/members/lab-2/remove", "");

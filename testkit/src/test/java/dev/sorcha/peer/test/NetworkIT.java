@@ -32,15 +32,14 @@ final class NetworkIT {
   void nodesWithOneBootstrapAddressFindEachOther() {
     try (TestNetwork network = TestNetwork.of(6).with(NetworkIT::knowsOnlyTheFirst).start()) {
       assertThat(network.nodes())
-          .allSatisfy(
-              node ->
-                  assertThat(node.status().peers())
-                      .extracting(peer -> peer.info().id().hex())
-                      .containsExactlyInAnyOrderElementsOf(
-                          network.nodes().stream()
-                              .filter(other -> other != node)
-                              .map(TestNode::id)
-                              .toList()));
+          .allSatisfy(node ->
+              assertThat(node.status().peers())
+                  .extracting(peer -> peer.info().id().hex())
+                  .containsExactlyInAnyOrderElementsOf(
+                      network.nodes().stream()
+                          .filter(other -> other != node)
+                          .map(TestNode::id)
+                          .toList()));
     }
   }
 
@@ -54,13 +53,12 @@ final class NetworkIT {
     try (TestNetwork network =
         TestNetwork.of(3)
             .with(NetworkIT::knowsOnlyTheFirst)
-            .with(
-                (number, changes) ->
-                    changes.bootstrap =
-                        changes.bootstrap.stream()
-                            .map(first -> new PeerAddress("localhost", first.address().port()))
-                            .map(named -> new BootstrapNode(named, Optional.empty()))
-                            .toList())
+            .with((number, changes) ->
+                changes.bootstrap =
+                    changes.bootstrap.stream()
+                        .map(first -> new PeerAddress("localhost", first.address().port()))
+                        .map(named -> new BootstrapNode(named, Optional.empty()))
+                        .toList())
             .start()) {
       assertThat(network.nodes()).hasSize(3);
     }

@@ -79,11 +79,10 @@ final class OfflineAuthorityIT {
     for (MethodDescriptor<?, ?> call : peerCalls()) {
       assertThat(answer(call, identity(member)))
           .as(call.getFullMethodName())
-          .satisfies(
-              status -> {
-                assertThat(status.getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
-                assertThat(status.getDescription()).contains("member-1", "ended at");
-              });
+          .satisfies(status -> {
+            assertThat(status.getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(status.getDescription()).contains("member-1", "ended at");
+          });
     }
     assertThat(members.linked(member)).isEmpty();
 

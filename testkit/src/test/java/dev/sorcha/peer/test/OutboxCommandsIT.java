@@ -26,13 +26,12 @@ final class OutboxCommandsIT {
   static final TestNetwork linked =
       TestNetwork.of(2)
           .withApi()
-          .with(
-              (number, changes) -> {
-                changes.outbox = OutboxConfig.DEFAULT.withAttempts(1);
-                if (number == 1) {
-                  changes.gossip = changes.gossip.withMaxTransactionBytes(10);
-                }
-              });
+          .with((number, changes) -> {
+            changes.outbox = OutboxConfig.DEFAULT.withAttempts(1);
+            if (number == 1) {
+              changes.gossip = changes.gossip.withMaxTransactionBytes(10);
+            }
+          });
 
   @RegisterExtension
   static final TestNetwork alone =
@@ -147,10 +146,9 @@ final class OutboxCommandsIT {
     assertThat(alder("dead", "retry", first).out()).contains("retried: 1 dead letter");
     await()
         .atMost(TestNode.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(alder("dead", "show", first, "--output", "json").out())
-                    .contains("\"retried\":1"));
+        .untilAsserted(() ->
+            assertThat(alder("dead", "show", first, "--output", "json").out())
+                .contains("\"retried\":1"));
     assertThat(alder("dead", "discard", first.substring(0, 12)).out())
         .contains("discarded: 1 dead letter");
     assertThat(alder("dead", "discard", "--reason", "larger").exitCode()).isZero();

@@ -153,12 +153,11 @@ abstract class PeerContract {
     CountDownLatch handling = new CountDownLatch(1);
     CountDownLatch proceed = new CountDownLatch(1);
     Consumer consumer =
-        subscriber.consume(
-            delivery -> {
-              handling.countDown();
-              proceed.await();
-              record(delivery);
-            });
+        subscriber.consume(delivery -> {
+          handling.countDown();
+          proceed.await();
+          record(delivery);
+        });
     Receipt first = submit("first");
     submit("second");
     handling.await();
@@ -191,11 +190,10 @@ abstract class PeerContract {
     CountDownLatch submitted = new CountDownLatch(1);
     Receipt receipt;
     try (Consumer consumer =
-        subscriber.consume(
-            delivery -> {
-              submitted.await();
-              waiting.interrupt();
-            })) {
+        subscriber.consume(delivery -> {
+          submitted.await();
+          waiting.interrupt();
+        })) {
       receipt = submit("one");
       submitted.countDown();
       consumer.await();
@@ -209,13 +207,12 @@ abstract class PeerContract {
     try (Consumer _ =
         subscriber
             .onFailure(FailurePolicy.retryForever().backoff(SHORT, SHORT))
-            .consume(
-                delivery -> {
-                  record(delivery);
-                  if (handled.size() < 3) {
-                    throw new IOException("the database is away");
-                  }
-                })) {
+            .consume(delivery -> {
+              record(delivery);
+              if (handled.size() < 3) {
+                throw new IOException("the database is away");
+              }
+            })) {
       submit("a");
       submit("b");
       network.await(() -> state().behind() == 0);
@@ -233,15 +230,14 @@ abstract class PeerContract {
     try (Consumer _ =
         subscriber
             .onFailure(policy)
-            .consume(
-                delivery -> {
-                  record(delivery);
-                  if (text(delivery).equals("bad")) {
-                    throw handled.size() <= 2
-                        ? new IOException("outage")
-                        : new IllegalArgumentException(reason);
-                  }
-                })) {
+            .consume(delivery -> {
+              record(delivery);
+              if (text(delivery).equals("bad")) {
+                throw handled.size() <= 2
+                    ? new IOException("outage")
+                    : new IllegalArgumentException(reason);
+              }
+            })) {
       Receipt bad = submit("bad");
       Receipt good = submit("good");
       network.await(() -> state().behind() == 0);
@@ -261,13 +257,12 @@ abstract class PeerContract {
     try (Consumer _ =
         (isShared ? subscriber.shared() : subscriber)
             .onFailure(FailurePolicy.retryForever().backoff(SHORT, SHORT))
-            .consume(
-                delivery -> {
-                  if (text(delivery).equals("bad") && !isFixed.get()) {
-                    throw new IOException("unknown article");
-                  }
-                  handled.add(text(delivery) + (delivery.isRetry() ? " again" : ""));
-                })) {
+            .consume(delivery -> {
+              if (text(delivery).equals("bad") && !isFixed.get()) {
+                throw new IOException("unknown article");
+              }
+              handled.add(text(delivery) + (delivery.isRetry() ? " again" : ""));
+            })) {
       long bad = submit("bad").sequence();
       submit("good");
       network.await(() -> operatorView(services).failure().isPresent());
@@ -303,13 +298,12 @@ abstract class PeerContract {
     try (Consumer _ =
         subscriber
             .onFailure(FailurePolicy.rejectAfter(1))
-            .consume(
-                delivery -> {
-                  if (!delivery.isRetry() && !text(delivery).startsWith("new")) {
-                    throw new IOException("unknown article");
-                  }
-                  record(delivery);
-                })) {
+            .consume(delivery -> {
+              if (!delivery.isRetry() && !text(delivery).startsWith("new")) {
+                throw new IOException("unknown article");
+              }
+              record(delivery);
+            })) {
       List<String> rejected = submitMany(20);
       network.await(() -> state().behind() == 0);
 
@@ -341,11 +335,10 @@ abstract class PeerContract {
     try (Consumer _ =
         subscriber
             .onFailure(FailurePolicy.retryForever().backoff(hour, hour))
-            .consume(
-                delivery -> {
-                  record(delivery);
-                  throw new IOException("not now");
-                })) {
+            .consume(delivery -> {
+              record(delivery);
+              throw new IOException("not now");
+            })) {
       submit("one");
       network.await(() -> !handled.isEmpty());
     }
@@ -356,10 +349,9 @@ abstract class PeerContract {
   void errorInTheHandlerEndsTheConsumerWithoutAnAcknowledgement() {
     Error defect = new StackOverflowError();
     try (Consumer consumer =
-        subscriber.consume(
-            delivery -> {
-              throw defect;
-            })) {
+        subscriber.consume(delivery -> {
+          throw defect;
+        })) {
       submit("one");
       assertThatThrownBy(consumer::await).isSameAs(defect);
     }
@@ -441,13 +433,12 @@ abstract class PeerContract {
     try (Consumer _ =
         subscriber
             .shared(2, Duration.ofHours(1))
-            .consume(
-                delivery -> {
-                  if (!text(delivery).equals("good")) {
-                    throw new IOException("poison");
-                  }
-                  record(delivery);
-                })) {
+            .consume(delivery -> {
+              if (!text(delivery).equals("good")) {
+                throw new IOException("poison");
+              }
+              record(delivery);
+            })) {
       submitMany(5);
       submit("good");
       network.await(() -> handled.contains("good"));
@@ -460,11 +451,10 @@ abstract class PeerContract {
         subscriber
             .shared()
             .onFailure(FailurePolicy.rejectAfter(3).backoff(SHORT, SHORT))
-            .consume(
-                delivery -> {
-                  record(delivery);
-                  throw new IOException("poison");
-                })) {
+            .consume(delivery -> {
+              record(delivery);
+              throw new IOException("poison");
+            })) {
       Receipt bad = submit("bad");
       network.await(() -> state().behind() == 0);
       assertThat(status(bad).isRejected()).isTrue();
@@ -478,12 +468,11 @@ abstract class PeerContract {
     CompletableFuture<Consumer> first = new CompletableFuture<>();
     CountDownLatch submitted = new CountDownLatch(1);
     first.complete(
-        workers.consume(
-            delivery -> {
-              submitted.await();
-              record(delivery);
-              first.join().close();
-            }));
+        workers.consume(delivery -> {
+          submitted.await();
+          record(delivery);
+          first.join().close();
+        }));
     List<String> all = submitMany(10);
     submitted.countDown();
     first.join().await();
@@ -588,10 +577,9 @@ abstract class PeerContract {
   void errorInOnNextReachesOnError() {
     Error defect = new StackOverflowError();
     Recorder<Delivery> failing =
-        new Recorder<>(
-            _ -> {
-              throw defect;
-            });
+        new Recorder<>(_ -> {
+          throw defect;
+        });
     peer.deliveriesAfter(submit("one").sequence() - 1).subscribe(failing);
     assertThatThrownBy(failing.end::join).hasCause(defect);
   }
@@ -647,13 +635,12 @@ abstract class PeerContract {
     try (TestNetwork refusing =
             TestNetwork.of(2)
                 .withApi()
-                .with(
-                    (number, changes) -> {
-                      changes.outbox = OutboxConfig.DEFAULT.withAttempts(1);
-                      if (number == 1) {
-                        changes.gossip = changes.gossip.withMaxTransactionBytes(10);
-                      }
-                    })
+                .with((number, changes) -> {
+                  changes.outbox = OutboxConfig.DEFAULT.withAttempts(1);
+                  if (number == 1) {
+                    changes.gossip = changes.gossip.withMaxTransactionBytes(10);
+                  }
+                })
                 .start();
         Peer sender = open(refusing.node(0))) {
       Receipt receipt = get(sender.submit(new byte[11]));
@@ -679,13 +666,12 @@ abstract class PeerContract {
         subscriber
             .onFailure(
                 FailurePolicy.rejectAfter(1).backoff(SHORT, SHORT).maxConsecutiveRejections(3))
-            .consume(
-                delivery -> {
-                  record(delivery);
-                  if (broken.get() || text(delivery).equals("bad")) {
-                    throw new IOException("outage");
-                  }
-                })) {
+            .consume(delivery -> {
+              record(delivery);
+              if (broken.get() || text(delivery).equals("bad")) {
+                throw new IOException("outage");
+              }
+            })) {
       List<Receipt> receipts = Stream.of("a", "b", "c", "d", "bad").map(this::submit).toList();
       network.await(() -> handled.stream().filter("d"::equals).count() >= 3);
       broken.set(false);

@@ -43,16 +43,15 @@ final class PeersIT {
   static final TestNetwork network =
       TestNetwork.of(2)
           .withApi()
-          .with(
-              (number, changes) -> {
-                if (number == 0) {
-                  changes.membership = HURRIED;
-                  changes.bootstrap =
-                      List.of(BootstrapNode.parse("127.0.0.1:" + SILENT.getLocalPort()));
-                } else if (number == 1) {
-                  changes.roles = new Roles(false, false);
-                }
-              });
+          .with((number, changes) -> {
+            if (number == 0) {
+              changes.membership = HURRIED;
+              changes.bootstrap =
+                  List.of(BootstrapNode.parse("127.0.0.1:" + SILENT.getLocalPort()));
+            } else if (number == 1) {
+              changes.roles = new Roles(false, false);
+            }
+          });
 
   private final TestNode reader = network.node(1);
 
@@ -84,14 +83,13 @@ final class PeersIT {
     assertThat(run("ping", id).exitCode()).isZero();
     await()
         .atMost(TestNode.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(run("peers", "--output", "json").out())
-                    .containsPattern(
-                        "\"id\":\""
-                            + id
-                            + "\",[^}]*\"state\":\"online\"[^}]*\"distributes\":false"
-                            + "[^}]*\"latencyMs\":[0-9]"));
+        .untilAsserted(() ->
+            assertThat(run("peers", "--output", "json").out())
+                .containsPattern(
+                    "\"id\":\""
+                        + id
+                        + "\",[^}]*\"state\":\"online\"[^}]*\"distributes\":false"
+                        + "[^}]*\"latencyMs\":[0-9]"));
     assertThat(run("peers", "--wide").out()).contains(id.substring(0, 10), "read-only");
   }
 
@@ -111,12 +109,10 @@ final class PeersIT {
     awaitPeer(reader.id());
     await()
         .atMost(TestNode.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(run("status").out())
-                    .containsPattern(
-                        "network +\\w+, \\d+ of \\d+ known peers reachable, \\d+ wanted")
-                    .containsPattern("discovery +\\w+.*; a peer answered"));
+        .untilAsserted(() ->
+            assertThat(run("status").out())
+                .containsPattern("network +\\w+, \\d+ of \\d+ known peers reachable, \\d+ wanted")
+                .containsPattern("discovery +\\w+.*; a peer answered"));
   }
 
   @Test
@@ -134,11 +130,10 @@ final class PeersIT {
 
     await()
         .atMost(TestNode.TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(run("status").out()).containsPattern("\\s1\\s+gone");
-              assertThat(run("peers", "--quiet").lines()).doesNotContain(id);
-            });
+        .untilAsserted(() -> {
+          assertThat(run("status").out()).containsPattern("\\s1\\s+gone");
+          assertThat(run("peers", "--quiet").lines()).doesNotContain(id);
+        });
     assertThat(run("peers", "rm", id).lines())
         .singleElement()
         .asString()

@@ -96,11 +96,10 @@ final class PrivateNetworkIT {
 
     await()
         .atMost(REMOVED_WITHIN)
-        .untilAsserted(
-            () -> {
-              assertThat(linkedTo(removed, nodes)).isEmpty();
-              assertThat(acme.linked(removed)).isEmpty();
-            });
+        .untilAsserted(() -> {
+          assertThat(linkedTo(removed, nodes)).isEmpty();
+          assertThat(acme.linked(removed)).isEmpty();
+        });
     stop(removed);
     int kept = load.awaitHeld(network, nodes);
     System.out.printf("removal: %d transactions on all %d others%n", kept, nodes.size());

@@ -85,18 +85,17 @@ final class ReactiveStreamsIT {
             .toList();
     assertThat(required).hasSizeGreaterThan(20);
     return required.stream()
-        .map(
-            rule ->
-                DynamicTest.dynamicTest(
-                    rule.getName(),
-                    () -> {
-                      try {
-                        rule.invoke(new Verification<>(endless, failed));
-                      } catch (InvocationTargetException broken) {
-                        // This includes a rule that TestNG would skip.
-                        throw new AssertionError(rule.getName() + ": " + broken.getCause(), broken);
-                      }
-                    }));
+        .map(rule ->
+            DynamicTest.dynamicTest(
+                rule.getName(),
+                () -> {
+                  try {
+                    rule.invoke(new Verification<>(endless, failed));
+                  } catch (InvocationTargetException broken) {
+                    // This includes a rule that TestNG would skip.
+                    throw new AssertionError(rule.getName() + ": " + broken.getCause(), broken);
+                  }
+                }));
   }
 
   private static final class Verification<T> extends FlowPublisherVerification<T> {

@@ -88,10 +88,8 @@ final class RelayIT {
   private TestNode joinBranch() {
     network.join();
     network.restart(FOUNDER);
-    network.await(
-        () ->
-            CommandRun.of(network.node(HUB), "ping", "founder", "--require", "stream").exitCode()
-                == 0);
+    network.await(() ->
+        CommandRun.of(network.node(HUB), "ping", "founder", "--require", "stream").exitCode() == 0);
     TestNode branch = network.join();
     network.await(() -> !linked(BRANCH).isEmpty());
     return branch;

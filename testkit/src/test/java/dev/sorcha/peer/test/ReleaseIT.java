@@ -263,11 +263,10 @@ final class ReleaseIT {
     HttpRequest list = HttpRequest.newBuilder(orders).build();
     await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                assertThat(http.send(list, BodyHandlers.ofString()).body())
-                    .as(Files.readString(service))
-                    .contains("order 1", "order 2", "order 3"));
+        .untilAsserted(() ->
+            assertThat(http.send(list, BodyHandlers.ofString()).body())
+                .as(Files.readString(service))
+                .contains("order 1", "order 2", "order 3"));
 
     Path ledger = copy("examples/ledger");
     run(ledger, maven("package"));

@@ -72,9 +72,8 @@ final class ReleasedApiTest {
     try (InputStream original =
         Objects.requireNonNull(PeerNode.class.getResourceAsStream("PeerNode.class"))) {
       ClassTransform removal =
-          ClassTransform.dropping(
-              part ->
-                  part instanceof MethodModel method && method.methodName().equalsString("name"));
+          ClassTransform.dropping(part ->
+              part instanceof MethodModel method && method.methodName().equalsString("name"));
       Files.write(
           file,
           ClassFile.of().transformClass(ClassFile.of().parse(original.readAllBytes()), removal));

@@ -94,13 +94,12 @@ final class RemediesIT {
     try (Firewall firewall = new Firewall(alder().peer().peerAddress())) {
       TestNode birch =
           network
-              .with(
-                  (_, changes) -> {
-                    changes.bootstrap =
-                        List.of(new BootstrapNode(firewall.address(), Optional.empty()));
-                    changes.membership =
-                        changes.membership.withBootstrapRetryFirst(Duration.ofMinutes(5));
-                  })
+              .with((_, changes) -> {
+                changes.bootstrap =
+                    List.of(new BootstrapNode(firewall.address(), Optional.empty()));
+                changes.membership =
+                    changes.membership.withBootstrapRetryFirst(Duration.ofMinutes(5));
+              })
               .join();
       assertThat(firewall.refused.await(60, TimeUnit.SECONDS)).isTrue();
 

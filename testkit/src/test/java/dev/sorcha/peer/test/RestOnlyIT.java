@@ -15,14 +15,13 @@ final class RestOnlyIT {
   @RegisterExtension
   final TestNetwork network =
       TestNetwork.of(1)
-          .with(
-              (number, changes) -> {
-                if (number > 0) {
-                  changes.link =
-                      changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
-                  changes.served = Set.of();
-                }
-              });
+          .with((number, changes) -> {
+            if (number > 0) {
+              changes.link =
+                  changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+              changes.served = Set.of();
+            }
+          });
 
   private TestNode joinShutIn() {
     TestNode open = network.node(0);

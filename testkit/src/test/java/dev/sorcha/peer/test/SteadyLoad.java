@@ -55,11 +55,10 @@ final class SteadyLoad implements AutoCloseable {
     List<TxId> promised = List.copyOf(accepted);
     for (TestNode node : nodes) {
       List<TxId> missing = new ArrayList<>(promised);
-      network.await(
-          () -> {
-            missing.removeIf(id -> node.find(id).isPresent());
-            return missing.isEmpty();
-          });
+      network.await(() -> {
+        missing.removeIf(id -> node.find(id).isPresent());
+        return missing.isEmpty();
+      });
     }
     return promised.size();
   }

@@ -35,12 +35,11 @@ final class TestNetworkTopicsIT {
     shop.connect()
         .topic("stock.*")
         .subscriber("shop")
-        .consume(
-            message -> {
-              if (byId.putIfAbsent(message.id(), message) == null) {
-                levels.add(message.text());
-              }
-            });
+        .consume(message -> {
+          if (byId.putIfAbsent(message.id(), message) == null) {
+            levels.add(message.text());
+          }
+        });
 
     network.awaitAt(till.publish("stock.eu", "5"), 1);
     network.partition(0);

@@ -24,18 +24,9 @@ final class ThreeNodesIT {
       Path file = Files.write(root.resolve("body" + size), RandomBytes.of(size, size));
       String before = Long.toString(third.peer().newestCursor());
       CompletableFuture<CommandRun> watching =
-          CompletableFuture.supplyAsync(
-              () ->
-                  CommandRun.of(
-                      third,
-                      "watch",
-                      "--after",
-                      before,
-                      "--count",
-                      "1",
-                      "--raw",
-                      "--timeout",
-                      "60s"));
+          CompletableFuture.supplyAsync(() ->
+              CommandRun.of(
+                  third, "watch", "--after", before, "--count", "1", "--raw", "--timeout", "60s"));
       CommandRun submitted = CommandRun.of(network.node(0), "submit", file.toString());
       assertThat(submitted.exitCode()).as(submitted.err()).isZero();
       CommandRun watched = watching.get(90, TimeUnit.SECONDS);

@@ -41,21 +41,19 @@ final class TraceIT {
     assertThat(tree).hasSize(7);
     assertThat(tree.get(2)).matches("alder +0\\.0 ms +- +submitted");
     assertThat(tree.subList(3, 7))
-        .allMatch(
-            line ->
-                line.matches(
-                    " +(birch|cedar|dogwood|elm) +\\d+\\.\\d ms +\\d+\\.\\d ms +(pushed|asked) via"
-                        + " \\w+"));
+        .allMatch(line ->
+            line.matches(
+                " +(birch|cedar|dogwood|elm) +\\d+\\.\\d ms +\\d+\\.\\d ms +(pushed|asked) via"
+                    + " \\w+"));
     assertThat(CommandRun.of(network.node(1), "trace", submitted).out())
         .contains("arrived", "stored", "HAS IT");
     // Without the folders of the others, a node sees the hops of those that share them.
     List<String> own = CommandRun.of(alder, "trace", submitted).lines();
     assertThat(own)
-        .filteredOn(
-            line ->
-                line.matches(
-                    " +\\w{10} +\\d+\\.\\d ms +\\d+\\.\\d ms +received \\(± \\d+\\.\\d ms\\)"
-                        + " via alder"))
+        .filteredOn(line ->
+            line.matches(
+                " +\\w{10} +\\d+\\.\\d ms +\\d+\\.\\d ms +received \\(± \\d+\\.\\d ms\\)"
+                    + " via alder"))
         .hasSize(3);
     assertThat(own.getLast()).isEqualTo("not shared by " + elm.id().substring(0, 10));
 
@@ -67,9 +65,8 @@ final class TraceIT {
     assertThat(trace(second).exitCode()).isEqualTo(1);
     assertThat(trace(second).out()).contains("elm (no node answers there) did not answer");
     assertThat(CommandRun.of(alder, "trace", second).lines())
-        .anyMatch(
-            line ->
-                line.matches(elm.id().substring(0, 10) + ".*unknown.*(not linked|unreachable).*"));
+        .anyMatch(line ->
+            line.matches(elm.id().substring(0, 10) + ".*unknown.*(not linked|unreachable).*"));
   }
 
   @Test

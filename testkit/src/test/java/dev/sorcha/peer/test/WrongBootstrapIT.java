@@ -69,9 +69,8 @@ final class WrongBootstrapIT {
     for (TestNode node : network.nodes()) {
       fresh.put(node.submit(RandomBytes.of(500, seed + node.number())), networkOf(node));
     }
-    fresh.forEach(
-        (hash, name) ->
-            network.awaitAt(hash, members(name).stream().mapToInt(TestNode::number).toArray()));
+    fresh.forEach((hash, name) ->
+        network.awaitAt(hash, members(name).stream().mapToInt(TestNode::number).toArray()));
     return fresh;
   }
 
@@ -89,11 +88,10 @@ final class WrongBootstrapIT {
           .noneMatch(
               peer -> peer.address().filter(at -> others.contains(at.toString())).isPresent())
           .allMatch(peer -> members.stream().anyMatch(one -> one.id().equals(peer.id().hex())));
-      transactions.forEach(
-          (hash, owner) ->
-              assertThat(node.find(hash).isEmpty() || owner.equals(networkOf(node)))
-                  .as(node + " has only transactions of its network")
-                  .isTrue());
+      transactions.forEach((hash, owner) ->
+          assertThat(node.find(hash).isEmpty() || owner.equals(networkOf(node)))
+              .as(node + " has only transactions of its network")
+              .isTrue());
     }
   }
 

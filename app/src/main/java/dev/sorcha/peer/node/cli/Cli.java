@@ -150,26 +150,24 @@ public final class Cli {
         .setColorScheme(Help.defaultColorScheme(console.colour() ? Help.Ansi.ON : Help.Ansi.OFF))
         .setUsageHelpWidth(Layout.WIDTH)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setDefaultValueProvider(
-            option ->
-                // The configuration of a node may name its folder, too.
-                option instanceof OptionSpec named && !RunOptions.areIn(named.command())
-                    ? NodeOptions.variable(named.longestName(), console.environment())
-                    : null)
+        .setDefaultValueProvider(option ->
+            // The configuration of a node may name its folder, too.
+            option instanceof OptionSpec named && !RunOptions.areIn(named.command())
+                ? NodeOptions.variable(named.longestName(), console.environment())
+                : null)
         // A file may be called @something.
         .setExpandAtFiles(false)
         .setParameterExceptionHandler((wrong, _) -> reportUsageError(console, wrong))
-        .setExecutionExceptionHandler(
-            (failure, line, parsed) ->
-                failure instanceof UsageException
-                    ? reportUsageError(console, new ParameterException(line, failure.getMessage()))
-                    : failed(
-                        console,
-                        failure,
-                        line.getCommand() instanceof Subcommand command
-                            ? command.hints()
-                            : CommandHints.DEFAULT_FOLDER,
-                        parsed.originalArgs().toArray(String[]::new)));
+        .setExecutionExceptionHandler((failure, line, parsed) ->
+            failure instanceof UsageException
+                ? reportUsageError(console, new ParameterException(line, failure.getMessage()))
+                : failed(
+                    console,
+                    failure,
+                    line.getCommand() instanceof Subcommand command
+                        ? command.hints()
+                        : CommandHints.DEFAULT_FOLDER,
+                    parsed.originalArgs().toArray(String[]::new)));
   }
 
   private static int reportUsageError(Console console, ParameterException wrong) {

@@ -64,27 +64,26 @@ final class CompletionCommand extends Subcommand {
   private static String fish(CommandLine root) {
     StringBuilder out = new StringBuilder();
     root.getSubcommands()
-        .forEach(
-            (name, command) -> {
-              CommandSpec one = command.getCommandSpec();
+        .forEach((name, command) -> {
+          CommandSpec one = command.getCommandSpec();
+          out.append(
+              "complete -c %s -f -n __fish_use_subcommand -a %s -d %s%n"
+                  .formatted(PROGRAM, name, quoted(one.usageMessage().description()[0])));
+          for (OptionSpec option : one.options()) {
+            String longest = option.longestName();
+            if (longest.startsWith("--")) {
               out.append(
-                  "complete -c %s -f -n __fish_use_subcommand -a %s -d %s%n"
-                      .formatted(PROGRAM, name, quoted(one.usageMessage().description()[0])));
-              for (OptionSpec option : one.options()) {
-                String longest = option.longestName();
-                if (longest.startsWith("--")) {
-                  out.append(
-                      "complete -c %s -n '__fish_seen_subcommand_from %s' -l %s%s%n"
-                          .formatted(
-                              PROGRAM,
-                              name,
-                              longest.substring(2).toLowerCase(Locale.ROOT),
-                              option.description().length == 0
-                                  ? ""
-                                  : " -d " + quoted(option.description()[0])));
-                }
-              }
-            });
+                  "complete -c %s -n '__fish_seen_subcommand_from %s' -l %s%s%n"
+                      .formatted(
+                          PROGRAM,
+                          name,
+                          longest.substring(2).toLowerCase(Locale.ROOT),
+                          option.description().length == 0
+                              ? ""
+                              : " -d " + quoted(option.description()[0])));
+            }
+          }
+        });
     return out.toString();
   }
 

@@ -129,20 +129,17 @@ final class ManualPage {
   private static String escaped(String text) {
     StringBuilder roff = new StringBuilder();
     text.codePoints()
-        .forEach(
-            c ->
-                roff.append(
-                    switch (c) {
-                      case '\\' -> "\\e";
-                      case '-' -> "\\-";
-                      case '\'' -> "\\(aq";
-                      case '^' -> "\\(ha";
-                      case '~' -> "\\(ti";
-                      default ->
-                          c < 128
-                              ? Character.toString(c)
-                              : String.format(Locale.ROOT, "\\[u%04X]", c);
-                    }));
+        .forEach(c ->
+            roff.append(
+                switch (c) {
+                  case '\\' -> "\\e";
+                  case '-' -> "\\-";
+                  case '\'' -> "\\(aq";
+                  case '^' -> "\\(ha";
+                  case '~' -> "\\(ti";
+                  default ->
+                      c < 128 ? Character.toString(c) : String.format(Locale.ROOT, "\\[u%04X]", c);
+                }));
     return roff.toString();
   }
 }

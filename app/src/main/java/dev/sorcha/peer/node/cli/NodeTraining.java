@@ -102,14 +102,13 @@ final class NodeTraining {
             Optional.of(founder.resolve("network/ca.crt")));
     NodeSettings defaults = NodeSettings.defaults(name, founder.resolveSibling(name));
     return PeerNode.start(
-        defaults.with(
-            changes -> {
-              changes.listenHost = "127.0.0.1";
-              changes.anyPorts();
-              changes.address = AddressSettings.NOBODY;
-              changes.bootstrap = List.of(BootstrapNode.parse(address));
-              changes.security = defaults.security().withJoin(join);
-            }),
+        defaults.with(changes -> {
+          changes.listenHost = "127.0.0.1";
+          changes.anyPorts();
+          changes.address = AddressSettings.NOBODY;
+          changes.bootstrap = List.of(BootstrapNode.parse(address));
+          changes.security = defaults.security().withJoin(join);
+        }),
         StartupLog.SILENT);
   }
 }

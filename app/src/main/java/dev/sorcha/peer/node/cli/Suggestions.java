@@ -13,10 +13,9 @@ final class Suggestions {
     String word = typed.split(" ", 2)[0];
     int max = Math.max(1, word.length() / 3);
     return words.stream()
-        .filter(
-            known ->
-                EditDistance.between(word, known) <= max
-                    || (word.length() > 2 && known.startsWith(word)))
+        .filter(known ->
+            EditDistance.between(word, known) <= max
+                || (word.length() > 2 && known.startsWith(word)))
         .toList();
   }
 }

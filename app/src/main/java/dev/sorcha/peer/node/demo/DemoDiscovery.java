@@ -40,10 +40,9 @@ record DemoDiscovery(long allKnowHalf, long allKnowAll, long linked, long checke
     Milestone all = new Milestone(status -> status.peers().size() >= others);
     Milestone linked = new Milestone(status -> status.reachable() >= links);
     Milestone checked =
-        new Milestone(
-            status ->
-                status.reachable() >= links
-                    && status.peers().stream().allMatch(peer -> peer.tried() || !peer.reachable()));
+        new Milestone(status ->
+            status.reachable() >= links
+                && status.peers().stream().allMatch(peer -> peer.tried() || !peer.reachable()));
     List<Milestone> milestones = List.of(half, all, linked, checked);
     while (System.nanoTime() - startedNanos < timeout.toNanos()) {
       for (Milestone milestone : milestones) {

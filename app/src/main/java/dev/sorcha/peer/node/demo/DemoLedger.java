@@ -313,14 +313,11 @@ public final class DemoLedger {
   /** Incomplete transactions: short ID, and number of nodes that have it. */
   synchronized Map<String, Integer> missing(int max) {
     Map<String, Integer> missing = new LinkedHashMap<>();
-    rows.forEach(
-        (id, row) -> {
-          if (row.origin != NOBODY
-              && row.delivered < living.cardinality()
-              && missing.size() < max) {
-            missing.put(id.shortHex(), row.delivered);
-          }
-        });
+    rows.forEach((id, row) -> {
+      if (row.origin != NOBODY && row.delivered < living.cardinality() && missing.size() < max) {
+        missing.put(id.shortHex(), row.delivered);
+      }
+    });
     return missing;
   }
 }

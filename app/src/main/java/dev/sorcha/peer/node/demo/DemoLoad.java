@@ -85,19 +85,18 @@ public final class DemoLoad {
             .node()
             .submit(transaction)
             .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-            .whenComplete(
-                (report, problem) -> {
-                  if (report instanceof Report.Accepted(var id, var sequence, var already)) {
-                    ledger.accepted(id, origin.number(), System.nanoTime());
-                  } else if (network.isDead(origin.number())) {
-                    // As with any node, the result of this submission is unknown.
-                    unanswered.incrementAndGet();
-                  } else {
-                    refused.incrementAndGet();
-                    lastRefusal = report != null ? report.toString() : String.valueOf(problem);
-                  }
-                  answered.incrementAndGet();
-                });
+            .whenComplete((report, problem) -> {
+              if (report instanceof Report.Accepted(var id, var sequence, var already)) {
+                ledger.accepted(id, origin.number(), System.nanoTime());
+              } else if (network.isDead(origin.number())) {
+                // As with any node, the result of this submission is unknown.
+                unanswered.incrementAndGet();
+              } else {
+                refused.incrementAndGet();
+                lastRefusal = report != null ? report.toString() : String.valueOf(problem);
+              }
+              answered.incrementAndGet();
+            });
   }
 
   /** Submissions that were accepted or refused, or will get no answer. */

@@ -172,35 +172,33 @@ public final class DemoNetwork implements AutoCloseable {
     enrol(index);
     NodeSettings settings =
         NodeSettings.defaults(name, directory.resolve(name))
-            .with(
-                changes -> {
-                  changes.listenHost = LOOPBACK;
-                  changes.anyPorts();
-                  changes.sharesThreads = true;
-                  // All nodes of a demo share their traces, so that a trace is complete.
-                  changes.trace = TraceConfig.DEFAULT.withShares(true);
-                  if (watched) {
-                    changes.shareSummary = Optional.of(true);
-                    changes.link = linkLimits();
-                  }
-                  // A kept folder must stay an archive node, whatever the size of the next demo.
-                  if (index == 1 && (watched || keep)) {
-                    changes.retention = changes.retention.withArchive(true);
-                  }
-                  // This includes the first node, so commands show the effect.
-                  if (index % 3 == 0) {
-                    left.ifPresent(served -> changes.served = served);
-                  }
-                });
+            .with(changes -> {
+              changes.listenHost = LOOPBACK;
+              changes.anyPorts();
+              changes.sharesThreads = true;
+              // All nodes of a demo share their traces, so that a trace is complete.
+              changes.trace = TraceConfig.DEFAULT.withShares(true);
+              if (watched) {
+                changes.shareSummary = Optional.of(true);
+                changes.link = linkLimits();
+              }
+              // A kept folder must stay an archive node, whatever the size of the next demo.
+              if (index == 1 && (watched || keep)) {
+                changes.retention = changes.retention.withArchive(true);
+              }
+              // This includes the first node, so commands show the effect.
+              if (index % 3 == 0) {
+                left.ifPresent(served -> changes.served = served);
+              }
+            });
     if (index > 0) {
       PeerNode first = nodes.getFirst();
       settings =
-          settings.with(
-              changes -> {
-                changes.bootstrap =
-                    List.of(new BootstrapNode(first.peerAddress(), Optional.of(first.id())));
-                changes.localListeners = faults.isPresent() && index == second;
-              });
+          settings.with(changes -> {
+            changes.bootstrap =
+                List.of(new BootstrapNode(first.peerAddress(), Optional.of(first.id())));
+            changes.localListeners = faults.isPresent() && index == second;
+          });
     }
     PeerNode node =
         PeerNode.start(
@@ -234,11 +232,10 @@ public final class DemoNetwork implements AutoCloseable {
 
   /** Makes a node reachable. With faults, it can neither dial nor be dialled before. */
   private void plugIn(int number) {
-    faults.ifPresent(
-        it -> {
-          it.started(number);
-          it.register(number, nodes.get(number).peerAddress().port());
-        });
+    faults.ifPresent(it -> {
+      it.started(number);
+      it.register(number, nodes.get(number).peerAddress().port());
+    });
   }
 
   /** Starts another node, which knows only the first one. */
@@ -290,18 +287,16 @@ public final class DemoNetwork implements AutoCloseable {
   private void listen(int number, DemoLedger ledger) {
     nodes
         .get(number)
-        .onDelivered(
-            batch -> {
-              long now = System.nanoTime();
-              batch.forEach(
-                  row ->
-                      ledger.delivered(
-                          row.id(),
-                          row.sizeBytes(),
-                          number,
-                          row.from().map(this::numberOf).orElse(DemoLedger.NOBODY),
-                          now));
-            });
+        .onDelivered(batch -> {
+          long now = System.nanoTime();
+          batch.forEach(row ->
+              ledger.delivered(
+                  row.id(),
+                  row.sizeBytes(),
+                  number,
+                  row.from().map(this::numberOf).orElse(DemoLedger.NOBODY),
+                  now));
+        });
   }
 
   private int numberOf(PeerId id) {

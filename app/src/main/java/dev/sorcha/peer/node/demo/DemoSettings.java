@@ -56,10 +56,9 @@ record DemoSettings(
   Iterator<byte[]> bodies() {
     return lines
         .map(List::iterator)
-        .orElseGet(
-            () ->
-                DemoLoad.generated(
-                    duration.isPresent() ? Integer.MAX_VALUE : transactions, sizeBytes, seed));
+        .orElseGet(() ->
+            DemoLoad.generated(
+                duration.isPresent() ? Integer.MAX_VALUE : transactions, sizeBytes, seed));
   }
 
   /** Whether the options ask for faults even without keys. */

@@ -60,11 +60,10 @@ final class BlockedDemoIT {
       await()
           .atMost(SOON)
           .failFast("the demo has ended", () -> !demo.isAlive())
-          .until(
-              () ->
-                  CommandRun.of("peers", "--output", "json", "--data-dir", first)
-                      .out()
-                      .contains("\"path\":\"" + used + "\""));
+          .until(() ->
+              CommandRun.of("peers", "--output", "json", "--data-dir", first)
+                  .out()
+                  .contains("\"path\":\"" + used + "\""));
       assertThat(demo.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
     } finally {
       demo.destroyForcibly();

@@ -31,11 +31,10 @@ public final class CliNames {
       String prefix, CommandLine parent, Map<String, CommandSpec> found) {
     parent
         .getSubcommands()
-        .forEach(
-            (name, command) -> {
-              found.put(prefix + name, command.getCommandSpec());
-              addSubcommands(prefix + name + " ", command, found);
-            });
+        .forEach((name, command) -> {
+          found.put(prefix + name, command.getCommandSpec());
+          addSubcommands(prefix + name + " ", command, found);
+        });
   }
 
   /** Returns the simulator's commands in the same way. The program passes their arguments on. */

@@ -64,14 +64,13 @@ final class CliTest {
   void everyCommandHasHelpWithItsOptionsDescribed() {
     Cli.commandLine(Console.ofProcess()).getSubcommands().keySet().stream()
         .filter(command -> !command.equals("simulate"))
-        .forEach(
-            command -> {
-              CommandRun help = CommandRun.of(command, "--help");
-              assertThat(help.exitCode()).as(command).isZero();
-              assertThat(help.out()).contains("Usage: sorcha-peer " + command);
-              assertThat(help.out().lines()).as(command).allMatch(line -> line.length() <= 80);
-              assertThat(help.out()).as(command).endsWith("\n");
-            });
+        .forEach(command -> {
+          CommandRun help = CommandRun.of(command, "--help");
+          assertThat(help.exitCode()).as(command).isZero();
+          assertThat(help.out()).contains("Usage: sorcha-peer " + command);
+          assertThat(help.out().lines()).as(command).allMatch(line -> line.length() <= 80);
+          assertThat(help.out()).as(command).endsWith("\n");
+        });
   }
 
   @ParameterizedTest

@@ -188,13 +188,12 @@ final class JoinIT {
     done("first", "network", "remove", "lab");
     await()
         .atMost(SOON)
-        .until(
-            () ->
-                PrivateNetwork.of(root.resolve("lab"))
-                    .orElseThrow()
-                    .removals()
-                    .of(removed.id())
-                    .isPresent());
+        .until(() ->
+            PrivateNetwork.of(root.resolve("lab"))
+                .orElseThrow()
+                .removals()
+                .of(removed.id())
+                .isPresent());
     removed.close();
 
     start(old).close();
@@ -305,12 +304,11 @@ final class JoinIT {
         .doesNotContain("bootstrap.other-key", "cert.untrusted");
     await()
         .atMost(SOON)
-        .until(
-            () ->
-                nodes
-                    .run("strict", "health", "--output", "json")
-                    .out()
-                    .contains("bootstrap.other-key"));
+        .until(() ->
+            nodes
+                .run("strict", "health", "--output", "json")
+                .out()
+                .contains("bootstrap.other-key"));
     assertThat(strict.status().get().reachable()).isZero();
   }
 
@@ -368,13 +366,12 @@ final class JoinIT {
     PeerNode node =
         PeerNode.start(
             NodeSettings.defaults("lab", root.resolve("lab"))
-                .with(
-                    changes -> {
-                      changes.listenHost = "127.0.0.1";
-                      changes.anyPorts();
-                      changes.localListeners = false;
-                      changes.security = SecuritySettings.DEFAULT.withJoin(join);
-                    }),
+                .with(changes -> {
+                  changes.listenHost = "127.0.0.1";
+                  changes.anyPorts();
+                  changes.localListeners = false;
+                  changes.security = SecuritySettings.DEFAULT.withJoin(join);
+                }),
             (stage, verdict, detail) -> {
               if (stage.equals("join")) {
                 joinLine = verdict + " " + detail;

@@ -32,12 +32,11 @@ final class LocalNodes implements AutoCloseable {
     PeerNode node =
         PeerNode.start(
             NodeSettings.defaults(name, root.resolve(name))
-                .with(
-                    changes -> {
-                      changes.listenHost = "127.0.0.1";
-                      changes.anyPorts();
-                      change.accept(changes);
-                    }),
+                .with(changes -> {
+                  changes.listenHost = "127.0.0.1";
+                  changes.anyPorts();
+                  change.accept(changes);
+                }),
             StartupLog.SILENT);
     running.add(node);
     return node;

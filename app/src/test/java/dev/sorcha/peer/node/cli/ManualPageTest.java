@@ -13,13 +13,12 @@ final class ManualPageTest {
     String text = page.out().replace("\\-", "-");
 
     CliNames.commands()
-        .forEach(
-            (name, command) -> {
-              assertThat(text).contains(".SS sorcha-peer " + name + "\n");
-              command.options().stream()
-                  .filter(option -> !option.hidden())
-                  .forEach(option -> assertThat(text).contains(option.longestName()));
-            });
+        .forEach((name, command) -> {
+          assertThat(text).contains(".SS sorcha-peer " + name + "\n");
+          command.options().stream()
+              .filter(option -> !option.hidden())
+              .forEach(option -> assertThat(text).contains(option.longestName()));
+        });
   }
 
   @Test

@@ -26,11 +26,10 @@ final class NodeTrainingIT {
     Networks.create(folder, "training", "node", List.of(), false, "", Duration.ofDays(90));
     NodeSettings settings =
         NodeSettings.defaults("node", folder)
-            .with(
-                changes -> {
-                  changes.listenHost = "127.0.0.1";
-                  changes.anyPorts();
-                });
+            .with(changes -> {
+              changes.listenHost = "127.0.0.1";
+              changes.anyPorts();
+            });
 
     try (PeerNode _ = PeerNode.start(settings, StartupLog.SILENT)) {
       Map<String, Long> counts = NodeTraining.train(folder, Duration.ofSeconds(1));

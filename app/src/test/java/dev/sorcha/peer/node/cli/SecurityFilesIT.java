@@ -50,10 +50,9 @@ final class SecurityFilesIT {
 
       await()
           .atMost(SOON)
-          .untilAsserted(
-              () ->
-                  assertThat(nodes.run("elm", "health", "--output", "json").out())
-                      .contains(FINDING, "peers.txt, line 1", "chmod 600 on it"));
+          .untilAsserted(() ->
+              assertThat(nodes.run("elm", "health", "--output", "json").out())
+                  .contains(FINDING, "peers.txt, line 1", "chmod 600 on it"));
       await().atMost(SOON).until(() -> nodes.run("elm", "events").out().contains(FINDING));
       assertThat(nodes.run("elm", "status", "--token-file", leaked).exitCode()).isZero();
 
@@ -62,11 +61,10 @@ final class SecurityFilesIT {
 
       await()
           .atMost(SOON)
-          .untilAsserted(
-              () ->
-                  assertThat(nodes.run("elm", "health", "--output", "json").out())
-                      .contains("findings")
-                      .doesNotContain(FINDING));
+          .untilAsserted(() ->
+              assertThat(nodes.run("elm", "health", "--output", "json").out())
+                  .contains("findings")
+                  .doesNotContain(FINDING));
       assertThat(nodes.run("elm", "status", "--token-file", leaked).exitCode()).isNotZero();
     }
   }

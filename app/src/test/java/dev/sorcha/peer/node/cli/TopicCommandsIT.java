@@ -164,11 +164,9 @@ final class TopicCommandsIT {
             Map.of("SORCHA_PEER_DATA_DIR", root.resolve("one").toString()),
             false);
     var reader =
-        new FutureTask<>(
-            () ->
-                Cli.run(
-                    console,
-                    "subscribe orders --after 0 --count 2 --raw --timeout 100".split(" ")));
+        new FutureTask<>(() ->
+            Cli.run(
+                console, "subscribe orders --after 0 --count 2 --raw --timeout 100".split(" ")));
     Thread.ofVirtual().start(reader);
     await("the first message is shown").atMost(Duration.ofSeconds(60)).until(() -> out.size() > 0);
 

@@ -32,16 +32,15 @@ final class DemoFrameTest {
         1_940,
         "birch: gRPC blocked",
         IntStream.range(0, nodes)
-            .mapToObj(
-                number ->
-                    new DemoView.Row(
-                        DemoNetwork.nameOf(number),
-                        "online",
-                        7,
-                        "5 stream 2 rest",
-                        20.1,
-                        number,
-                        number == 1 ? "gRPC blocked" : ""))
+            .mapToObj(number ->
+                new DemoView.Row(
+                    DemoNetwork.nameOf(number),
+                    "online",
+                    7,
+                    "5 stream 2 rest",
+                    20.1,
+                    number,
+                    number == 1 ? "gRPC blocked" : ""))
             .toList(),
         trace,
         KEYS);

@@ -19,11 +19,10 @@ final class DemoKeysTest {
   private static List<DemoKey> taken(DemoKeys keys, int count) {
     List<DemoKey> taken = new ArrayList<>();
     await()
-        .until(
-            () -> {
-              keys.next().ifPresent(taken::add);
-              return taken.size() == count;
-            });
+        .until(() -> {
+          keys.next().ifPresent(taken::add);
+          return taken.size() == count;
+        });
     return taken;
   }
 
@@ -71,12 +70,11 @@ final class DemoKeysTest {
     Thread.setDefaultUncaughtExceptionHandler((_, problem) -> uncaught.add(problem));
     try {
       AtomicReference<Thread> reader = new AtomicReference<>();
-      DemoKeys.from(
-          () -> {
-            reader.set(Thread.currentThread());
-            read.countDown();
-            throw new IllegalStateException("Terminal has been closed");
-          });
+      DemoKeys.from(() -> {
+        reader.set(Thread.currentThread());
+        read.countDown();
+        throw new IllegalStateException("Terminal has been closed");
+      });
       assertThat(read.await(20, TimeUnit.SECONDS)).isTrue();
       await().until(() -> Optional.ofNullable(reader.get()).filter(Thread::isAlive).isEmpty());
     } finally {

@@ -106,15 +106,14 @@ final class WeatherIT {
 
     await()
         .atMost(SOON)
-        .untilAsserted(
-            () -> {
-              assertThat(get(network, "network/status").path("members"))
-                  .hasSize(NODES)
-                  .allMatch(member -> member.path("nameCertified").asBoolean())
-                  .allMatch(member -> member.path("summary").isObject());
-              JsonNode subscriber = get(network, "subscribers").path("subscribers").path(0);
-              assertThat(subscriber.path("acknowledged").asLong(0)).isEqualTo(10);
-            });
+        .untilAsserted(() -> {
+          assertThat(get(network, "network/status").path("members"))
+              .hasSize(NODES)
+              .allMatch(member -> member.path("nameCertified").asBoolean())
+              .allMatch(member -> member.path("summary").isObject());
+          JsonNode subscriber = get(network, "subscribers").path("subscribers").path(0);
+          assertThat(subscriber.path("acknowledged").asLong(0)).isEqualTo(10);
+        });
   }
 
   private JsonNode get(DemoNetwork network, String path) throws Exception {

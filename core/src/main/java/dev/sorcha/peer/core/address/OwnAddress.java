@@ -229,9 +229,8 @@ public final class OwnAddress {
   private Stream<FoundAddress> mapping() {
     List<FoundAddress> seen = maxNamed(AddressSource.STUN).toList();
     return publicOnes(AddressSource.MAPPING)
-        .filter(
-            it ->
-                seen.isEmpty() || seen.stream().anyMatch(other -> other.host().equals(it.host())));
+        .filter(it ->
+            seen.isEmpty() || seen.stream().anyMatch(other -> other.host().equals(it.host())));
   }
 
   /**
@@ -300,14 +299,13 @@ public final class OwnAddress {
     if (!self.host().isEmpty()) {
       return "configured (NetworkAddress.ExternalAddress)";
     }
-    return best.map(
-            it ->
-                switch (it.source()) {
-                  case INTERFACES -> "the interface " + it.by();
-                  case MAPPING -> "a port forwarded by the router (" + it.by() + ")";
-                  case STUN -> "STUN server " + it.by();
-                  case HTTP -> "HTTP service " + it.by();
-                })
+    return best.map(it ->
+            switch (it.source()) {
+              case INTERFACES -> "the interface " + it.by();
+              case MAPPING -> "a port forwarded by the router (" + it.by() + ")";
+              case STUN -> "STUN server " + it.by();
+              case HTTP -> "HTTP service " + it.by();
+            })
         .orElse("unknown; each peer uses the address that it sees");
   }
 

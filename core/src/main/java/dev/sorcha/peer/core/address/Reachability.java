@@ -131,12 +131,11 @@ public final class Reachability {
 
   private void askSome(List<Linked> linked, Instant now, Effects out) {
     Set<NetGroup> taken = new LinkedHashSet<>();
-    asked.forEach(
-        (peer, group) -> {
-          if (hasDecided(peer) || waiting.containsKey(peer)) {
-            taken.add(group);
-          }
-        });
+    asked.forEach((peer, group) -> {
+      if (hasDecided(peer) || waiting.containsKey(peer)) {
+        taken.add(group);
+      }
+    });
     for (Linked candidate : linked) {
       if (waiting.size() >= MAX_OPEN) {
         return;

@@ -147,10 +147,9 @@ record ReachabilityAdvice(String verdict, String fix, boolean good) {
     return noMapping
         || facts
             .advertised()
-            .filter(
-                at ->
-                    of(facts, AddressSource.INTERFACES).stream()
-                        .anyMatch(it -> it.host().equals(at.host())))
+            .filter(at ->
+                of(facts, AddressSource.INTERFACES).stream()
+                    .anyMatch(it -> it.host().equals(at.host())))
             .isPresent();
   }
 

@@ -585,11 +585,10 @@ public final class Pulls {
     entry
         .requested
         .map(peers::get)
-        .ifPresent(
-            side -> {
-              side.inFlight--;
-              side.inFlightBytes -= entry.sizeBytes;
-            });
+        .ifPresent(side -> {
+          side.inFlight--;
+          side.inFlightBytes -= entry.sizeBytes;
+        });
     entry.requested = Optional.empty();
     inFlight--;
   }
@@ -617,11 +616,10 @@ public final class Pulls {
     }
     Check.invariant(inFlight == busy, "requests and unsaved bodies are counted");
     Check.invariant(announcements == allAnnounced, "announcers are counted");
-    peers.forEach(
-        (peer, side) ->
-            Check.invariant(
-                side.announced == announced.getOrDefault(peer, 0)
-                    && side.inFlight == requested.getOrDefault(peer, 0),
-                "each peer's announcements and requests are counted"));
+    peers.forEach((peer, side) ->
+        Check.invariant(
+            side.announced == announced.getOrDefault(peer, 0)
+                && side.inFlight == requested.getOrDefault(peer, 0),
+            "each peer's announcements and requests are counted"));
   }
 }

@@ -143,13 +143,12 @@ public final class Budgets {
   public Map<PeerId, List<Limit>> limited(Instant now) {
     Map<PeerId, List<Limit>> limited = new LinkedHashMap<>();
     long at = nanos(now);
-    peers.forEach(
-        (peer, budget) -> {
-          List<Limit> met = budget.limitsMet(at);
-          if (!met.isEmpty()) {
-            limited.put(peer, met);
-          }
-        });
+    peers.forEach((peer, budget) -> {
+      List<Limit> met = budget.limitsMet(at);
+      if (!met.isEmpty()) {
+        limited.put(peer, met);
+      }
+    });
     return limited;
   }
 

@@ -24,14 +24,13 @@ final class AdmissionRules {
       found.add(new Finding(FindingCode.NETWORK_OTHER, Text.plain(seen.otherNetwork())));
     }
     seen.refusal()
-        .map(
-            refusal ->
-                new Finding(
-                    FindingCode.NETWORK_REFUSED,
-                    Text.count(seen.refusedBy(), "peer")
-                        + " refused this node in the last 15 min: "
-                        + Wording.ofRefusal(Text.plain(refusal.detail())),
-                    remedy(refusal)))
+        .map(refusal ->
+            new Finding(
+                FindingCode.NETWORK_REFUSED,
+                Text.count(seen.refusedBy(), "peer")
+                    + " refused this node in the last 15 min: "
+                    + Wording.ofRefusal(Text.plain(refusal.detail())),
+                remedy(refusal)))
         .ifPresent(found::add);
     return found;
   }

@@ -54,12 +54,11 @@ public final class Board {
         raised.add(root);
       }
     }
-    shown.forEach(
-        (code, finding) -> {
-          if (!roots.containsKey(code)) {
-            cleared.add(finding);
-          }
-        });
+    shown.forEach((code, finding) -> {
+      if (!roots.containsKey(code)) {
+        cleared.add(finding);
+      }
+    });
     shown.clear();
     shown.putAll(roots);
     return new Look(verdict, raised, cleared);
@@ -67,23 +66,21 @@ public final class Board {
 
   private HealthVerdict verdict(Map<FindingCode, Finding> current, Instant now) {
     List<Shown> old = new ArrayList<>();
-    current.forEach(
-        (code, finding) -> {
-          if (isVisible(code, now)) {
-            Optional<FindingCode> cause =
-                root(code, current).filter(one -> isVisible(one, now) || !shown.containsKey(code));
-            old.add(new Shown(finding, code.severity(), since.getOrDefault(code, now), cause));
-          }
-        });
+    current.forEach((code, finding) -> {
+      if (isVisible(code, now)) {
+        Optional<FindingCode> cause =
+            root(code, current).filter(one -> isVisible(one, now) || !shown.containsKey(code));
+        old.add(new Shown(finding, code.severity(), since.getOrDefault(code, now), cause));
+      }
+    });
     List<Shown> all = old.stream().map(one -> weighed(one, old)).toList();
     Optional<Finding> coming =
         current.values().stream()
             .filter(finding -> finding.code().severity() == Severity.CRITICAL)
-            .filter(
-                finding ->
-                    old.stream()
-                        .filter(one -> one.under().stream().allMatch(by -> isVisible(by, now)))
-                        .noneMatch(one -> one.finding().equals(finding)))
+            .filter(finding ->
+                old.stream()
+                    .filter(one -> one.under().stream().allMatch(by -> isVisible(by, now)))
+                    .noneMatch(one -> one.finding().equals(finding)))
             .findFirst();
     return new HealthVerdict(
         all.stream()

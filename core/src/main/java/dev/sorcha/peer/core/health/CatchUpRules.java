@@ -37,18 +37,17 @@ final class CatchUpRules {
         .catchingUp()
         .backlog()
         .filter(read -> read.elapsed().compareTo(MIN_READ_TIME) >= 0)
-        .map(
-            read ->
-                new Finding(
-                    FindingCode.CATCHING_UP,
-                    "read %d of %d transactions from %s%s"
-                        .formatted(
-                            read.done(),
-                            read.done() + read.remaining(),
-                            facts.names().label(read.from()),
-                            read.timeLeft()
-                                .map(time -> "; about " + Text.span(time) + " left")
-                                .orElse(""))));
+        .map(read ->
+            new Finding(
+                FindingCode.CATCHING_UP,
+                "read %d of %d transactions from %s%s"
+                    .formatted(
+                        read.done(),
+                        read.done() + read.remaining(),
+                        facts.names().label(read.from()),
+                        read.timeLeft()
+                            .map(time -> "; about " + Text.span(time) + " left")
+                            .orElse(""))));
   }
 
   private static Optional<Finding> nearLimit(Facts facts) {
@@ -56,29 +55,28 @@ final class CatchUpRules {
         facts.unread().stream().filter(it -> it.retentionShare() >= WARNING_SHARE).toList();
     return endangered.stream()
         .max(Comparator.comparingDouble(Facts.Unread::retentionShare))
-        .map(
-            worst ->
-                new Finding(
-                    FindingCode.RETENTION_FILLING,
-                    "%s lacks up to %s, %s%s"
-                        .formatted(
-                            facts.names().label(worst.member()),
-                            Text.count(worst.transactions(), "transaction"),
-                            worst.retentionShare() > 1
-                                ? "more than this node can keep"
-                                : Math.round(100 * worst.retentionShare())
-                                    + " % of what this node can keep",
-                            endangered.size() == 1
-                                ? ""
-                                : "; " + endangered.size() + " members are at risk"),
-                    FindingCode.RETENTION_FILLING
-                        .remedy()
-                        .replace(
-                            "NAME",
-                            facts
-                                .membership()
-                                .flatMap(known -> known.argument(worst.member()))
-                                .orElse("NAME"))));
+        .map(worst ->
+            new Finding(
+                FindingCode.RETENTION_FILLING,
+                "%s lacks up to %s, %s%s"
+                    .formatted(
+                        facts.names().label(worst.member()),
+                        Text.count(worst.transactions(), "transaction"),
+                        worst.retentionShare() > 1
+                            ? "more than this node can keep"
+                            : Math.round(100 * worst.retentionShare())
+                                + " % of what this node can keep",
+                        endangered.size() == 1
+                            ? ""
+                            : "; " + endangered.size() + " members are at risk"),
+                FindingCode.RETENTION_FILLING
+                    .remedy()
+                    .replace(
+                        "NAME",
+                        facts
+                            .membership()
+                            .flatMap(known -> known.argument(worst.member()))
+                            .orElse("NAME"))));
   }
 
   /** Among strangers, a log that does not reach back far enough is too common for a warning. */

@@ -165,12 +165,10 @@ public final class MachineRules {
         .machine()
         .apiCertificateUntil()
         .filter(until -> until.isBefore(facts.now().plus(CERTIFICATE_WARNING)))
-        .map(
-            until ->
-                new Finding(
-                    FindingCode.API_CERT_EXPIRING,
-                    "the certificate of the APIs "
-                        + end(Duration.between(facts.now(), until), until)));
+        .map(until ->
+            new Finding(
+                FindingCode.API_CERT_EXPIRING,
+                "the certificate of the APIs " + end(Duration.between(facts.now(), until), until)));
   }
 
   private static String end(Duration left, Instant until) {
@@ -206,14 +204,13 @@ public final class MachineRules {
         .sightings()
         .clockOffset()
         .filter(offset -> offset.abs().compareTo(LARGEST_OFFSET) > 0)
-        .map(
-            offset ->
-                new Finding(
-                    FindingCode.CLOCK_SKEW,
-                    "this machine's clock is "
-                        + Text.span(offset.abs())
-                        + (offset.isNegative() ? " behind" : " ahead of")
-                        + " the median of "
-                        + Text.count(facts.sightings().clocks(), "peer")));
+        .map(offset ->
+            new Finding(
+                FindingCode.CLOCK_SKEW,
+                "this machine's clock is "
+                    + Text.span(offset.abs())
+                    + (offset.isNegative() ? " behind" : " ahead of")
+                    + " the median of "
+                    + Text.count(facts.sightings().clocks(), "peer")));
   }
 }

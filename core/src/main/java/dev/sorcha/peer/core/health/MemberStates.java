@@ -66,12 +66,11 @@ final class MemberStates {
     Set<PeerId> ids = new LinkedHashSet<>(List.of(self));
     ids.addAll(admitted);
     ids.addAll(summaries.keySet());
-    peers.forEach(
-        (id, peer) -> {
-          if (peer.reachable() || (admitted.isEmpty() && isLinked(id))) {
-            ids.add(id);
-          }
-        });
+    peers.forEach((id, peer) -> {
+      if (peer.reachable() || (admitted.isEmpty() && isLinked(id))) {
+        ids.add(id);
+      }
+    });
     if (admitted.isEmpty()) {
       ids.addAll(absent.keySet());
     }

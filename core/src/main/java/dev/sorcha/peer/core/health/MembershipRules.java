@@ -26,13 +26,12 @@ final class MembershipRules {
 
   static List<Finding> of(Facts facts) {
     return facts.membership().stream()
-        .flatMap(
-            membership ->
-                Stream.of(
-                    authority(facts, membership),
-                    root(facts, membership),
-                    names(membership),
-                    forks(membership)))
+        .flatMap(membership ->
+            Stream.of(
+                authority(facts, membership),
+                root(facts, membership),
+                names(membership),
+                forks(membership)))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -42,12 +41,9 @@ final class MembershipRules {
         .authority()
         .filter(authority -> !isCutOff(facts.status(), authority.id()))
         .filter(_ -> facts.status().reachable() > 0 || facts.sightings().proxyProblem().isEmpty())
-        .flatMap(
-            authority ->
-                absence(facts, authority)
-                    .map(
-                        absence ->
-                            unreachable(facts, facts.names().label(authority.id()), absence)));
+        .flatMap(authority ->
+            absence(facts, authority)
+                .map(absence -> unreachable(facts, facts.names().label(authority.id()), absence)));
   }
 
   private static Finding unreachable(Facts facts, String name, String absence) {
@@ -93,13 +89,12 @@ final class MembershipRules {
     }
     return authority
         .unreachableSince()
-        .map(
-            since ->
-                "has not responded for "
-                    + Text.span(Duration.between(since, facts.now()))
-                    + (authority.problem().isEmpty()
-                        ? ""
-                        : " (" + Text.plain(authority.problem()) + ")"));
+        .map(since ->
+            "has not responded for "
+                + Text.span(Duration.between(since, facts.now()))
+                + (authority.problem().isEmpty()
+                    ? ""
+                    : " (" + Text.plain(authority.problem()) + ")"));
   }
 
   private static Optional<Finding> root(Facts facts, MembershipFacts membership) {
@@ -124,35 +119,33 @@ final class MembershipRules {
     byName.values().removeIf(ids -> ids.size() == 1);
     return byName.entrySet().stream()
         .findFirst()
-        .map(
-            first ->
-                new Finding(
-                    FindingCode.DUPLICATE_NAME,
-                    "%d members are named %s: %s%s"
-                        .formatted(
-                            first.getValue().size(),
-                            Text.plain(first.getKey()),
-                            listed(first.getValue()),
-                            byName.size() == 1
-                                ? ""
-                                : "; " + byName.size() + " names are shared in all")));
+        .map(first ->
+            new Finding(
+                FindingCode.DUPLICATE_NAME,
+                "%d members are named %s: %s%s"
+                    .formatted(
+                        first.getValue().size(),
+                        Text.plain(first.getKey()),
+                        listed(first.getValue()),
+                        byName.size() == 1
+                            ? ""
+                            : "; " + byName.size() + " names are shared in all")));
   }
 
   private static Optional<Finding> forks(MembershipFacts membership) {
     int count = membership.forked().size();
     return membership.forked().stream()
         .findFirst()
-        .map(
-            first ->
-                new Finding(
-                    FindingCode.SEVERAL_KEYS,
-                    "member %s has %d valid keys: %s%s"
-                        .formatted(
-                            Text.plain(first.name()),
-                            first.keys().size(),
-                            listed(first.keys()),
-                            count == 1 ? "" : "; " + count + " members are affected in all"),
-                    FindingCode.SEVERAL_KEYS.remedy().replace("NAME", Text.plain(first.name()))));
+        .map(first ->
+            new Finding(
+                FindingCode.SEVERAL_KEYS,
+                "member %s has %d valid keys: %s%s"
+                    .formatted(
+                        Text.plain(first.name()),
+                        first.keys().size(),
+                        listed(first.keys()),
+                        count == 1 ? "" : "; " + count + " members are affected in all"),
+                FindingCode.SEVERAL_KEYS.remedy().replace("NAME", Text.plain(first.name()))));
   }
 
   private static String listed(List<PeerId> ids) {

@@ -152,25 +152,20 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
     for (MemberHealth holder : members) {
       holder
           .reportedBehind()
-          .ifPresent(
-              own ->
-                  holder
-                      .summary()
-                      .orElseThrow()
-                      .shared()
-                      .summary()
-                      .lags()
-                      .forEach(
-                          lag -> lags.merge(lag.member(), lag.transactions() + own, Math::max)));
+          .ifPresent(own ->
+              holder
+                  .summary()
+                  .orElseThrow()
+                  .shared()
+                  .summary()
+                  .lags()
+                  .forEach(lag -> lags.merge(lag.member(), lag.transactions() + own, Math::max)));
     }
     return members.stream()
-        .map(
-            member -> {
-              Long lag = lags.get(SharedSummary.linkTo(member.id()));
-              return member.isOnline() || lag == null
-                  ? member.reportedBehind()
-                  : OptionalLong.of(lag);
-            })
+        .map(member -> {
+          Long lag = lags.get(SharedSummary.linkTo(member.id()));
+          return member.isOnline() || lag == null ? member.reportedBehind() : OptionalLong.of(lag);
+        })
         .toList();
   }
 

@@ -83,14 +83,13 @@ final class NetworkRules {
         .sightings()
         .addressChange()
         .filter(change -> change.at().plus(NEWS).isAfter(facts.now()))
-        .map(
-            change ->
-                new Finding(
-                    FindingCode.ADDR_CHANGED,
-                    "this node has been known as "
-                        + Text.plain(change.address())
-                        + " for "
-                        + Text.span(Duration.between(change.at(), facts.now()))))
+        .map(change ->
+            new Finding(
+                FindingCode.ADDR_CHANGED,
+                "this node has been known as "
+                    + Text.plain(change.address())
+                    + " for "
+                    + Text.span(Duration.between(change.at(), facts.now()))))
         .ifPresent(found::add);
     return found;
   }
@@ -189,12 +188,11 @@ final class NetworkRules {
     String named =
         gone.stream()
             .limit(MAX_NAMED)
-            .map(
-                peer ->
-                    facts.names().label(peer.info().id())
-                        + peer.info().address().map(at -> " at " + at).orElse("")
-                        + " for "
-                        + Text.span(Duration.between(peer.since(), facts.now())))
+            .map(peer ->
+                facts.names().label(peer.info().id())
+                    + peer.info().address().map(at -> " at " + at).orElse("")
+                    + " for "
+                    + Text.span(Duration.between(peer.since(), facts.now())))
             .collect(Collectors.joining(", "));
     int others = gone.size() - MAX_NAMED;
     return Optional.of(
@@ -208,11 +206,10 @@ final class NetworkRules {
     return facts
         .membership()
         .flatMap(membership -> membership.argument(peer))
-        .map(
-            member ->
-                "restart it; if it is lost for good, run 'sorcha-peer network remove "
-                    + member
-                    + "' on the authority")
+        .map(member ->
+            "restart it; if it is lost for good, run 'sorcha-peer network remove "
+                + member
+                + "' on the authority")
         .orElse(
             "restart it; to forget it instead, run 'sorcha-peer peers rm " + peer.shortHex() + "'");
   }
@@ -228,36 +225,34 @@ final class NetworkRules {
         .status()
         .network()
         .sharedSince()
-        .map(
-            since ->
-                new Finding(
-                    FindingCode.IDENTITY_SHARED,
-                    "another node uses the key of this one; for "
-                        + Text.span(Duration.between(since, facts.now()))
-                        + " peers have replaced links of this node by links of the other",
-                    facts.membership().isPresent()
-                        ? SHARED_BY_MEMBERS
-                        : FindingCode.IDENTITY_SHARED.remedy()));
+        .map(since ->
+            new Finding(
+                FindingCode.IDENTITY_SHARED,
+                "another node uses the key of this one; for "
+                    + Text.span(Duration.between(since, facts.now()))
+                    + " peers have replaced links of this node by links of the other",
+                facts.membership().isPresent()
+                    ? SHARED_BY_MEMBERS
+                    : FindingCode.IDENTITY_SHARED.remedy()));
   }
 
   private static Optional<Finding> otherKey(Facts facts) {
     return facts.status().network().otherKeys().stream()
         .findFirst()
-        .map(
-            key ->
-                new Finding(
-                    FindingCode.BOOTSTRAP_OTHER_KEY,
-                    Text.plain(key.address().toString())
-                        + " answers with the key "
-                        + facts.names().label(key.presented())
-                        + " instead of "
-                        + facts.names().label(key.pinned()),
-                    "if that node was replaced on purpose, "
-                        + (key.configured()
-                            ? "change its id in BootstrapNodes to " + key.presented().hex()
-                            : "'sorcha-peer peers rm "
-                                + key.pinned().hex()
-                                + "' accepts its new key")));
+        .map(key ->
+            new Finding(
+                FindingCode.BOOTSTRAP_OTHER_KEY,
+                Text.plain(key.address().toString())
+                    + " answers with the key "
+                    + facts.names().label(key.presented())
+                    + " instead of "
+                    + facts.names().label(key.pinned()),
+                "if that node was replaced on purpose, "
+                    + (key.configured()
+                        ? "change its id in BootstrapNodes to " + key.presented().hex()
+                        : "'sorcha-peer peers rm "
+                            + key.pinned().hex()
+                            + "' accepts its new key")));
   }
 
   /** Only for operators who have configured the minimum: others need not know it. */
@@ -323,10 +318,9 @@ final class NetworkRules {
   /** The authority is a bootstrap node of every member, and from behind NAT it dials them. */
   private static boolean reachesAuthority(Facts facts) {
     return facts.membership().flatMap(MembershipFacts::authority).stream()
-        .anyMatch(
-            authority ->
-                facts.status().peers().stream()
-                    .anyMatch(peer -> peer.reachable() && peer.info().id().equals(authority.id())));
+        .anyMatch(authority ->
+            facts.status().peers().stream()
+                .anyMatch(peer -> peer.reachable() && peer.info().id().equals(authority.id())));
   }
 
   private static Optional<Finding> discovery(Facts facts) {

@@ -70,9 +70,8 @@ public final class OwnSummary {
             Comparator.comparingLong(Facts.Unread::transactions)
                 .reversed()
                 .thenComparing(Facts.Unread::member))
-        .map(
-            unread ->
-                new NodeSummary.Lag(SharedSummary.linkTo(unread.member()), unread.transactions()))
+        .map(unread ->
+            new NodeSummary.Lag(SharedSummary.linkTo(unread.member()), unread.transactions()))
         .toList();
   }
 
@@ -81,13 +80,12 @@ public final class OwnSummary {
         .filter(root -> root.severity() != Severity.INFO)
         .filter(root -> root.finding().code() != FindingCode.SUBSCRIBER_LAGGING)
         .sorted(Comparator.comparing(OwnSummary::severity).reversed())
-        .map(
-            root ->
-                new NodeSummary.Problem(
-                    root.finding().code().word(),
-                    severity(root).word(),
-                    root.finding().code().title(),
-                    root.finding().cause()))
+        .map(root ->
+            new NodeSummary.Problem(
+                root.finding().code().word(),
+                severity(root).word(),
+                root.finding().code().title(),
+                root.finding().cause()))
         .toList();
   }
 

@@ -21,12 +21,11 @@ public record PeerRoute(PeerId peer, String path, String carrier) {
   public static List<PeerRoute> of(List<PeerView> peers, Map<PeerId, String> carriers) {
     return peers.stream()
         .filter(PeerView::reachable)
-        .map(
-            peer -> {
-              PeerId id = peer.info().id();
-              boolean isInbound = peer.path().equals("stream in") || peer.path().equals("polled");
-              return new PeerRoute(id, peer.path(), isInbound ? "" : carriers.getOrDefault(id, ""));
-            })
+        .map(peer -> {
+          PeerId id = peer.info().id();
+          boolean isInbound = peer.path().equals("stream in") || peer.path().equals("polled");
+          return new PeerRoute(id, peer.path(), isInbound ? "" : carriers.getOrDefault(id, ""));
+        })
         .toList();
   }
 

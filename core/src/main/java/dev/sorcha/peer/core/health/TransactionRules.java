@@ -104,15 +104,14 @@ public final class TransactionRules {
     String others = counts.size() < 2 ? "" : "; " + counts.size() + " subscribers have rejections";
     return counts.entrySet().stream()
         .max(Map.Entry.comparingByValue())
-        .map(
-            most ->
-                new Finding(
-                    FindingCode.SUBSCRIBER_REJECTIONS,
-                    most.getKey()
-                        + " has rejected "
-                        + Text.count(most.getValue(), "item")
-                        + others
-                        + unkept));
+        .map(most ->
+            new Finding(
+                FindingCode.SUBSCRIBER_REJECTIONS,
+                most.getKey()
+                    + " has rejected "
+                    + Text.count(most.getValue(), "item")
+                    + others
+                    + unkept));
   }
 
   /** Names the last gap, and counts the others. */
@@ -166,35 +165,33 @@ public final class TransactionRules {
         .oldest()
         .map(since -> Duration.between(since, facts.now()))
         .filter(age -> age.compareTo(STUCK) > 0)
-        .map(
-            age ->
-                new Finding(
-                    FindingCode.QUEUE_STUCK,
-                    "the oldest of "
-                        + Text.count(queue.waiting(), "submission")
-                        + " has waited for "
-                        + Text.span(age)));
+        .map(age ->
+            new Finding(
+                FindingCode.QUEUE_STUCK,
+                "the oldest of "
+                    + Text.count(queue.waiting(), "submission")
+                    + " has waited for "
+                    + Text.span(age)));
   }
 
   private static Optional<Finding> lagging(List<Facts.Backlog> backlogs) {
     List<Facts.Backlog> late = backlogs.stream().filter(Facts.Backlog::isStuck).toList();
     return late.stream()
         .max(Comparator.comparing(Facts.Backlog::since))
-        .map(
-            slowest ->
-                new Finding(
-                    FindingCode.SUBSCRIBER_LAGGING,
-                    slowest.subscriber()
-                        + " has not acknowledged "
-                        + Text.count(slowest.transactions(), "transaction")
-                        + ", some for "
-                        + Text.span(slowest.since())
-                        + (late.size() == 1
-                            ? ""
-                            : "; "
-                                + Text.count(late.size() - 1, "other subscriber")
-                                + (late.size() == 2 ? " is" : " are")
-                                + " stuck, too")));
+        .map(slowest ->
+            new Finding(
+                FindingCode.SUBSCRIBER_LAGGING,
+                slowest.subscriber()
+                    + " has not acknowledged "
+                    + Text.count(slowest.transactions(), "transaction")
+                    + ", some for "
+                    + Text.span(slowest.since())
+                    + (late.size() == 1
+                        ? ""
+                        : "; "
+                            + Text.count(late.size() - 1, "other subscriber")
+                            + (late.size() == 2 ? " is" : " are")
+                            + " stuck, too")));
   }
 
   private static Optional<Finding> fanout(Facts facts) {

@@ -88,15 +88,14 @@ public final class Cursors {
         Ages.later(Instant.EPOCH, completeSince.minus(Duration.between(now, completeUntil)));
     joinedAt = Instant.EPOCH;
     completeUntil = Instant.EPOCH;
-    cursors.replaceAll(
-        (_, it) ->
-            new CatchUpState.Cursor(
-                it.position(),
-                it.joinedAt(),
-                it.passedOver(),
-                it.ownPosition(),
-                Instant.EPOCH,
-                it.isDirect()));
+    cursors.replaceAll((_, it) ->
+        new CatchUpState.Cursor(
+            it.position(),
+            it.joinedAt(),
+            it.passedOver(),
+            it.ownPosition(),
+            Instant.EPOCH,
+            it.isDirect()));
     isDirty = true;
   }
 
@@ -121,10 +120,8 @@ public final class Cursors {
     return loss.source().equals(self)
         || known(loss.source())
             .filter(cursor -> cursor.position().position() >= through.position())
-            .anyMatch(
-                cursor ->
-                    cursor.position().run() == through.run()
-                        || !cursor.asOf().isBefore(reportedAt));
+            .anyMatch(cursor ->
+                cursor.position().run() == through.run() || !cursor.asOf().isBefore(reportedAt));
   }
 
   /** Whether this node has got past all that a peer had stored by a time. */
@@ -144,10 +141,9 @@ public final class Cursors {
   boolean stopsBefore(Frame.History.SharedCursor shared, Instant since) {
     return !covers(shared.log(), shared.position().position())
         && of(shared.log())
-            .filter(
-                own ->
-                    Math.max(own.position().position(), own.joinedAt()) < shared.passedOver()
-                        || Ages.later(own.asOf(), joinedAt).isBefore(since))
+            .filter(own ->
+                Math.max(own.position().position(), own.joinedAt()) < shared.passedOver()
+                    || Ages.later(own.asOf(), joinedAt).isBefore(since))
             .isPresent();
   }
 
@@ -222,14 +218,13 @@ public final class Cursors {
     List<Frame.History.SharedCursor> shared = new ArrayList<>();
     saved
         .cursors()
-        .forEach(
-            (peer, cursor) -> {
-              if (cursor.position().run() != 0 && cursor.asOf().isAfter(Instant.EPOCH)) {
-                shared.add(
-                    new Frame.History.SharedCursor(
-                        peer, cursor.position(), cursor.passedOver(), Ages.of(cursor.asOf(), now)));
-              }
-            });
+        .forEach((peer, cursor) -> {
+          if (cursor.position().run() != 0 && cursor.asOf().isAfter(Instant.EPOCH)) {
+            shared.add(
+                new Frame.History.SharedCursor(
+                    peer, cursor.position(), cursor.passedOver(), Ages.of(cursor.asOf(), now)));
+          }
+        });
     return new Frame.History.Cursors(
         memory.end(),
         Ages.of(completeSince, now),

@@ -244,17 +244,16 @@ public final class LogReader {
   /** A page of IDs has arrived from version 0.1.0. Gossip fetches all of them. */
   public void onOrder(PeerId from, Frame.Recon.Order order, Instant now, Effects out) {
     readOf(from)
-        .ifPresent(
-            read -> {
-              LogPosition asked = read.next();
-              var page =
-                  new Frame.History.Page(
-                      asked.position(), List.of(), order.entries(), order.next(), order.end());
-              boolean repeats = order.life() == asked.run() && order.next() <= asked.position();
-              if (read.awaits(page)) {
-                read.onPage(page, order.life(), repeats || order.next() >= order.end(), now, out);
-              }
-            });
+        .ifPresent(read -> {
+          LogPosition asked = read.next();
+          var page =
+              new Frame.History.Page(
+                  asked.position(), List.of(), order.entries(), order.next(), order.end());
+          boolean repeats = order.life() == asked.run() && order.next() <= asked.position();
+          if (read.awaits(page)) {
+            read.onPage(page, order.life(), repeats || order.next() >= order.end(), now, out);
+          }
+        });
   }
 
   public void onChecked(Input.MissingFound found, Instant now, Effects out) {

@@ -235,10 +235,9 @@ public final class LogServer {
             read.omitted(),
             cursors.lossesBetween(page.start(), isLast ? Long.MAX_VALUE : next),
             read.firstContact()
-                .map(
-                    it ->
-                        new PageDetails.FirstContact(
-                            it.start(), it.joinedAt(), Ages.shorter(it.completeAge(), complete))));
+                .map(it ->
+                    new PageDetails.FirstContact(
+                        it.start(), it.joinedAt(), Ages.shorter(it.completeAge(), complete))));
     return new Frame.History.Page(
         page.after(), old, recent, next, page.end(), ask.query().map(_ -> details));
   }

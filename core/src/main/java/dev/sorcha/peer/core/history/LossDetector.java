@@ -63,11 +63,10 @@ final class LossDetector {
     Shortfall shortfall = oldest.get().shortfall().orElseThrow();
     List<LogSource> others =
         sources.values().stream()
-            .filter(
-                it ->
-                    it != oldest.get()
-                        && it.linkedAt().isPresent()
-                        && it.kind() != LogSource.Kind.EARLIER_RELEASE)
+            .filter(it ->
+                it != oldest.get()
+                    && it.linkedAt().isPresent()
+                    && it.kind() != LogSource.Kind.EARLIER_RELEASE)
             .toList();
     if (shortfall.since().isAfter(plannedFor)) {
       plannedFor = shortfall.since();

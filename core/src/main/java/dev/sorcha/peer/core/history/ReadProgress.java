@@ -120,15 +120,14 @@ final class ReadProgress {
   Optional<NodeStatus.Backlog> backlog(Collection<LogSource> reading, Instant now) {
     return reading.stream()
         .filter(source -> begun.contains(source.peer()))
-        .map(
-            source -> {
-              LogRead read = source.read().orElseThrow();
-              return new NodeStatus.Backlog(
-                  source.peer(),
-                  read.done(),
-                  read.remaining(),
-                  Duration.between(read.startedAt(), now));
-            })
+        .map(source -> {
+          LogRead read = source.read().orElseThrow();
+          return new NodeStatus.Backlog(
+              source.peer(),
+              read.done(),
+              read.remaining(),
+              Duration.between(read.startedAt(), now));
+        })
         .max(Comparator.comparingLong(NodeStatus.Backlog::remaining));
   }
 }

@@ -109,10 +109,9 @@ public final class Ladder {
                 case TALK -> lower(climb.transport);
               };
         };
-    return next.filter(
-        transport ->
-            transport.compareTo(climb.transport) > 0
-                && climb.above.map(known -> transport.compareTo(known) < 0).orElse(true));
+    return next.filter(transport ->
+        transport.compareTo(climb.transport) > 0
+            && climb.above.map(known -> transport.compareTo(known) < 0).orElse(true));
   }
 
   private static Optional<Protocol> lower(Protocol transport) {
@@ -158,9 +157,8 @@ public final class Ladder {
   void onStays(PeerId peer, PeerAddress at, Climb climb, Instant now, Effects out) {
     TransportResults results = of(peer);
     climbLater(results, config.climbInterval(), now, out);
-    climb.above.ifPresent(
-        transport ->
-            publish(peer, at, climb, Climb.word(transport) + " stays in use", results, out));
+    climb.above.ifPresent(transport ->
+        publish(peer, at, climb, Climb.word(transport) + " stays in use", results, out));
   }
 
   private static void publish(
@@ -250,12 +248,11 @@ public final class Ladder {
   /** Peers whose better transports are due for a try. */
   List<PeerId> due(Instant now) {
     List<PeerId> due = new ArrayList<>();
-    peers.forEach(
-        (peer, results) -> {
-          if (!results.climbAt.isAfter(now)) {
-            due.add(peer);
-          }
-        });
+    peers.forEach((peer, results) -> {
+      if (!results.climbAt.isAfter(now)) {
+        due.add(peer);
+      }
+    });
     return due;
   }
 
@@ -267,11 +264,10 @@ public final class Ladder {
   /** Forgets the transport of an unreachable peer: its next dial tries all transports. */
   void forgetTransport(PeerId peer) {
     find(peer)
-        .ifPresent(
-            results -> {
-              results.kept = Optional.empty();
-              results.climbAt = Instant.MAX;
-            });
+        .ifPresent(results -> {
+          results.kept = Optional.empty();
+          results.climbAt = Instant.MAX;
+        });
   }
 
   /** The network has changed: tries better transports at once. */

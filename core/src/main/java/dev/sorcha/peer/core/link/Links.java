@@ -201,15 +201,14 @@ public final class Links implements Router {
     streams
         .find(id)
         .filter(Link::isReady)
-        .ifPresent(
-            link -> {
-              if (link.heardGoodbye) {
-                ladder.onGoodbye(link.peer);
-                return;
-              }
-              Duration lived = Duration.between(link.upSince, now);
-              link.dialled.ifPresent(at -> ladder.onStreamDied(link.peer, at, lived, now, out));
-            });
+        .ifPresent(link -> {
+          if (link.heardGoodbye) {
+            ladder.onGoodbye(link.peer);
+            return;
+          }
+          Duration lived = Duration.between(link.upSince, now);
+          link.dialled.ifPresent(at -> ladder.onStreamDied(link.peer, at, lived, now, out));
+        });
     return streams.onDown(id);
   }
 

@@ -151,12 +151,11 @@ public final class Liveness implements LineActivity {
     return streams
         .find(id)
         .filter(link -> link.pingNumber == number && !link.pingedAt.equals(Instant.MIN))
-        .map(
-            link -> {
-              Duration took = Duration.between(link.pingedAt, now);
-              link.pingedAt = Instant.MIN;
-              return took;
-            });
+        .map(link -> {
+          Duration took = Duration.between(link.pingedAt, now);
+          link.pingedAt = Instant.MIN;
+          return took;
+        });
   }
 
   /** Checks all links. */

@@ -61,10 +61,8 @@ final class TransportResults {
 
   List<NodeStatus.Way> view() {
     List<NodeStatus.Way> ways = new ArrayList<>();
-    qualities.forEach(
-        (transport, quality) ->
-            ways.add(
-                new NodeStatus.Way(transport, quality.tried, quality.worked, quality.latency)));
+    qualities.forEach((transport, quality) ->
+        ways.add(new NodeStatus.Way(transport, quality.tried, quality.worked, quality.latency)));
     return ways;
   }
 }

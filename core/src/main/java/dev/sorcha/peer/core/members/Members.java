@@ -116,11 +116,10 @@ public final class Members {
   /** The connected peers whose certificates have expired. */
   public List<PeerId> expired(List<PeerId> connected, Instant now) {
     return connected.stream()
-        .filter(
-            peer -> {
-              Permit permit = permits.get(peer);
-              return permit != null && !now.isBefore(permit.until());
-            })
+        .filter(peer -> {
+          Permit permit = permits.get(peer);
+          return permit != null && !now.isBefore(permit.until());
+        })
         .toList();
   }
 
@@ -209,12 +208,11 @@ public final class Members {
    */
   public List<Removal> onCovered(Map<PeerId, Removal> keys, Effects out) {
     List<Removal> fresh = new ArrayList<>();
-    keys.forEach(
-        (key, by) -> {
-          if (!isRemoved(key)) {
-            fresh.add(new Removal(key, by.name(), by.reason(), by.at(), by.signed()));
-          }
-        });
+    keys.forEach((key, by) -> {
+      if (!isRemoved(key)) {
+        fresh.add(new Removal(key, by.name(), by.reason(), by.at(), by.signed()));
+      }
+    });
     covered.clear();
     covered.addAll(keys.keySet());
     return published(fresh, out);

@@ -57,10 +57,8 @@ public final class MembershipControl {
   public void onVouched(Input.Vouched vouched, Instant now, Effects out) {
     members
         .onVouched(vouched.peer(), vouched.roles(), vouched.left(), now)
-        .ifPresent(
-            peer ->
-                connections.cutOff(
-                    peer, CloseReason.FULL, "too many certificates to watch", now, out));
+        .ifPresent(peer ->
+            connections.cutOff(peer, CloseReason.FULL, "too many certificates to watch", now, out));
     if (!vouched.left().isPositive()) {
       cutOff(vouched.peer(), "its certificate is no longer accepted", now, out);
     }

@@ -67,12 +67,11 @@ public final class Replication {
   public static boolean affectRemovals(List<Statement> added) {
     return added.stream()
         .map(Statement::claim)
-        .anyMatch(
-            claim ->
-                claim instanceof Claim.Removed
-                    || (claim instanceof Claim.Admission admission
-                        && (!admission.key().equals(admission.member())
-                            || admission.replaces().isPresent())));
+        .anyMatch(claim ->
+            claim instanceof Claim.Removed
+                || (claim instanceof Claim.Admission admission
+                    && (!admission.key().equals(admission.member())
+                        || admission.replaces().isPresent())));
   }
 
   /** The keys of removed members that no removal names, each with its member's removal. */

@@ -156,11 +156,10 @@ public final class Roster {
     admitted.stream()
         .filter(admission -> !admission.invitation().isEmpty())
         .sorted(Comparator.comparing(Claim.Admission::joined))
-        .forEach(
-            admission ->
-                users
-                    .computeIfAbsent(admission.invitation(), _ -> new ArrayList<>())
-                    .add(member(admission.key()).orElseThrow().id()));
+        .forEach(admission ->
+            users
+                .computeIfAbsent(admission.invitation(), _ -> new ArrayList<>())
+                .add(member(admission.key()).orElseThrow().id()));
     for (Claim.Invitation terms : claims(oldestFirst, Claim.Invitation.class)) {
       String hash = terms.secretHash();
       invitations.put(

@@ -166,13 +166,12 @@ public final class StatementSet {
     Position after = Position.of(query.after());
     return IntStream.range(after.bucket(), digests.length)
         .filter(bucket -> digests[bucket] != query.digests().get(bucket))
-        .mapToObj(
-            bucket ->
-                byPosition.subMap(
-                    bucket == after.bucket() ? after : new Position(bucket, ""),
-                    false,
-                    new Position(bucket + 1, ""),
-                    false))
+        .mapToObj(bucket ->
+            byPosition.subMap(
+                bucket == after.bucket() ? after : new Position(bucket, ""),
+                false,
+                new Position(bucket + 1, ""),
+                false))
         .flatMap(bucket -> bucket.values().stream())
         .iterator();
   }

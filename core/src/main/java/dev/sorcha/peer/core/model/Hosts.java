@@ -82,9 +82,8 @@ public final class Hosts {
     }
     return ipv6(host)
         .filter(groups -> scope6(groups) == Scope.PUBLIC)
-        .map(
-            groups ->
-                Integer.toHexString(groups[0]) + ":" + Integer.toHexString(groups[1]) + "/32");
+        .map(groups ->
+            Integer.toHexString(groups[0]) + ":" + Integer.toHexString(groups[1]) + "/32");
   }
 
   private static Scope scope4(int[] bytes) {

@@ -26,22 +26,19 @@ public final class PeerNames {
   public static PeerNames of(Map<PeerId, String> certified, Map<PeerId, String> claimed) {
     Map<PeerId, PeerName> names = new LinkedHashMap<>();
     certified.forEach((id, name) -> names.put(id, new PeerName(name, true)));
-    claimed.forEach(
-        (id, name) -> {
-          if (!name.isBlank()) {
-            names.putIfAbsent(id, new PeerName(name, false));
-          }
-        });
+    claimed.forEach((id, name) -> {
+      if (!name.isBlank()) {
+        names.putIfAbsent(id, new PeerName(name, false));
+      }
+    });
     return new PeerNames(names);
   }
 
   /** Returns these names with display names for some members. */
   public PeerNames withDisplayNames(Map<PeerId, String> displayNames) {
     Map<PeerId, PeerName> all = new LinkedHashMap<>(names);
-    displayNames.forEach(
-        (id, shown) ->
-            all.computeIfPresent(
-                id, (_, name) -> new PeerName(name.text(), name.certified(), shown)));
+    displayNames.forEach((id, shown) ->
+        all.computeIfPresent(id, (_, name) -> new PeerName(name.text(), name.certified(), shown)));
     return new PeerNames(all);
   }
 

@@ -70,12 +70,11 @@ final class Attempt {
   /** Peers that stayed connected, and neither took nor refused the transaction. */
   List<PeerId> idle(BiPredicate<PeerId, Instant> wasResponsive) {
     List<PeerId> idle = new ArrayList<>();
-    told.forEach(
-        (peer, when) -> {
-          if (!declined.containsKey(peer) && wasResponsive.test(peer, when)) {
-            idle.add(peer);
-          }
-        });
+    told.forEach((peer, when) -> {
+      if (!declined.containsKey(peer) && wasResponsive.test(peer, when)) {
+        idle.add(peer);
+      }
+    });
     return idle;
   }
 
@@ -90,10 +89,8 @@ final class Attempt {
       return "its bytes are damaged on this node";
     }
     Map<String, LinkedHashSet<PeerId>> said = new TreeMap<>();
-    declined.forEach(
-        (peer, reason) ->
-            said.computeIfAbsent("refused: " + reason.words(), any -> new LinkedHashSet<>())
-                .add(peer));
+    declined.forEach((peer, reason) ->
+        said.computeIfAbsent("refused: " + reason.words(), any -> new LinkedHashSet<>()).add(peer));
     List<String> parts = new ArrayList<>();
     said.forEach((words, peers) -> parts.add(count(peers.size()) + " " + words));
     int idle = idle(wasResponsive).size();

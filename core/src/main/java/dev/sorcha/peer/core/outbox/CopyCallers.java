@@ -108,11 +108,10 @@ public final class CopyCallers {
     dueAt = Instant.MAX;
     callers
         .values()
-        .removeIf(
-            waiting -> {
-              waiting.removeIf(it -> !it.until().isAfter(now) && answer(it, out));
-              return waiting.isEmpty();
-            });
+        .removeIf(waiting -> {
+          waiting.removeIf(it -> !it.until().isAfter(now) && answer(it, out));
+          return waiting.isEmpty();
+        });
     callers.values().stream()
         .flatMap(List::stream)
         .map(Waiting::until)

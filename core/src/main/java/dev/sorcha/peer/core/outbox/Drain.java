@@ -43,14 +43,13 @@ final class Drain {
 
   /** Answers the callers whose time is over. Returns whether there were any. */
   boolean expire(Report.Waiting left, Instant now, Effects out) {
-    return callers.removeIf(
-        caller -> {
-          boolean over = !caller.until().isAfter(now);
-          if (over) {
-            out.tell(caller.replyTo(), left);
-          }
-          return over;
-        });
+    return callers.removeIf(caller -> {
+      boolean over = !caller.until().isAfter(now);
+      if (over) {
+        out.tell(caller.replyTo(), left);
+      }
+      return over;
+    });
   }
 
   /** Answers all callers. */

@@ -131,12 +131,11 @@ public final class RelayedCopies {
     members.entrySet().removeIf(it -> !it.getValue().isCalled && !callable.contains(it.getKey()));
     callable.forEach(id -> members.computeIfAbsent(id, _ -> new Member(now)));
     assign(now)
-        .forEach(
-            (id, entries) -> {
-              if (entries.stream().anyMatch(it -> isDue(it, now))) {
-                call(numbers.getAsLong(), id, entries, now, out);
-              }
-            });
+        .forEach((id, entries) -> {
+          if (entries.stream().anyMatch(it -> isDue(it, now))) {
+            call(numbers.getAsLong(), id, entries, now, out);
+          }
+        });
   }
 
   /** Gives each entry to the first member that may have it, and to the next if that is stalled. */

@@ -119,11 +119,10 @@ public final class PeerChecks {
         .reached(row)
         .filter(it -> !reachable.isUp(it.info.id()))
         .filter(it -> !it.isReachedSince(now.minus(PROTECTED_FOR)))
-        .ifPresent(
-            it -> {
-              contested.put(it.info.id(), row.info.id());
-              checks.soon(it.info.id());
-            });
+        .ifPresent(it -> {
+          contested.put(it.info.id(), row.info.id());
+          checks.soon(it.info.id());
+        });
     if (!handedOut) {
       news.onReached(row, out);
     }
@@ -263,13 +262,12 @@ public final class PeerChecks {
       onAnswered(peer, over.get().at(), now, out);
       table
           .find(peer)
-          .ifPresent(
-              row -> {
-                row.measured(over.get().took());
-                if (row.askedIn == 0) {
-                  discovery.ask(row, out);
-                }
-              });
+          .ifPresent(row -> {
+            row.measured(over.get().took());
+            if (row.askedIn == 0) {
+              discovery.ask(row, out);
+            }
+          });
     }
     contested.remove(peer);
     startChecks(now, out);

@@ -204,20 +204,19 @@ public final class PeerDirectory {
     if (placed.isPresent()) {
       departed.forget(claim.id());
     }
-    placed.ifPresent(
-        row -> {
-          if (!known) {
-            discovery.expedite(now, out);
-          }
-          if (dialled.isPresent()) {
-            row.bootstrap |= bootstraps.onAnswered(dialled.get(), claim.id(), out);
-            row.linkDialled = true;
-            checks.onReached(row, now, out);
-          } else if (!row.isReachedSince(now.minus(PeerLists.HANDED_OUT_FOR))
-              && row.info.hasAddress()) {
-            checks.verify(claim.id(), now, out);
-          }
-        });
+    placed.ifPresent(row -> {
+      if (!known) {
+        discovery.expedite(now, out);
+      }
+      if (dialled.isPresent()) {
+        row.bootstrap |= bootstraps.onAnswered(dialled.get(), claim.id(), out);
+        row.linkDialled = true;
+        checks.onReached(row, now, out);
+      } else if (!row.isReachedSince(now.minus(PeerLists.HANDED_OUT_FOR))
+          && row.info.hasAddress()) {
+        checks.verify(claim.id(), now, out);
+      }
+    });
     onContact(claim.id(), now);
   }
 
@@ -226,13 +225,12 @@ public final class PeerDirectory {
     signs.onHeard(peer);
     table
         .find(peer)
-        .ifPresent(
-            row -> {
-              row.lastSeen = Optional.of(now);
-              if (row.savedSeen.isBefore(now.minus(SEEN_GRAIN))) {
-                table.touch(row);
-              }
-            });
+        .ifPresent(row -> {
+          row.lastSeen = Optional.of(now);
+          if (row.savedSeen.isBefore(now.minus(SEEN_GRAIN))) {
+            table.touch(row);
+          }
+        });
   }
 
   /** A peer became reachable. The node asks it for peers, unless it has done so. */
@@ -242,17 +240,16 @@ public final class PeerDirectory {
     onContact(peer, now);
     table
         .find(peer)
-        .ifPresent(
-            row -> {
-              // A peer from the other side of a partition rarely comes alone.
-              if (row.silent || !partition.suspicion().isEmpty()) {
-                checks.tryTheSilent(now, out);
-              }
-              row.resetFailures();
-              if (row.askedIn == 0) {
-                discovery.ask(row, out);
-              }
-            });
+        .ifPresent(row -> {
+          // A peer from the other side of a partition rarely comes alone.
+          if (row.silent || !partition.suspicion().isEmpty()) {
+            checks.tryTheSilent(now, out);
+          }
+          row.resetFailures();
+          if (row.askedIn == 0) {
+            discovery.ask(row, out);
+          }
+        });
   }
 
   /** A linked peer announces that it stops. */
@@ -291,35 +288,33 @@ public final class PeerDirectory {
     }
     table
         .find(peer)
-        .ifPresent(
-            row -> {
-              row.linkEnded();
-              // A peer that refused the link is not lost: it is alive and has no free slot.
-              boolean isLost = !row.retryAt.isAfter(now);
-              if (isLost) {
-                absences.onLost(row.info, row.lastSeen.orElse(now), now);
-              }
-              if (!row.info.hasAddress()) {
-                table.remove(row);
-                return;
-              }
-              if (excused) {
-                row.excusedUntil = now.plus(config.peerTimeout());
-              }
-              if (isLost) {
-                reachable.markLost(peer);
-              }
-              checks.retryAfter(row, Jitter.around(config.backoffFirst(), random), now, out);
-            });
+        .ifPresent(row -> {
+          row.linkEnded();
+          // A peer that refused the link is not lost: it is alive and has no free slot.
+          boolean isLost = !row.retryAt.isAfter(now);
+          if (isLost) {
+            absences.onLost(row.info, row.lastSeen.orElse(now), now);
+          }
+          if (!row.info.hasAddress()) {
+            table.remove(row);
+            return;
+          }
+          if (excused) {
+            row.excusedUntil = now.plus(config.peerTimeout());
+          }
+          if (isLost) {
+            reachable.markLost(peer);
+          }
+          checks.retryAfter(row, Jitter.around(config.backoffFirst(), random), now, out);
+        });
   }
 
   /** A peer refused a link because its slots are taken. The node pauses and counts no failure. */
   public void onTurnedAway(PeerId peer, Instant now, Effects out) {
     table
         .find(peer)
-        .ifPresent(
-            row ->
-                checks.retryAfter(row, Jitter.around(config.turnedAwayPause(), random), now, out));
+        .ifPresent(row ->
+            checks.retryAfter(row, Jitter.around(config.turnedAwayPause(), random), now, out));
   }
 
   /**
@@ -356,11 +351,10 @@ public final class PeerDirectory {
     table
         .find(peer)
         .filter(row -> !row.transport.equals(transport))
-        .ifPresent(
-            row -> {
-              row.transport = transport;
-              table.touch(row);
-            });
+        .ifPresent(row -> {
+          row.transport = transport;
+          table.touch(row);
+        });
   }
 
   /** A new transaction arrived. */
@@ -509,11 +503,10 @@ public final class PeerDirectory {
     isSearchDue |= wasPinned;
     boolean wasDeparted = departed.forget(peer);
     reachable.forget(peer);
-    row.ifPresent(
-        it -> {
-          table.remove(it);
-          out.publish(new NodeEvent.PeerRemoved(peer, "removed by the operator"));
-        });
+    row.ifPresent(it -> {
+      table.remove(it);
+      out.publish(new NodeEvent.PeerRemoved(peer, "removed by the operator"));
+    });
     return row.isPresent() || wasDeparted || wasThere || wasPinned;
   }
 
@@ -636,10 +629,9 @@ public final class PeerDirectory {
     int active =
         (int)
             table.rows().stream()
-                .filter(
-                    row ->
-                        reachable.isUp(row.info.id())
-                            || (row.failures == 0 && row.isReachedSince(since)))
+                .filter(row ->
+                    reachable.isUp(row.info.id())
+                        || (row.failures == 0 && row.isReachedSince(since)))
                 .count();
     return new NodeStatus.Network(
         active,
@@ -657,11 +649,8 @@ public final class PeerDirectory {
     return table
         .find(peer)
         .map(row -> new Absences.Tries(row.failures, Optional.of(row.checkAt)))
-        .or(
-            () ->
-                departed
-                    .find(peer)
-                    .map(it -> new Absences.Tries(it.attempts, Optional.of(it.nextTry))))
+        .or(() ->
+            departed.find(peer).map(it -> new Absences.Tries(it.attempts, Optional.of(it.nextTry))))
         .orElse(new Absences.Tries(0));
   }
 
@@ -680,23 +669,22 @@ public final class PeerDirectory {
   /** All rows, for display. */
   public List<NodeStatus.PeerView> view(Function<PeerId, String> path) {
     return table.rows().stream()
-        .map(
-            row ->
-                new NodeStatus.PeerView(
-                    row.info,
-                    path.apply(row.info.id()),
-                    row.bootstrap || isLinkedBootstrapNode(row),
-                    row.tried,
-                    row.source.name(),
-                    row.firstSeen,
-                    row.lastSeen,
-                    row.reachedAt,
-                    row.roundTrip,
-                    row.failures,
-                    row.lastFailure,
-                    Optional.of(row.checkAt),
-                    List.of(),
-                    signs.of(row, reachable.isUp(row.info.id()), absences.find(row.info.id()))))
+        .map(row ->
+            new NodeStatus.PeerView(
+                row.info,
+                path.apply(row.info.id()),
+                row.bootstrap || isLinkedBootstrapNode(row),
+                row.tried,
+                row.source.name(),
+                row.firstSeen,
+                row.lastSeen,
+                row.reachedAt,
+                row.roundTrip,
+                row.failures,
+                row.lastFailure,
+                Optional.of(row.checkAt),
+                List.of(),
+                signs.of(row, reachable.isUp(row.info.id()), absences.find(row.info.id()))))
         .toList();
   }
 

@@ -116,13 +116,12 @@ final class TableFile {
       if (placed.isEmpty()) {
         leftOut.add(peer.info().id());
       }
-      placed.ifPresent(
-          row -> {
-            row.restore(peer, now);
-            if (row.reachedAt.isPresent()) {
-              var _ = table.reached(row);
-            }
-          });
+      placed.ifPresent(row -> {
+        row.restore(peer, now);
+        if (row.reachedAt.isPresent()) {
+          var _ = table.reached(row);
+        }
+      });
     }
     table.forgetChanges();
     // Rows without a slot, such as under a smaller bound, leave the disk as well.

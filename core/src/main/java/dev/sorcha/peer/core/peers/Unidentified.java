@@ -56,10 +56,9 @@ final class Unidentified {
             .limit(Math.max(0, max))
             .map(Map.Entry::getKey)
             .toList();
-    chosen.forEach(
-        address ->
-            entries.computeIfPresent(
-                address, (at, entry) -> new Entry(entry.teller(), entry.until(), true)));
+    chosen.forEach(address ->
+        entries.computeIfPresent(
+            address, (at, entry) -> new Entry(entry.teller(), entry.until(), true)));
     return chosen;
   }
 }

@@ -75,12 +75,11 @@ final class Expiries {
 
   private void send(EarlierReleases.Peer peer, Map<Long, TxId> samples, Instant now, Effects out) {
     List<Recon.Expired.Entry> entries = new ArrayList<>();
-    samples.forEach(
-        (position, id) -> {
-          Instant at = held.arrivalAt(position);
-          Duration age = at.isBefore(now) ? Duration.between(at, now) : Duration.ZERO;
-          entries.add(new Recon.Expired.Entry(id, age));
-        });
+    samples.forEach((position, id) -> {
+      Instant at = held.arrivalAt(position);
+      Duration age = at.isBefore(now) ? Duration.between(at, now) : Duration.ZERO;
+      entries.add(new Recon.Expired.Entry(id, age));
+    });
     if (!entries.isEmpty()) {
       out.send(peer.partner.id, new Recon.Expired(entries));
     }

@@ -231,12 +231,11 @@ final class Rounds {
   }
 
   private static void sendSymbols(Partner partner, int from, int count, Effects out) {
-    partner.serving.ifPresent(
-        serving ->
-            out.send(
-                partner.id,
-                new Recon.Symbols(
-                    serving.round(), from, serving.set().sketch().symbols(from, from + count))));
+    partner.serving.ifPresent(serving ->
+        out.send(
+            partner.id,
+            new Recon.Symbols(
+                serving.round(), from, serving.set().sketch().symbols(from, from + count))));
   }
 
   private void onDecoded(Round round, Instant now, Effects out) {

@@ -135,15 +135,14 @@ public final class Traces {
   /** A peer answers; unrequested answers are ignored. */
   public void onTold(PeerId from, Frame.Trace.Told told, Instant now, Effects out) {
     List<Long> done = new ArrayList<>();
-    open.forEach(
-        (number, question) -> {
-          if (question.id().equals(told.id()) && question.waiting().remove(from)) {
-            question.hops().add(hop(from, told, question.askedAt(), now));
-            if (question.waiting().isEmpty()) {
-              done.add(number);
-            }
-          }
-        });
+    open.forEach((number, question) -> {
+      if (question.id().equals(told.id()) && question.waiting().remove(from)) {
+        question.hops().add(hop(from, told, question.askedAt(), now));
+        if (question.waiting().isEmpty()) {
+          done.add(number);
+        }
+      }
+    });
     done.forEach(number -> finish(number, out));
   }
 

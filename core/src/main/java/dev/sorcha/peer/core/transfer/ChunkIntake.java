@@ -103,10 +103,9 @@ final class ChunkIntake {
     boolean fits =
         transfer
             .manifest()
-            .map(
-                said ->
-                    chunkIndex < transfer.count()
-                        && said.digests().get(chunkIndex).equals(chunk.digest()))
+            .map(said ->
+                chunkIndex < transfer.count()
+                    && said.digests().get(chunkIndex).equals(chunk.digest()))
             .orElse(true);
     if (!fits || (!transfer.has(chunkIndex) && !transfer.wants(chunkIndex, chunk.size()))) {
       fail(transfer, source, "a chunk of the wrong size or place", now, out);

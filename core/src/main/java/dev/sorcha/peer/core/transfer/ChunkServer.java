@@ -255,12 +255,11 @@ public final class ChunkServer {
   /** Bytes of this transaction sent to each peer in chunks, as far as remembered. */
   public Map<PeerId, Long> sentOf(TxId id) {
     Map<PeerId, Long> bytes = new LinkedHashMap<>();
-    sent.forEach(
-        (fetch, count) -> {
-          if (fetch.id().equals(id)) {
-            bytes.put(fetch.peer(), count);
-          }
-        });
+    sent.forEach((fetch, count) -> {
+      if (fetch.id().equals(id)) {
+        bytes.put(fetch.peer(), count);
+      }
+    });
     return bytes;
   }
 

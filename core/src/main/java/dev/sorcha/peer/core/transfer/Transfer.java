@@ -264,10 +264,9 @@ final class Transfer {
   boolean hasFasterThan(Source slow) {
     return sources.values().stream()
         .filter(source -> source != slow && !source.window.isSlow())
-        .anyMatch(
-            source ->
-                source.standing == Source.Standing.NEW
-                    || (source.standing == Source.Standing.VOUCHES && !source.isBusy()));
+        .anyMatch(source ->
+            source.standing == Source.Standing.NEW
+                || (source.standing == Source.Standing.VOUCHES && !source.isBusy()));
   }
 
   /** Sources that sent any of the chunks here. */

@@ -431,13 +431,12 @@ public final class Transfers {
   /** Progress of a transfer; empty if there is none. */
   public Optional<Report.Arriving> arriving(TxId id) {
     return Optional.ofNullable(transfers.get(id))
-        .map(
-            transfer ->
-                new Report.Arriving(
-                    transfer.bytesHere(),
-                    transfer.sizeBytes(),
-                    transfer.busy(),
-                    transfer.sources.size()));
+        .map(transfer ->
+            new Report.Arriving(
+                transfer.bytesHere(),
+                transfer.sizeBytes(),
+                transfer.busy(),
+                transfer.sources.size()));
   }
 
   /** Used and maximum entries for announced bodies. */

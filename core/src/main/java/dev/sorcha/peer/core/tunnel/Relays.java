@@ -124,14 +124,13 @@ public final class Relays {
         named.computeIfAbsent(id, _ -> new Named());
       }
     }
-    named.forEach(
-        (id, member) -> {
-          if (member.isListed && !listed.contains(id)) {
-            member.unlistedAt = now;
-          }
-          member.isListed = listed.contains(id);
-          member.wasNeighbour |= neighbours.containsKey(id);
-        });
+    named.forEach((id, member) -> {
+      if (member.isListed && !listed.contains(id)) {
+        member.unlistedAt = now;
+      }
+      member.isListed = listed.contains(id);
+      member.wasNeighbour |= neighbours.containsKey(id);
+    });
     named.keySet().removeIf(isExcluded);
     named
         .values()
@@ -210,9 +209,8 @@ public final class Relays {
   List<LinkId> pathsTo(PeerId member) {
     return lists.entrySet().stream()
         .sorted(
-            Comparator.comparingInt(
-                list ->
-                    list.getKey().equals(member) ? 0 : list.getValue().contains(member) ? 1 : 2))
+            Comparator.comparingInt(list ->
+                list.getKey().equals(member) ? 0 : list.getValue().contains(member) ? 1 : 2))
         .flatMap(list -> linkTo(list.getKey()).stream())
         .limit(MAX_PATHS)
         .toList();

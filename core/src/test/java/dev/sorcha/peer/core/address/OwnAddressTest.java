@@ -54,23 +54,21 @@ final class OwnAddressTest {
     Effects out = out();
     List<FoundAddress> found =
         Arrays.stream(addresses)
-            .map(
-                text -> {
-                  String[] parts = text.split("/", -1);
-                  return new FoundAddress(
-                      source,
-                      parts[0],
-                      parts.length > 1 ? Integer.parseInt(parts[1]) : 0,
-                      source.name());
-                })
+            .map(text -> {
+              String[] parts = text.split("/", -1);
+              return new FoundAddress(
+                  source,
+                  parts[0],
+                  parts.length > 1 ? Integer.parseInt(parts[1]) : 0,
+                  source.name());
+            })
             .toList();
     news = own.onLookedUp(new AddressFindings(source, found, List.of()), out);
     boolean published =
         out.written().stream()
-            .anyMatch(
-                it ->
-                    it instanceof Effect.Publish(var event)
-                        && event instanceof NodeEvent.AddressChanged);
+            .anyMatch(it ->
+                it instanceof Effect.Publish(var event)
+                    && event instanceof NodeEvent.AddressChanged);
     assertThat(published)
         .isEqualTo(news == OwnAddress.News.ADDRESS || news == OwnAddress.News.MOVED);
     return asked(out);

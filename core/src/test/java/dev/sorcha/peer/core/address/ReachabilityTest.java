@@ -35,12 +35,11 @@ final class ReachabilityTest {
   private Instant now = START;
 
   private Effects out() {
-    return new Effects(
-        peer -> {
-          LinkId link = new LinkId(peer.hashCode());
-          links.put(link, peer);
-          return new Router.Route.Stream(link, Dialect.OURS);
-        });
+    return new Effects(peer -> {
+      LinkId link = new LinkId(peer.hashCode());
+      links.put(link, peer);
+      return new Router.Route.Stream(link, Dialect.OURS);
+    });
   }
 
   private void links(int from, int to, int ofAGroup) {

@@ -492,11 +492,10 @@ final class PullsTest {
       for (int i = 0; i < 300; i++) {
         ask();
         List.copyOf(inFlight.entrySet())
-            .forEach(
-                request -> {
-                  pulls.onFailed(request.getValue(), request.getKey());
-                  inFlight.remove(request.getKey());
-                });
+            .forEach(request -> {
+              pulls.onFailed(request.getValue(), request.getKey());
+              inFlight.remove(request.getKey());
+            });
       }
       pulls.sweep(now.plus(config.announcedTtl()));
       assertThat(pulls.size()).as(where()).isZero();

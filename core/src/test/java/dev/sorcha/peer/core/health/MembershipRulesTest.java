@@ -52,14 +52,13 @@ final class MembershipRulesTest {
 
     assertThat(shown())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.cause())
-                  .isEqualTo(
-                      "the authority first 0000000000 %s; this node's certificate expires in 61 d",
-                      words);
-              assertThat(finding.remedy()).contains("take-over").doesNotContain("peers rm");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.cause())
+              .isEqualTo(
+                  "the authority first 0000000000 %s; this node's certificate expires in 61 d",
+                  words);
+          assertThat(finding.remedy()).contains("take-over").doesNotContain("peers rm");
+        });
   }
 
   @Test
@@ -70,11 +69,8 @@ final class MembershipRulesTest {
     assertThat(NetworkRules.of(world.facts()))
         .filteredOn(finding -> finding.code() == FindingCode.NET_STANDALONE)
         .singleElement()
-        .satisfies(
-            finding ->
-                assertThat(finding.remedy())
-                    .contains("network invite")
-                    .doesNotContain("--bootstrap"));
+        .satisfies(finding ->
+            assertThat(finding.remedy()).contains("network invite").doesNotContain("--bootstrap"));
   }
 
   @Test
@@ -135,11 +131,10 @@ final class MembershipRulesTest {
 
     assertThat(shown())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.cause()).startsWith("no contact with shop 0000000000 at ");
-              assertThat(finding.remedy()).contains("'sorcha-peer network remove shop'");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.cause()).startsWith("no contact with shop 0000000000 at ");
+          assertThat(finding.remedy()).contains("'sorcha-peer network remove shop'");
+        });
   }
 
   @Test
@@ -176,12 +171,11 @@ final class MembershipRulesTest {
 
     assertThat(shown())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.code()).isEqualTo(code);
-              assertThat(finding.cause()).endsWith(world.proxyProblem);
-              assertThat(finding.remedy()).contains("HTTPS_PROXY");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.code()).isEqualTo(code);
+          assertThat(finding.cause()).endsWith(world.proxyProblem);
+          assertThat(finding.remedy()).contains("HTTPS_PROXY");
+        });
   }
 
   @ParameterizedTest

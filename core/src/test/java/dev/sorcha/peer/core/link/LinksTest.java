@@ -428,20 +428,19 @@ final class LinksTest {
         for (boolean atSmall : List.of(true, false)) {
           boolean dialler = dialledBySmall[i] == atSmall;
           way(link, atSmall)
-              .add(
-                  () ->
-                      act(
-                          atSmall,
-                          (links, out) ->
-                              links.onLinkUp(
-                                  link,
-                                  peer(atSmall ? 2 : 1),
-                                  "198.51.100.1",
-                                  dialler ? Direction.OUTBOUND : Direction.INBOUND,
-                                  Optional.empty(),
-                                  info(atSmall ? 1 : 2),
-                                  START,
-                                  out)));
+              .add(() ->
+                  act(
+                      atSmall,
+                      (links, out) ->
+                          links.onLinkUp(
+                              link,
+                              peer(atSmall ? 2 : 1),
+                              "198.51.100.1",
+                              dialler ? Direction.OUTBOUND : Direction.INBOUND,
+                              Optional.empty(),
+                              info(atSmall ? 1 : 2),
+                              START,
+                              out)));
         }
       }
     }
@@ -454,16 +453,15 @@ final class LinksTest {
       ways.put(
           "room",
           new ArrayDeque<>(
-              List.of(
-                  () ->
-                      act(
-                          atSmall,
-                          (links, out) -> {
-                            if (links.streams().find(link).filter(Link::isReady).isPresent()) {
-                              otherStays = !hasDuplicate;
-                              links.streams().close(link, CloseReason.FULL, out);
-                            }
-                          }))));
+              List.of(() ->
+                  act(
+                      atSmall,
+                      (links, out) -> {
+                        if (links.streams().find(link).filter(Link::isReady).isPresent()) {
+                          otherStays = !hasDuplicate;
+                          links.streams().close(link, CloseReason.FULL, out);
+                        }
+                      }))));
     }
 
     interface Act {
@@ -494,9 +492,8 @@ final class LinksTest {
           case Effect.Close(var link, var reason) -> {
             hasDuplicate |= reason == CloseReason.DUPLICATE;
             way(link, !atSmall)
-                .add(
-                    () ->
-                        act(!atSmall, (other, written) -> other.onLinkDown(link, START, written)));
+                .add(() ->
+                    act(!atSmall, (other, written) -> other.onLinkDown(link, START, written)));
             way(link, atSmall)
                 .add(() -> act(atSmall, (own, written) -> own.onLinkDown(link, START, written)));
           }
@@ -518,14 +515,13 @@ final class LinksTest {
 
     void run(List<Integer> choices) {
       Iterator<Integer> before = List.copyOf(choices).iterator();
-      runAll(
-          open -> {
-            if (!before.hasNext()) {
-              choices.add(open * 100);
-              return 0;
-            }
-            return before.next() % 100;
-          });
+      runAll(open -> {
+        if (!before.hasNext()) {
+          choices.add(open * 100);
+          return 0;
+        }
+        return before.next() % 100;
+      });
       assertThat(small.route(peer(2))).as("%s", choices).isInstanceOf(Router.Route.Stream.class);
       assertThat(large.route(peer(1))).as("%s", choices).isEqualTo(small.route(peer(2)));
     }

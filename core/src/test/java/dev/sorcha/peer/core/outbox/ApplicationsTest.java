@@ -37,12 +37,9 @@ final class ApplicationsTest {
     bytes[0] = (byte) ++numbers;
     bytes[1] = (byte) (numbers >> 8);
     Transaction transaction = Transaction.of(bytes);
-    bench.act(
-        out ->
-            bench.outbox.onSubmitted(
-                new Input.Submitted(transaction, application, new ReplyTo<>(numbers)),
-                bench.now,
-                out));
+    bench.act(out ->
+        bench.outbox.onSubmitted(
+            new Input.Submitted(transaction, application, new ReplyTo<>(numbers)), bench.now, out));
     List<Effect> written = bench.written();
     if (only(Effect.Save.class, written).isEmpty()) {
       assertThat(only(Effect.Tell.class, written))
@@ -51,10 +48,9 @@ final class ApplicationsTest {
           .isEqualTo(Report.Refusal.QUEUE_FULL);
       return false;
     }
-    bench.act(
-        out ->
-            bench.outbox.onAccepted(
-                new Input.Accepted(transaction.id(), numbers, true), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onAccepted(
+            new Input.Accepted(transaction.id(), numbers, true), bench.now, out));
     bench.written();
     accepted.add(transaction);
     return true;

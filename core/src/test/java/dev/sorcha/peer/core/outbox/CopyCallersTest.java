@@ -30,12 +30,9 @@ final class CopyCallersTest {
   private final Transaction t = tx("t");
 
   private void asks(int copies) {
-    bench.act(
-        out ->
-            bench.outbox.onCopiesAsked(
-                new Input.CopiesAsked(t.id(), copies, SECOND, new ReplyTo<>(copies)),
-                bench.now,
-                out));
+    bench.act(out ->
+        bench.outbox.onCopiesAsked(
+            new Input.CopiesAsked(t.id(), copies, SECOND, new ReplyTo<>(copies)), bench.now, out));
   }
 
   private List<Report.Copies> told() {
@@ -83,9 +80,8 @@ final class CopyCallersTest {
   @Test
   void waitMayBeginBeforeTheFsync() {
     bench.up(A);
-    bench.act(
-        out ->
-            bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
     asks(2);
     bench.act(out -> bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out));
     assertThat(told()).isEmpty();
@@ -118,14 +114,11 @@ final class CopyCallersTest {
 
   @Test
   void refusedSubmissionEndsTheWait() {
-    bench.act(
-        out ->
-            bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
     asks(3);
-    bench.act(
-        out ->
-            bench.outbox.onNotSaved(
-                t.id(), Report.Refusal.STORAGE_ERROR, "disk full", bench.now, out));
+    bench.act(out ->
+        bench.outbox.onNotSaved(t.id(), Report.Refusal.STORAGE_ERROR, "disk full", bench.now, out));
     assertThat(told()).containsExactly(copies(false));
   }
 
@@ -150,10 +143,9 @@ final class CopyCallersTest {
     for (int i = 1; i <= 20; i++) {
       bench.up(peer(i), i == 20 ? "far" : "near");
     }
-    bench.act(
-        out ->
-            bench.outbox.onSubmitted(
-                new Input.Submitted(t, "", true, OutboxBench.CALLER), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onSubmitted(
+            new Input.Submitted(t, "", true, OutboxBench.CALLER), bench.now, out));
     Effects out = effects();
     bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out);
     List<Outbox.Offer> offers = bench.outbox.custody().offers(bench.now, (_, _) -> true);
@@ -162,15 +154,13 @@ final class CopyCallersTest {
   }
 
   private void submitsKnownBytes() {
-    bench.act(
-        out ->
-            bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
   }
 
   private void savesKnownBytes(boolean queued) {
-    bench.act(
-        out ->
-            bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, false, queued), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, false, queued), bench.now, out));
   }
 
   @Test

@@ -182,9 +182,8 @@ final class CustodyQueueTest {
     for (int second = 0; second < 29; second++) {
       bench.now = bench.now.plusSeconds(1);
       int[] nudged = new int[1];
-      bench.act(
-          out ->
-              nudged[0] = bench.outbox.custody().onDue(bench.reachable(), bench.now, out).size());
+      bench.act(out ->
+          nudged[0] = bench.outbox.custody().onDue(bench.reachable(), bench.now, out).size());
       nudges += nudged[0];
     }
     assertThat(nudges).isEqualTo(3);
@@ -204,13 +203,12 @@ final class CustodyQueueTest {
         out -> nudges.addAll(bench.outbox.custody().onDue(bench.reachable(), bench.now, out)));
     assertThat(nudges)
         .singleElement()
-        .satisfies(
-            reannouncement ->
-                assertThat(reannouncement.peers())
-                    .doesNotHaveDuplicates()
-                    .hasSize(4)
-                    .doesNotContain(peer(1))
-                    .isSubsetOf(bench.reachable()));
+        .satisfies(reannouncement ->
+            assertThat(reannouncement.peers())
+                .doesNotHaveDuplicates()
+                .hasSize(4)
+                .doesNotContain(peer(1))
+                .isSubsetOf(bench.reachable()));
   }
 
   @Test

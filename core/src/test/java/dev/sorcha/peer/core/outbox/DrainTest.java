@@ -83,9 +83,8 @@ final class DrainTest {
     expiresAfter(Duration.ofMillis(1));
     assertThat(answers())
         .singleElement()
-        .satisfies(
-            left ->
-                assertThat(left.rows()).extracting(Report.WaitingRow::id).containsExactly(t.id()));
+        .satisfies(left ->
+            assertThat(left.rows()).extracting(Report.WaitingRow::id).containsExactly(t.id()));
     expiresAfter(MINUTE);
     assertThat(answers()).isEmpty();
   }
@@ -105,9 +104,8 @@ final class DrainTest {
 
   @Test
   void waitsForSubmissionsBeingSaved() {
-    bench.act(
-        out ->
-            bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
     drains(MINUTE);
     assertThat(answers()).isEmpty();
     bench.act(out -> bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out));

@@ -146,9 +146,8 @@ final class OutboxBench implements PeerSnapshot {
   }
 
   void declines(PeerId peer, Transaction transaction) {
-    act(
-        out ->
-            outbox.custody().onDeclined(peer, transaction.id(), DeclineReason.TOO_LARGE, now, out));
+    act(out ->
+        outbox.custody().onDeclined(peer, transaction.id(), DeclineReason.TOO_LARGE, now, out));
   }
 
   void announces(PeerId peer, Transaction transaction) {

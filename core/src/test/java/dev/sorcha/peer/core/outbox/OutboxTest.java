@@ -272,10 +272,9 @@ final class OutboxTest {
   @Test
   void discardingDeadLetterPublishesEvent() {
     startsWithDeadLetters(letter(1, "refused"), letter(2, "idle"));
-    bench.act(
-        out ->
-            outbox.onDiscardAsked(
-                new DeadLetterMatch(List.of(id(1), id(9)), ""), new ReplyTo<>(1), START, out));
+    bench.act(out ->
+        outbox.onDiscardAsked(
+            new DeadLetterMatch(List.of(id(1), id(9)), ""), new ReplyTo<>(1), START, out));
     List<Effect> written = bench.written();
     assertThat(changed(written)).isEqualTo(1);
     assertThat(written)

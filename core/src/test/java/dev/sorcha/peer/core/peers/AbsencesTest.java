@@ -57,13 +57,12 @@ final class AbsencesTest {
     crashes(1);
     assertThat(absent())
         .singleElement()
-        .satisfies(
-            it -> {
-              assertThat(it.info()).isEqualTo(info(1));
-              assertThat(it.presence()).isEqualTo(Presence.GONE);
-              assertThat(it.since()).isBetween(lastSeen.minusSeconds(1), lastSeen);
-              assertThat(it.nextTry()).isPresent();
-            });
+        .satisfies(it -> {
+          assertThat(it.info()).isEqualTo(info(1));
+          assertThat(it.presence()).isEqualTo(Presence.GONE);
+          assertThat(it.since()).isBetween(lastSeen.minusSeconds(1), lastSeen);
+          assertThat(it.nextTry()).isPresent();
+        });
     bench.passes(Duration.ofHours(71));
     ticks(Map.of());
     assertThat(absent()).hasSize(1);

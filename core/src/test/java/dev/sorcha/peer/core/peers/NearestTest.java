@@ -19,14 +19,12 @@ final class NearestTest {
     int[] number = {0};
     return new Nearest(
         Arrays.stream(millis)
-            .mapToObj(
-                distance -> {
-                  PeerRecord row =
-                      new PeerRecord(info(++number[0]), new NetGroup("20.1/16"), START, START);
-                  row.distance =
-                      Optional.of(Duration.ofMillis(distance)).filter(it -> !it.isZero());
-                  return row;
-                })
+            .mapToObj(distance -> {
+              PeerRecord row =
+                  new PeerRecord(info(++number[0]), new NetGroup("20.1/16"), START, START);
+              row.distance = Optional.of(Duration.ofMillis(distance)).filter(it -> !it.isZero());
+              return row;
+            })
             .toList());
   }
 

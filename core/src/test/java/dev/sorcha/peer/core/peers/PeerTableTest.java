@@ -193,10 +193,8 @@ final class PeerTableTest {
         tried.stream().filter(row -> Objects.equals(row.bucket, named.bucket)).toList();
     assertThat(rivals).hasSize(8);
     assertThat(rivals)
-        .allSatisfy(
-            row ->
-                assertThat(row.lastSeen.orElseThrow())
-                    .isAfterOrEqualTo(named.lastSeen.orElseThrow()));
+        .allSatisfy(row ->
+            assertThat(row.lastSeen.orElseThrow()).isAfterOrEqualTo(named.lastSeen.orElseThrow()));
     table.demote(named);
     assertThat(table.reached(late)).isEmpty();
     assertThat(late.tried).isTrue();
@@ -209,15 +207,14 @@ final class PeerTableTest {
     for (int i = 0; i < 2_000; i++) {
       int second = i;
       claims(table, infoNear(i))
-          .ifPresent(
-              row -> {
-                reach(table, row, START.plusMillis(second));
-                if (row.tried) {
-                  tried.add(row);
-                } else {
-                  table.remove(row);
-                }
-              });
+          .ifPresent(row -> {
+            reach(table, row, START.plusMillis(second));
+            if (row.tried) {
+              tried.add(row);
+            } else {
+              table.remove(row);
+            }
+          });
     }
     return tried;
   }

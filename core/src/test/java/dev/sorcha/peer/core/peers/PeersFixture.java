@@ -92,11 +92,10 @@ final class PeersFixture {
   }
 
   private Effects streams() {
-    return new Effects(
-        id ->
-            linked.contains(id)
-                ? new Router.Route.Stream(new LinkId(id.hashCode()), Dialect.OURS)
-                : new Router.Route.None());
+    return new Effects(id ->
+        linked.contains(id)
+            ? new Router.Route.Stream(new LinkId(id.hashCode()), Dialect.OURS)
+            : new Router.Route.None());
   }
 
   Effects out() {

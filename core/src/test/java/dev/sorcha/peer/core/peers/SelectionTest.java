@@ -75,11 +75,10 @@ final class SelectionTest {
     for (int i = 1; i <= 20; i++) {
       table
           .claimed(infoNear(i), new NetGroup("n" + i), START, START)
-          .ifPresent(
-              row -> {
-                row.reachedAt = Optional.of(START);
-                table.reached(row);
-              });
+          .ifPresent(row -> {
+            row.reachedAt = Optional.of(START);
+            table.reached(row);
+          });
     }
     adds(info(1), true);
     int many = PeerTableTest.triedRows(table) - 1;

@@ -189,12 +189,11 @@ final class TableFileTest {
     Instant back = START.minus(Duration.ofDays(365));
     PeersFixture next = bench.restartedAt(back, MembershipConfig.DEFAULT);
     assertThat(next.directory.view(any -> ""))
-        .allSatisfy(
-            row -> {
-              assertThat(row.firstSeen()).isBeforeOrEqualTo(back);
-              assertThat(row.lastSeen().orElse(back)).isBeforeOrEqualTo(back);
-              assertThat(row.reachedAt().orElse(back)).isBeforeOrEqualTo(back);
-            });
+        .allSatisfy(row -> {
+          assertThat(row.firstSeen()).isBeforeOrEqualTo(back);
+          assertThat(row.lastSeen().orElse(back)).isBeforeOrEqualTo(back);
+          assertThat(row.reachedAt().orElse(back)).isBeforeOrEqualTo(back);
+        });
     assertThat(next.directory.lists().listFor(peer(9_000), 100, back).peers()).isNotEmpty();
   }
 

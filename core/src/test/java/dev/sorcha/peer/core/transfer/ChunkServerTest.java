@@ -45,15 +45,14 @@ final class ChunkServerTest {
   /** The oldest pending read of a chunk ends. */
   private PeerId read() {
     Effect.LoadChunk load = loads.removeFirst();
-    then(
-        out ->
-            serving.onChunkLoaded(
-                body.id(),
-                load.chunkIndex(),
-                body.size(),
-                Optional.of(Pieces.of(body, load.chunkIndex())),
-                load.reader(),
-                out));
+    then(out ->
+        serving.onChunkLoaded(
+            body.id(),
+            load.chunkIndex(),
+            body.size(),
+            Optional.of(Pieces.of(body, load.chunkIndex())),
+            load.reader(),
+            out));
     return ((PieceFor.Peer) load.reader()).id();
   }
 

@@ -56,14 +56,11 @@ final class TransfersTest {
   private Instant now = START;
 
   private Effects effects() {
-    return new Effects(
-        who ->
-            ways.getOrDefault(who, new ChunkTransports.Way.Link())
-                    instanceof ChunkTransports.Way.Link
-                ? new Router.Route.Stream(
-                    new LinkId(who.equals(A) ? 1 : who.equals(B) ? 2 : 3), Dialect.OURS)
-                : new Router.Route.Unary(
-                    Samples.address(1), dev.sorcha.peer.core.model.Protocol.GRPC));
+    return new Effects(who ->
+        ways.getOrDefault(who, new ChunkTransports.Way.Link()) instanceof ChunkTransports.Way.Link
+            ? new Router.Route.Stream(
+                new LinkId(who.equals(A) ? 1 : who.equals(B) ? 2 : 3), Dialect.OURS)
+            : new Router.Route.Unary(Samples.address(1), dev.sorcha.peer.core.model.Protocol.GRPC));
   }
 
   private void then(java.util.function.Consumer<Effects> happens) {
@@ -106,10 +103,8 @@ final class TransfersTest {
   /** Staged chunks are on disk. */
   private void saved() {
     for (Change.Large.Stage stage : staged()) {
-      then(
-          out ->
-              transfers.onStaged(
-                  stage.id(), stage.chunkIndex(), false, Optional.empty(), now, out));
+      then(out ->
+          transfers.onStaged(stage.id(), stage.chunkIndex(), false, Optional.empty(), now, out));
     }
   }
 
@@ -136,10 +131,9 @@ final class TransfersTest {
         chunkIndexes.addAll(asked);
       }
     }
-    written.removeIf(
-        effect ->
-            effect instanceof Effect.Send(var to, var dialect, Frame.Large.AskPieces ask)
-                && to.value() == link);
+    written.removeIf(effect ->
+        effect instanceof Effect.Send(var to, var dialect, Frame.Large.AskPieces ask)
+            && to.value() == link);
     return chunkIndexes;
   }
 
@@ -191,9 +185,8 @@ final class TransfersTest {
       for (Frame.Large.AskPieces ask : asks) {
         Transaction of = ask.id().equals(body.id()) ? body : other;
         for (int chunkIndex : ask.chunkIndexes()) {
-          then(
-              out ->
-                  transfers.onPiece(A, of.id(), chunkIndex, Pieces.of(of, chunkIndex), now, out));
+          then(out ->
+              transfers.onPiece(A, of.id(), chunkIndex, Pieces.of(of, chunkIndex), now, out));
         }
       }
       saved();
@@ -431,10 +424,9 @@ final class TransfersTest {
   void submissionEndsTransfer() {
     announced(A, body);
     says(A, Pieces.manifest(body));
-    then(
-        out ->
-            assertThat(transfers.onAccepted(body.id(), out).orElseThrow().informed())
-                .containsExactly(A));
+    then(out ->
+        assertThat(transfers.onAccepted(body.id(), out).orElseThrow().informed())
+            .containsExactly(A));
     assertThat(transfers.size()).isZero();
   }
 

@@ -42,10 +42,9 @@ public final class StartFiles {
             .get()
             .statements()
             .damage()
-            .forEach(
-                (file, lines) ->
-                    damaged.put(
-                        file, "has " + lines + (lines == 1 ? " damaged line" : " damaged lines")));
+            .forEach((file, lines) ->
+                damaged.put(
+                    file, "has " + lines + (lines == 1 ? " damaged line" : " damaged lines")));
       }
     } catch (IOException unusable) {
       if (unusableIn(dataDir).isEmpty()) {

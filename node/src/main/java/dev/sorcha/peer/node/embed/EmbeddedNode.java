@@ -110,15 +110,12 @@ public final class EmbeddedNode implements AutoCloseable {
       return CompletableFuture.failedFuture(new NodeException.Empty("the transaction is empty"));
     }
     return node.submit(Transaction.of(transaction.clone()))
-        .handle(
-            (report, failure) -> {
-              if (report instanceof Report.Accepted it) {
-                return new Receipt(it.id().hex(), it.sequence(), it.already());
-              }
-              throw report instanceof Report.Refused refused
-                  ? exception(refused)
-                  : exception(failure);
-            });
+        .handle((report, failure) -> {
+          if (report instanceof Report.Accepted it) {
+            return new Receipt(it.id().hex(), it.sequence(), it.already());
+          }
+          throw report instanceof Report.Refused refused ? exception(refused) : exception(failure);
+        });
   }
 
   /** Explains why a submission got no response from the core. */
@@ -302,11 +299,10 @@ public final class EmbeddedNode implements AutoCloseable {
               asked.preferIpv6());
       return configuration
           .settings()
-          .with(
-              changes -> {
-                changes.address = named;
-                changes.localListeners = localApi;
-              });
+          .with(changes -> {
+            changes.address = named;
+            changes.localListeners = localApi;
+          });
     }
 
     private static boolean isNamed(Configuration configuration, String key) {

@@ -281,20 +281,18 @@ public final class Engine {
     RetentionSettings retention = settings.retention();
     Duration ownAge = longer(retention.ownAge(), settings.cacheTtl());
     StoreConfig limited =
-        StoreConfig.DEFAULT.with(
-            it ->
-                it.peers(
-                        new RetentionLimits(
-                            settings.cacheTtl(), retention.othersBytes(), retention.othersCount()))
-                    .own(new RetentionLimits(ownAge, retention.ownBytes(), retention.ownCount())));
+        StoreConfig.DEFAULT.with(it ->
+            it.peers(
+                    new RetentionLimits(
+                        settings.cacheTtl(), retention.othersBytes(), retention.othersCount()))
+                .own(new RetentionLimits(ownAge, retention.ownBytes(), retention.ownCount())));
     if (retention.archive()) {
       limited =
-          limited.with(
-              it ->
-                  it.maxBytes(ARCHIVE_MAX_BYTES)
-                      .maxRows(ARCHIVE_MAX_ROWS)
-                      .peers(RetentionLimits.ALL)
-                      .own(RetentionLimits.ALL));
+          limited.with(it ->
+              it.maxBytes(ARCHIVE_MAX_BYTES)
+                  .maxRows(ARCHIVE_MAX_ROWS)
+                  .peers(RetentionLimits.ALL)
+                  .own(RetentionLimits.ALL));
     } else if (retention.sizeBytes() > 0) {
       limited = sized(limited, retention.sizeBytes(), Runtime.getRuntime().maxMemory());
     }
@@ -314,12 +312,11 @@ public final class Engine {
   static StoreConfig sized(StoreConfig config, long sizeBytes, long heapBytes) {
     long ids = Math.max(config.maxRows(), Math.min(sizeBytes / 512, heapBytes / 28));
     long bodies = Math.max(RetentionSettings.DEFAULT.othersCount(), ids * 2 / 5);
-    return config.with(
-        it ->
-            it.maxBytes(Math.max(sizeBytes, MIN_STORE_BYTES))
-                .maxRows(ids)
-                .peers(new RetentionLimits(config.peers().age(), Long.MAX_VALUE, bodies))
-                .own(new RetentionLimits(config.own().age(), Long.MAX_VALUE, bodies)));
+    return config.with(it ->
+        it.maxBytes(Math.max(sizeBytes, MIN_STORE_BYTES))
+            .maxRows(ids)
+            .peers(new RetentionLimits(config.peers().age(), Long.MAX_VALUE, bodies))
+            .own(new RetentionLimits(config.own().age(), Long.MAX_VALUE, bodies)));
   }
 
   /** Returns the age up to which an archive node offers transactions like all other nodes. */

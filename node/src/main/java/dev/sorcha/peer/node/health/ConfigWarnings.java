@@ -89,13 +89,12 @@ public final class ConfigWarnings {
     SecuritySettings security = settings.security();
     security
         .certificate()
-        .ifPresent(
-            file ->
-                certificates(
-                    "Security.CertificatePath",
-                    file,
-                    security.certificatePassword(),
-                    "Security.CertificatePassword"));
+        .ifPresent(file ->
+            certificates(
+                "Security.CertificatePath",
+                file,
+                security.certificatePassword(),
+                "Security.CertificatePassword"));
     security.trustedCas().ifPresent(file -> certificates("Security.TrustedCAs", file, "", ""));
     security.allowedPeers().ifPresent(file -> readable("Security.AllowedPeers", file));
     security.revocations().ifPresent(file -> readable("Security.RevocationList", file));
@@ -142,13 +141,12 @@ public final class ConfigWarnings {
     ListenerSettings listeners = settings.listeners();
     listeners
         .certificate()
-        .ifPresent(
-            file ->
-                certificates(
-                    "Api.CertificatePath",
-                    file,
-                    listeners.certificatePassword(),
-                    "Api.CertificatePassword"));
+        .ifPresent(file ->
+            certificates(
+                "Api.CertificatePath",
+                file,
+                listeners.certificatePassword(),
+                "Api.CertificatePassword"));
     listeners.key().ifPresent(file -> readable("Api.KeyPath", file));
     listeners.tokens().ifPresent(file -> readable("Api.Tokens", file));
   }
@@ -228,10 +226,8 @@ public final class ConfigWarnings {
     settings.bootstrap().stream()
         .map(node -> node.address())
         .filter(this::isThisNode)
-        .forEach(
-            address ->
-                found.add(
-                    "PeerDiscovery.BootstrapNodes: %s is this node itself".formatted(address)));
+        .forEach(address ->
+            found.add("PeerDiscovery.BootstrapNodes: %s is this node itself".formatted(address)));
   }
 
   private boolean isThisNode(PeerAddress address) {

@@ -44,15 +44,14 @@ final class DisplayNameFile {
     Map<PeerId, String> all = new LinkedHashMap<>(claimed);
     Map<PeerId, String> kept = new TreeMap<>();
     Map<PeerId, String> before = saved;
-    members.forEach(
-        (id, member) -> {
-          String claim = claimed.getOrDefault(id, before.getOrDefault(id, ""));
-          String name = DisplayNames.of(Map.of(id, member), Map.of(id, claim)).displayName(id);
-          if (!name.isEmpty()) {
-            kept.put(id, name);
-            all.putIfAbsent(id, name);
-          }
-        });
+    members.forEach((id, member) -> {
+      String claim = claimed.getOrDefault(id, before.getOrDefault(id, ""));
+      String name = DisplayNames.of(Map.of(id, member), Map.of(id, claim)).displayName(id);
+      if (!name.isEmpty()) {
+        kept.put(id, name);
+        all.putIfAbsent(id, name);
+      }
+    });
     // A slow disk delays only one caller.
     if (!kept.equals(before) && writing.tryLock()) {
       try {

@@ -34,10 +34,9 @@ public final class NameDirectory {
     PeerNames names =
         roster
             .get()
-            .map(
-                members ->
-                    DisplayNames.of(
-                        certified(members), saved.complete(claimed.get(), members.currentNames())))
+            .map(members ->
+                DisplayNames.of(
+                    certified(members), saved.complete(claimed.get(), members.currentNames())))
             .orElseGet(() -> PeerNames.of(Map.of(), claimed.get()));
     latest = names;
     return names;

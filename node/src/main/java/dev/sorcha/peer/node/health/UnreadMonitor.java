@@ -35,10 +35,9 @@ final class UnreadMonitor {
     last =
         tails.entrySet().stream()
             .filter(it -> cursors.containsKey(it.getKey()))
-            .map(
-                it ->
-                    new Facts.Unread(
-                        it.getKey(), it.getValue().records(), store.retentionShare(it.getValue())))
+            .map(it ->
+                new Facts.Unread(
+                    it.getKey(), it.getValue().records(), store.retentionShare(it.getValue())))
             .toList();
     return last;
   }

@@ -65,19 +65,17 @@ final class CatchUpJson {
     List<CatchUpState.RecordedLoss> losses = new ArrayList<>();
     for (JsonNode row : json.path("losses")) {
       PeerId.named(row.path("source").asString(""))
-          .map(
-              source ->
-                  new Loss(
-                      number(row, "id"),
-                      source,
-                      new LogPosition(number(row, "run"), number(row, "through")),
-                      number(row, "count"),
-                      number(row, "position")))
-          .ifPresent(
-              loss ->
-                  losses.add(
-                      new CatchUpState.RecordedLoss(
-                          loss, time(row, "at"), row.path("tooLarge").asBoolean(false))));
+          .map(source ->
+              new Loss(
+                  number(row, "id"),
+                  source,
+                  new LogPosition(number(row, "run"), number(row, "through")),
+                  number(row, "count"),
+                  number(row, "position")))
+          .ifPresent(loss ->
+              losses.add(
+                  new CatchUpState.RecordedLoss(
+                      loss, time(row, "at"), row.path("tooLarge").asBoolean(false))));
     }
     return new CatchUpState(
         cursors,
@@ -114,9 +112,8 @@ final class CatchUpJson {
   private static void eachPeer(JsonNode object, BiConsumer<PeerId, JsonNode> action) {
     object
         .properties()
-        .forEach(
-            row ->
-                PeerId.named(row.getKey()).ifPresent(peer -> action.accept(peer, row.getValue())));
+        .forEach(row ->
+            PeerId.named(row.getKey()).ifPresent(peer -> action.accept(peer, row.getValue())));
   }
 
   private static long number(JsonNode row, String name) {

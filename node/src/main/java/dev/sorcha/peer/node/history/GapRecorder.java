@@ -37,12 +37,11 @@ public final class GapRecorder implements InputObserver {
         add(Gap.Cause.ABSENT);
       } else if (effect instanceof Effect.Publish(NodeEvent.TransactionsMissed missed)
           && !isReported(missed)) {
-        background.execute(
-            () -> {
-              if (missed.ids().isEmpty() || !missed.ids().stream().allMatch(this::isStored)) {
-                add(Gap.Cause.ABSENT);
-              }
-            });
+        background.execute(() -> {
+          if (missed.ids().isEmpty() || !missed.ids().stream().allMatch(this::isStored)) {
+            add(Gap.Cause.ABSENT);
+          }
+        });
       }
     }
   }

@@ -128,12 +128,11 @@ public final class HistoryFile implements LogPages.Identity {
    * @param through the newest record of the log, which is flushed
    */
   boolean save(Effect.SaveCatchUp request, long through) {
-    return write(
-        () -> {
-          catchUp = Optional.of(request.state());
-          cursorsThrough = through;
-          fetchedThrough = request.hasFetchedOld() ? through : fetchedThrough;
-        });
+    return write(() -> {
+      catchUp = Optional.of(request.state());
+      cursorsThrough = through;
+      fetchedThrough = request.hasFetchedOld() ? through : fetchedThrough;
+    });
   }
 
   boolean isArchive() {
@@ -162,13 +161,12 @@ public final class HistoryFile implements LogPages.Identity {
 
   /** Notes that they are stored, up to a sequence. Blocks for the disk. */
   public void endOldImport(long through) {
-    write(
-        () -> {
-          if (importingAfter >= 0) {
-            withheld.add(importingAfter, through);
-            importingAfter = -1;
-          }
-        });
+    write(() -> {
+      if (importingAfter >= 0) {
+        withheld.add(importingAfter, through);
+        importingAfter = -1;
+      }
+    });
   }
 
   /** The last time at which this node had a peer, by the wall clock. */
@@ -252,12 +250,11 @@ public final class HistoryFile implements LogPages.Identity {
     long last = store.pages().lastRecord();
     CatchUpState found = catchUp.isPresent() ? catchUp.get() : firstState(store, now);
     CatchUpState state = last < cursorsThrough ? found.withoutCursors() : found;
-    write(
-        () -> {
-          runs = runs.with(new LogPosition(run, Math.max(last, store.lastSequence())));
-          catchUp = Optional.of(state);
-          cursorsThrough = last;
-        });
+    write(() -> {
+      runs = runs.with(new LogPosition(run, Math.max(last, store.lastSequence())));
+      catchUp = Optional.of(state);
+      cursorsThrough = last;
+    });
     store.holdAfter(state.heldAfter());
   }
 

@@ -48,10 +48,8 @@ public final class HistoryService {
               .flush()
               .handleAsync(
                   (_, failure) -> failure == null && file.save(request, through), background)
-              .thenAccept(
-                  isSaved ->
-                      sink.accept(
-                          new Input.CatchUpSaved(Optional.of(memory).filter(_ -> isSaved))));
+              .thenAccept(isSaved ->
+                  sink.accept(new Input.CatchUpSaved(Optional.of(memory).filter(_ -> isSaved))));
     } catch (StoreException busy) {
       sink.accept(new Input.CatchUpSaved(Optional.empty()));
     }

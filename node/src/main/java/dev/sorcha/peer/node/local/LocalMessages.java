@@ -31,9 +31,8 @@ final class LocalMessages {
       Services services, String topic, List<OutgoingMessage> messages, String key, CopyWait wait) {
     List<MessageContent> contents =
         messages.stream()
-            .map(
-                it ->
-                    Publications.content(UnsafeByteOperations.unsafeWrap(it.bytes()), it.headers()))
+            .map(it ->
+                Publications.content(UnsafeByteOperations.unsafeWrap(it.bytes()), it.headers()))
             .toList();
     Publications.Outcome outcome =
         services
@@ -89,14 +88,13 @@ final class LocalMessages {
 
   static List<TopicStatistics> topics(Services services) {
     return TopicJson.TopicList.of(services.messages(), _ -> true).topics().stream()
-        .map(
-            it ->
-                new TopicStatistics(
-                    it.name(),
-                    it.messages(),
-                    it.bytes(),
-                    Instant.ofEpochMilli(it.lastAt()),
-                    it.origins().stream().map(LocalMessages::of).toList()))
+        .map(it ->
+            new TopicStatistics(
+                it.name(),
+                it.messages(),
+                it.bytes(),
+                Instant.ofEpochMilli(it.lastAt()),
+                it.origins().stream().map(LocalMessages::of).toList()))
         .toList();
   }
 

@@ -92,11 +92,10 @@ final class LocalTransport implements Transport {
 
   @Override
   public CompletableFuture<?> reject(String subscriber, long position, String reason) {
-    return call(
-        services -> {
-          services.rejections().add(subscriber, position, reason);
-          return position;
-        });
+    return call(services -> {
+      services.rejections().add(subscriber, position, reason);
+      return position;
+    });
   }
 
   @Override
@@ -107,19 +106,18 @@ final class LocalTransport implements Transport {
 
   @Override
   public CompletableFuture<List<CompletableFuture<Receipt>>> submitAll(List<byte[]> transactions) {
-    return call(
-        services -> {
-          List<CompletableFuture<Receipt>> outcomes = new ArrayList<>();
-          services
-              .submitter()
-              .submitAll(
-                  transactions,
-                  new SubmissionSource(APPLICATION, Optional.empty()),
-                  CopyWait.NONE,
-                  accepted -> outcomes.add(CompletableFuture.completedFuture(receipt(accepted))),
-                  error -> outcomes.add(CompletableFuture.failedFuture(LocalErrors.of(error))));
-          return outcomes;
-        });
+    return call(services -> {
+      List<CompletableFuture<Receipt>> outcomes = new ArrayList<>();
+      services
+          .submitter()
+          .submitAll(
+              transactions,
+              new SubmissionSource(APPLICATION, Optional.empty()),
+              CopyWait.NONE,
+              accepted -> outcomes.add(CompletableFuture.completedFuture(receipt(accepted))),
+              error -> outcomes.add(CompletableFuture.failedFuture(LocalErrors.of(error))));
+      return outcomes;
+    });
   }
 
   private static Receipt receipt(SubmitResult result) {
@@ -138,21 +136,20 @@ final class LocalTransport implements Transport {
 
   @Override
   public CompletableFuture<TransactionStatus> status(String hash) {
-    return call(
-        services -> {
-          TxId id = Ids.transaction(hash);
-          StatusJson status =
-              StatusJson.of(services.submitter().status(id), services.verdicts().of(id));
-          return new TransactionStatus(
-              status.hash(),
-              status.stage(),
-              status.custody(),
-              status.attempts(),
-              status.reason(),
-              status.verdicts().stream()
-                  .map(it -> new Verdict(it.subscriber(), it.accepted(), it.reason()))
-                  .toList());
-        });
+    return call(services -> {
+      TxId id = Ids.transaction(hash);
+      StatusJson status =
+          StatusJson.of(services.submitter().status(id), services.verdicts().of(id));
+      return new TransactionStatus(
+          status.hash(),
+          status.stage(),
+          status.custody(),
+          status.attempts(),
+          status.reason(),
+          status.verdicts().stream()
+              .map(it -> new Verdict(it.subscriber(), it.accepted(), it.reason()))
+              .toList());
+    });
   }
 
   @Override
@@ -173,18 +170,16 @@ final class LocalTransport implements Transport {
 
   @Override
   public CompletableFuture<?> release(String subscriber, long sequence, Duration delay) {
-    return call(
-        services ->
-            services.subscriptions().release(subscriber, List.of(sequence), delay.toMillis()));
+    return call(services ->
+        services.subscriptions().release(subscriber, List.of(sequence), delay.toMillis()));
   }
 
   @Override
   public CompletableFuture<?> judge(String hash, Verdict verdict) {
-    return call(
-        services ->
-            services
-                .verdicts()
-                .write(verdict.subscriber(), hash, verdict.accepted(), verdict.reason()));
+    return call(services ->
+        services
+            .verdicts()
+            .write(verdict.subscriber(), hash, verdict.accepted(), verdict.reason()));
   }
 
   @Override
@@ -194,79 +189,71 @@ final class LocalTransport implements Transport {
 
   @Override
   public CompletableFuture<List<SubscriberStatus>> subscribers() {
-    return call(
-        services ->
-            services.subscriberControl().list().stream()
-                .map(SubscriberJson.Row::of)
-                .map(
-                    it ->
-                        new SubscriberStatus(
-                            it.name(),
-                            it.acknowledged(),
-                            it.behind(),
-                            it.streaming(),
-                            it.workers(),
-                            it.suspended()))
-                .toList());
+    return call(services ->
+        services.subscriberControl().list().stream()
+            .map(SubscriberJson.Row::of)
+            .map(it ->
+                new SubscriberStatus(
+                    it.name(),
+                    it.acknowledged(),
+                    it.behind(),
+                    it.streaming(),
+                    it.workers(),
+                    it.suspended()))
+            .toList());
   }
 
   @Override
   public CompletableFuture<?> removeSubscriber(String subscriber) {
-    return call(
-        services -> {
-          services.subscriptions().remove(subscriber);
-          return subscriber;
-        });
+    return call(services -> {
+      services.subscriptions().remove(subscriber);
+      return subscriber;
+    });
   }
 
   @Override
   public CompletableFuture<List<DeadLetterEntry>> deadLetters(long after) {
-    return call(
-        services ->
-            services
-                .admin()
-                .deadLetters(DeadLetterSelection.withReason(""), RowQuery.of(after, RowQuery.MAX))
-                .rows()
-                .stream()
-                .map(OutboxJson.Letter::of)
-                .map(
-                    it ->
-                        new DeadLetterEntry(
-                            it.hash(),
-                            it.sequence(),
-                            it.size(),
-                            Instant.ofEpochMilli(it.acceptedAt()),
-                            it.attempts(),
-                            it.reason()))
-                .toList());
+    return call(services ->
+        services
+            .admin()
+            .deadLetters(DeadLetterSelection.withReason(""), RowQuery.of(after, RowQuery.MAX))
+            .rows()
+            .stream()
+            .map(OutboxJson.Letter::of)
+            .map(it ->
+                new DeadLetterEntry(
+                    it.hash(),
+                    it.sequence(),
+                    it.size(),
+                    Instant.ofEpochMilli(it.acceptedAt()),
+                    it.attempts(),
+                    it.reason()))
+            .toList());
   }
 
   @Override
   public CompletableFuture<Boolean> retryDeadLetter(String hash) {
-    return call(
-        services ->
-            services.admin().retry(DeadLetterSelection.toChange(List.of(hash), "", false)) > 0);
+    return call(services ->
+        services.admin().retry(DeadLetterSelection.toChange(List.of(hash), "", false)) > 0);
   }
 
   @Override
   public CompletableFuture<Boolean> discardDeadLetter(String hash) {
-    return call(
-        services ->
-            services.admin().discard(DeadLetterSelection.toChange(List.of(hash), "", false)) > 0);
+    return call(services ->
+        services.admin().discard(DeadLetterSelection.toChange(List.of(hash), "", false)) > 0);
   }
 
   @Override
   public CompletableFuture<Health> health() {
-    return call(
-        services -> {
-          HealthJson.Answer health = HealthJson.Answer.of(services.monitor().health());
-          return new Health(
-              health.verdict(),
-              health.summary(),
-              health.findings().stream()
-                  .map(it -> new Health.Finding(it.code(), it.severity(), it.cause(), it.remedy()))
-                  .toList());
-        });
+    return call(services -> {
+      HealthJson.Answer health = HealthJson.Answer.of(services.monitor().health());
+      return new Health(
+          health.verdict(),
+          health.summary(),
+          health.findings().stream()
+              .map(it -> new Health.Finding(it.code(), it.severity(), it.cause(), it.remedy()))
+              .toList());
+    });
   }
 
   @Override

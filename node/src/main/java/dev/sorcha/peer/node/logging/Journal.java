@@ -115,14 +115,13 @@ public final class Journal {
 
   private void keep(List<EventLine> lines) {
     for (EventLine line : lines) {
-      file.ifPresent(
-          kept ->
-              kept.add(
-                  NodeClock.shown(clock.instant()),
-                  line.code(),
-                  line.kind().name().toLowerCase(Locale.ROOT),
-                  severity(line.level()),
-                  line.fields()));
+      file.ifPresent(kept ->
+          kept.add(
+              NodeClock.shown(clock.instant()),
+              line.code(),
+              line.kind().name().toLowerCase(Locale.ROOT),
+              severity(line.level()),
+              line.fields()));
     }
   }
 

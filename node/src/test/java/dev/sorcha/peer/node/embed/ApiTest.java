@@ -63,15 +63,14 @@ final class ApiTest {
     Stream<Type> mentioned =
         members
             .filter(member -> (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0)
-            .flatMap(
-                member ->
-                    Stream.of(
-                            Arrays.stream(member.getGenericParameterTypes()),
-                            Arrays.stream(member.getGenericExceptionTypes()),
-                            member instanceof Method method
-                                ? Stream.of(method.getGenericReturnType())
-                                : Stream.<Type>empty())
-                        .flatMap(part -> part));
+            .flatMap(member ->
+                Stream.of(
+                        Arrays.stream(member.getGenericParameterTypes()),
+                        Arrays.stream(member.getGenericExceptionTypes()),
+                        member instanceof Method method
+                            ? Stream.of(method.getGenericReturnType())
+                            : Stream.<Type>empty())
+                    .flatMap(part -> part));
     return Stream.of(
             mentioned,
             Arrays.stream(type.getFields()).map(field -> field.getGenericType()),

@@ -115,12 +115,11 @@ public final class Eclipser implements Party {
   }
 
   private void dial(List<Effect> out) {
-    ring.victims.forEach(
-        (at, id) -> {
-          if (engaged.add(at)) {
-            out.add(new Effect.Dial(at, Optional.of(id)));
-          }
-        });
+    ring.victims.forEach((at, id) -> {
+      if (engaged.add(at)) {
+        out.add(new Effect.Dial(at, Optional.of(id)));
+      }
+    });
   }
 
   private void answer(LinkId link, Frame frame, List<Effect> out) {

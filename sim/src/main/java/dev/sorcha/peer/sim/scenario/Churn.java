@@ -183,18 +183,16 @@ public record Churn(
       long now = stage.network().agenda().nowNanos();
       joined
           .entrySet()
-          .removeIf(
-              row -> {
-                boolean linked = graph.links(row.getKey()) > 0;
-                double ms = (now - row.getValue()) / 1e6;
-                if (linked && row.getKey().isUp()) {
-                  slowestMs = Math.max(slowestMs, Math.round(ms));
-                } else if (row.getKey().isUp() && ms > JOINING.toMillis()) {
-                  throw stage.broken(
-                      "node " + row.getKey().index() + " has joined and has no link");
-                }
-                return linked || !row.getKey().isUp();
-              });
+          .removeIf(row -> {
+            boolean linked = graph.links(row.getKey()) > 0;
+            double ms = (now - row.getValue()) / 1e6;
+            if (linked && row.getKey().isUp()) {
+              slowestMs = Math.max(slowestMs, Math.round(ms));
+            } else if (row.getKey().isUp() && ms > JOINING.toMillis()) {
+              throw stage.broken("node " + row.getKey().index() + " has joined and has no link");
+            }
+            return linked || !row.getKey().isUp();
+          });
     }
 
     private void wantOnline() {

@@ -54,12 +54,11 @@ public record Halves(
     int[] removed = new int[1];
     network
         .trace()
-        .listen(
-            (event, node) -> {
-              if (event instanceof NodeEvent.PeerRemoved(var peer, var reason)) {
-                removed[0] += network.nodeOf(peer).filter(stay::contains).isPresent() ? 1 : 0;
-              }
-            });
+        .listen((event, node) -> {
+          if (event instanceof NodeEvent.PeerRemoved(var peer, var reason)) {
+            removed[0] += network.nodeOf(peer).filter(stay::contains).isPresent() ? 1 : 0;
+          }
+        });
     stage.join(all, Duration.ZERO, Duration.ofSeconds(10));
     stage.at(CUT_AT, network::cut);
     stage.at(

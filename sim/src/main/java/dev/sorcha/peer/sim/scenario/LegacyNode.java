@@ -133,14 +133,13 @@ final class LegacyNode implements Party {
         List<PeerInfo> known =
             peers.entrySet().stream()
                 .limit(Math.min(list.max(), Frame.MAX_PEERS))
-                .map(
-                    row ->
-                        new PeerInfo(
-                            row.getKey(),
-                            row.getValue().host(),
-                            row.getValue().port(),
-                            self.protocols(),
-                            self.capabilities()))
+                .map(row ->
+                    new PeerInfo(
+                        row.getKey(),
+                        row.getValue().host(),
+                        row.getValue().port(),
+                        self.protocols(),
+                        self.capabilities()))
                 .toList();
         yield new Response.Peers(list, known, peers.size());
       }

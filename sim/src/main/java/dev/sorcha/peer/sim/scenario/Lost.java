@@ -34,10 +34,9 @@ public record Lost(
     Stage stage = Stage.small("lost", Apart.cast(nodes, seed, command()), sabotage, progress);
     stage
         .network()
-        .lose(
-            frame ->
-                (frame instanceof Frame.Announce || frame instanceof Frame.Push)
-                    && random.nextInt(100) < percent);
+        .lose(frame ->
+            (frame instanceof Frame.Announce || frame instanceof Frame.Push)
+                && random.nextInt(100) < percent);
     return stage.spread(transactions);
   }
 }

@@ -249,12 +249,11 @@ public record MembersScript(
         forbiddenFrom.replaceAll((node, from) -> now + MAX_AFTER_CUT.toNanos());
       }
       int[] links = Graph.between(network, gone, reached(now));
-      forbiddenFrom.forEach(
-          (node, from) -> {
-            if (links[node.index()] > 0 && now >= from) {
-              throw stage.broken("removed member " + node.index() + " has a link");
-            }
-          });
+      forbiddenFrom.forEach((node, from) -> {
+        if (links[node.index()] > 0 && now >= from) {
+          throw stage.broken("removed member " + node.index() + " has a link");
+        }
+      });
     }
 
     /**
@@ -314,11 +313,10 @@ public record MembersScript(
               answer.status().peers().stream()
                   .filter(row -> since.containsKey(row.info().id()))
                   .findFirst()
-                  .ifPresent(
-                      row -> {
-                        throw stage.broken(
-                            "node " + answer.node().index() + " lists a removed member: " + row);
-                      }));
+                  .ifPresent(row -> {
+                    throw stage.broken(
+                        "node " + answer.node().index() + " lists a removed member: " + row);
+                  }));
     }
   }
 }

@@ -56,10 +56,9 @@ public final class Conduct {
 
   private void checkAddress(SimNode node, PeerAddress to, String does) {
     ForbiddenAddresses.broken(node.host(), to)
-        .ifPresent(
-            why -> {
-              throw trace.failure("node " + node.index() + " " + does + " " + to + ": " + why);
-            });
+        .ifPresent(why -> {
+          throw trace.failure("node " + node.index() + " " + does + " " + to + ": " + why);
+        });
     if (to.equals(node.address()) && node.knowsAddress()) {
       throw trace.failure("node " + node.index() + " " + does + " itself: " + to);
     }
@@ -70,11 +69,10 @@ public final class Conduct {
     network
         .nodeOf(blamed)
         .filter(SimNode::keepsRules)
-        .ifPresent(
-            peer -> {
-              throw trace.failure(
-                  "node " + node.index() + " blames node " + peer.index() + ": " + event);
-            });
+        .ifPresent(peer -> {
+          throw trace.failure(
+              "node " + node.index() + " blames node " + peer.index() + ": " + event);
+        });
   }
 
   private void checkList(SimNode node, List<PeerInfo> peers) {

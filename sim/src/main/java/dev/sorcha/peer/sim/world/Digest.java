@@ -61,11 +61,10 @@ public final class Digest {
       }
       case Map<?, ?> values -> {
         word(values.size());
-        values.forEach(
-            (key, one) -> {
-              add(key);
-              add(one);
-            });
+        values.forEach((key, one) -> {
+          add(key);
+          add(one);
+        });
       }
       case Record facts -> Components.of(facts).forEach(this::add);
       default -> throw new IllegalArgumentException("no digest of a " + value.getClass());

@@ -146,12 +146,11 @@ public final class Ledger {
     return rows.values().stream()
         .filter(row -> row.acceptedNanos.orElse(-1) >= fromNanos)
         .filter(row -> row.acceptedNanos.orElse(untilNanos) < untilNanos)
-        .flatMapToLong(
-            row ->
-                nodes.stream()
-                    .mapToLong(node -> row.deliveredNanos[node.index()])
-                    .filter(delivered -> delivered != 0)
-                    .map(delivered -> Math.max(0, delivered - row.acceptedNanos.orElse(0))))
+        .flatMapToLong(row ->
+            nodes.stream()
+                .mapToLong(node -> row.deliveredNanos[node.index()])
+                .filter(delivered -> delivered != 0)
+                .map(delivered -> Math.max(0, delivered - row.acceptedNanos.orElse(0))))
         .sorted()
         .toArray();
   }

@@ -226,10 +226,9 @@ public final class Network {
     if (report instanceof Report.Status(var status)) {
       lastStatus = Optional.of(status);
       LimitChecks.broken(node.config(), status)
-          .ifPresent(
-              bound -> {
-                throw trace.failure("node " + node.index() + ", " + bound);
-              });
+          .ifPresent(bound -> {
+            throw trace.failure("node " + node.index() + ", " + bound);
+          });
     }
     listener.accept(reply, report);
   }

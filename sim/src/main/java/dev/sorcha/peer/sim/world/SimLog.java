@@ -49,13 +49,12 @@ final class SimLog implements LogView {
 
   /** Dates all transactions earlier by this time. */
   void age(Duration time) {
-    rows.replaceAll(
-        row -> {
-          Arrival at = row.arrival();
-          return new Row(
-              row.what(),
-              new Arrival(at.storedAt().minus(time), at.firstSeen().minus(time), at.lateSource()));
-        });
+    rows.replaceAll(row -> {
+      Arrival at = row.arrival();
+      return new Row(
+          row.what(),
+          new Arrival(at.storedAt().minus(time), at.firstSeen().minus(time), at.lateSource()));
+    });
   }
 
   Optional<Instant> firstStoredAt() {

@@ -192,25 +192,22 @@ final class SimStore {
   }
 
   void handle(Effect.OfHistory work) {
-    later(
-        () ->
-            node.receive(
-                switch (work) {
-                  case Effect.ListLog(var reader, var ask) ->
-                      new Input.LogListed(
-                          reader, ask, Optional.of(new LogListing(log, agenda.now()).page(ask)));
-                  case Effect.LoadLogBodies(var reader, var ids) -> loadFor(reader, ids);
-                  case Effect.FindMissing(var peer, var through, var ids) ->
-                      new Input.MissingFound(
-                          peer,
-                          through,
-                          ids.stream().filter(id -> !bodies.containsKey(id)).toList());
-                  case Effect.SaveCatchUp(var state, var hasFetchedOld) -> {
-                    catchUp = Optional.of(state);
-                    old = hasFetchedOld ? (int) log.last() : old;
-                    yield new Input.CatchUpSaved(Optional.of(memory()));
-                  }
-                }));
+    later(() ->
+        node.receive(
+            switch (work) {
+              case Effect.ListLog(var reader, var ask) ->
+                  new Input.LogListed(
+                      reader, ask, Optional.of(new LogListing(log, agenda.now()).page(ask)));
+              case Effect.LoadLogBodies(var reader, var ids) -> loadFor(reader, ids);
+              case Effect.FindMissing(var peer, var through, var ids) ->
+                  new Input.MissingFound(
+                      peer, through, ids.stream().filter(id -> !bodies.containsKey(id)).toList());
+              case Effect.SaveCatchUp(var state, var hasFetchedOld) -> {
+                catchUp = Optional.of(state);
+                old = hasFetchedOld ? (int) log.last() : old;
+                yield new Input.CatchUpSaved(Optional.of(memory()));
+              }
+            }));
   }
 
   /** The simulated disk forgets no ID. */
@@ -354,26 +351,24 @@ final class SimStore {
 
   /** Cuts chunks from a small body on demand, as the node's store does. */
   void loadChunk(TxId id, int chunkIndex, PieceFor reader) {
-    later(
-        () -> {
-          byte[] body = bodies.getOrDefault(id, new byte[0]);
-          Optional<Chunk> chunk =
-              chunkIndex < Chunk.countOf(body.length)
-                  ? Optional.of(chunk(body, chunkIndex))
-                  : Optional.empty();
-          node.receive(new Input.ChunkLoaded(id, chunkIndex, body.length, chunk, reader));
-        });
+    later(() -> {
+      byte[] body = bodies.getOrDefault(id, new byte[0]);
+      Optional<Chunk> chunk =
+          chunkIndex < Chunk.countOf(body.length)
+              ? Optional.of(chunk(body, chunkIndex))
+              : Optional.empty();
+      node.receive(new Input.ChunkLoaded(id, chunkIndex, body.length, chunk, reader));
+    });
   }
 
   void loadContents(TxId id, PieceFor reader) {
-    later(
-        () -> {
-          Optional<Manifest> manifest =
-              Optional.ofNullable(bodies.get(id))
-                  .filter(bytes -> bytes.length > 0)
-                  .map(SimStore::contents);
-          node.receive(new Input.ContentsLoaded(id, manifest, reader));
-        });
+    later(() -> {
+      Optional<Manifest> manifest =
+          Optional.ofNullable(bodies.get(id))
+              .filter(bytes -> bytes.length > 0)
+              .map(SimStore::contents);
+      node.receive(new Input.ContentsLoaded(id, manifest, reader));
+    });
   }
 
   private static Manifest contents(byte[] body) {
@@ -471,14 +466,13 @@ final class SimStore {
   }
 
   void load(TxId id, LoadFor reader) {
-    later(
-        () -> {
-          Optional<Transaction> body =
-              Optional.ofNullable(bodies.get(id))
-                  .filter(bytes -> bytes.length > 0)
-                  .map(Transaction::of);
-          node.receive(new Input.Loaded(id, body, reader));
-        });
+    later(() -> {
+      Optional<Transaction> body =
+          Optional.ofNullable(bodies.get(id))
+              .filter(bytes -> bytes.length > 0)
+              .map(Transaction::of);
+      node.receive(new Input.Loaded(id, body, reader));
+    });
   }
 
   void checkStored(List<TxId> ids) {
@@ -487,16 +481,15 @@ final class SimStore {
   }
 
   void loadBodies(List<TxId> ids) {
-    later(
-        () ->
-            node.receive(
-                new Input.BodiesLoaded(
-                    ids,
-                    ids.stream()
-                        .map(bodies::get)
-                        .filter(Objects::nonNull)
-                        .map(Transaction::of)
-                        .toList())));
+    later(() ->
+        node.receive(
+            new Input.BodiesLoaded(
+                ids,
+                ids.stream()
+                    .map(bodies::get)
+                    .filter(Objects::nonNull)
+                    .map(Transaction::of)
+                    .toList())));
   }
 
   private long draw(Duration min, Duration max) {

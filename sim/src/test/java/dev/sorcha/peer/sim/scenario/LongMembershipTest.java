@@ -33,13 +33,12 @@ class LongMembershipTest {
   @Test
   @Tag("random")
   void keepsAnHonestLinkAgainstUpToSevenNetGroups() {
-    battery(
-        seed -> {
-          int groups = seed % 3 == 0 ? 1 : seed % 3 == 1 ? 4 : 7;
-          int hostileBootstraps = 2 * (seed % 2);
-          return new Eclipse(
-              NODES, seed, groups, 32 * groups, 5, hostileBootstraps, Duration.ofMinutes(5));
-        });
+    battery(seed -> {
+      int groups = seed % 3 == 0 ? 1 : seed % 3 == 1 ? 4 : 7;
+      int hostileBootstraps = 2 * (seed % 2);
+      return new Eclipse(
+          NODES, seed, groups, 32 * groups, 5, hostileBootstraps, Duration.ofMinutes(5));
+    });
   }
 
   @Test
@@ -56,11 +55,10 @@ class LongMembershipTest {
   @Test
   @Tag("random")
   void deliversEverythingDespiteFourSybilsPerNode() {
-    battery(
-        seed -> {
-          Duration arrival = Duration.ofSeconds(seed % 2 == 0 ? 0 : 65);
-          return new Sybils(5 * FEWER, seed, 80, arrival, 20, Duration.ofSeconds(60));
-        });
+    battery(seed -> {
+      Duration arrival = Duration.ofSeconds(seed % 2 == 0 ? 0 : 65);
+      return new Sybils(5 * FEWER, seed, 80, arrival, 20, Duration.ofSeconds(60));
+    });
   }
 
   @Test

@@ -45,15 +45,14 @@ class MembershipTest {
   void hundredPrivateNodesKnowEachOtherWithinTenSeconds() {
     LongStream.of(4, 12, 16, 23)
         .parallel()
-        .forEach(
-            seed -> {
-              Script script = new DiscoveryScript(100, seed, Duration.ofSeconds(10));
-              ScriptReport report = script.run(PlantedAttackTest.ONE_NETWORK, ProgressBar.silent());
+        .forEach(seed -> {
+          Script script = new DiscoveryScript(100, seed, Duration.ofSeconds(10));
+          ScriptReport report = script.run(PlantedAttackTest.ONE_NETWORK, ProgressBar.silent());
 
-              assertThat(report.number("ms until all know all others"))
-                  .as("seed " + seed)
-                  .isLessThanOrEqualTo(10_000);
-            });
+          assertThat(report.number("ms until all know all others"))
+              .as("seed " + seed)
+              .isLessThanOrEqualTo(10_000);
+        });
   }
 
   @Test

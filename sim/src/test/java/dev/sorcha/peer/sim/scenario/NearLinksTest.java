@@ -44,11 +44,9 @@ final class NearLinksTest {
   /** Mean latency in one direction from each node to the peers that it dialled. */
   private static double meanNanos(Network network) {
     return network.nodes().stream()
-        .flatMapToLong(
-            node ->
-                dialled(network, node).stream()
-                    .mapToLong(
-                        other -> network.geometry().oneWayNanos(node.index(), other.index())))
+        .flatMapToLong(node ->
+            dialled(network, node).stream()
+                .mapToLong(other -> network.geometry().oneWayNanos(node.index(), other.index())))
         .average()
         .orElseThrow();
   }

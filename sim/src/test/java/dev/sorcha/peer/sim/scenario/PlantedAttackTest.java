@@ -55,9 +55,8 @@ class PlantedAttackTest {
           }
         };
 
-    assertThatThrownBy(
-            () ->
-                new Killed(30, 1, 10, 0, Duration.ofMinutes(1)).run(faithful, ProgressBar.silent()))
+    assertThatThrownBy(() ->
+            new Killed(30, 1, 10, 0, Duration.ofMinutes(1)).run(faithful, ProgressBar.silent()))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("still keeps")
         .hasMessageEndingWith(

@@ -28,12 +28,11 @@ final class EventQueueTest {
       // Removes some events in between, so that slots are reused.
       if (i % 3 == 0) {
         now = queue.nextNanos();
-        queue.runNext(
-            (to, from, content) -> {
-              assertThat(content).isEqualTo(waiting.stream().min(byTimeAndNumber()).orElseThrow());
-              assertThat(to).isEqualTo(((Event) content).number()).isEqualTo(-from);
-              waiting.remove(content);
-            });
+        queue.runNext((to, from, content) -> {
+          assertThat(content).isEqualTo(waiting.stream().min(byTimeAndNumber()).orElseThrow());
+          assertThat(to).isEqualTo(((Event) content).number()).isEqualTo(-from);
+          waiting.remove(content);
+        });
       }
       if (waiting.size() > 200) {
         drain(queue, waiting);

@@ -78,12 +78,11 @@ final class Chromium implements AutoCloseable {
     BrowserContext context = browser.newContext(options);
     context.setDefaultTimeout(30_000);
     context.onRequest(request -> requests.add(request.url()));
-    context.onConsoleMessage(
-        message -> {
-          if (message.type().equals("error")) {
-            complaints.add(message.text());
-          }
-        });
+    context.onConsoleMessage(message -> {
+      if (message.type().equals("error")) {
+        complaints.add(message.text());
+      }
+    });
     context.onWebError(error -> complaints.add(String.valueOf(error.error())));
     return context;
   }

@@ -82,24 +82,23 @@ final class MockedNode {
 
   static String peers(int count, String failure) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                """
-                {"id":"%s","address":"10.0.%d.%d:5001","state":"%s","path":"%s","bootstrap":false,
-                 "verified":true,"distributes":true,"source":"10.0/16","firstSeen":1,
-                 "lastSeen":%d,"reachedAt":null,"latencyMs":%d,"failures":%d,"lastFailure":"%s",
-                 "nextCheck":null,"ways":[]}\
-                """
-                    .formatted(
-                        id(i),
-                        i / 250,
-                        i % 250,
-                        i % 3 == 0 ? "failing" : "online",
-                        i % 7 == 1 ? "stream in" : "",
-                        System.currentTimeMillis(),
-                        i * 37 % 500,
-                        i % 3 == 0 ? 2 : 0,
-                        failure))
+        .mapToObj(i ->
+            """
+            {"id":"%s","address":"10.0.%d.%d:5001","state":"%s","path":"%s","bootstrap":false,
+             "verified":true,"distributes":true,"source":"10.0/16","firstSeen":1,
+             "lastSeen":%d,"reachedAt":null,"latencyMs":%d,"failures":%d,"lastFailure":"%s",
+             "nextCheck":null,"ways":[]}\
+            """
+                .formatted(
+                    id(i),
+                    i / 250,
+                    i % 250,
+                    i % 3 == 0 ? "failing" : "online",
+                    i % 7 == 1 ? "stream in" : "",
+                    System.currentTimeMillis(),
+                    i * 37 % 500,
+                    i % 3 == 0 ? 2 : 0,
+                    failure))
         .collect(Collectors.joining(","))
         .replace("\n", "");
   }

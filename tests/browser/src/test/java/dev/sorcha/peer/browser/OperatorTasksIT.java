@@ -107,13 +107,12 @@ final class OperatorTasksIT {
       var _ =
           peer.subscriber("billing")
               .startAfter(0)
-              .consume(
-                  delivery -> {
-                    if (delivery.hash().equals(broken) && !isFixed.get()) {
-                      throw new IllegalStateException("the order has no <b>price</b>");
-                    }
-                    billed.add(delivery.hash());
-                  });
+              .consume(delivery -> {
+                if (delivery.hash().equals(broken) && !isFixed.get()) {
+                  throw new IllegalStateException("the order has no <b>price</b>");
+                }
+                billed.add(delivery.hash());
+              });
       Page page = signIn(nodes.first());
 
       click(page, ".finding >> text=Subscribers");

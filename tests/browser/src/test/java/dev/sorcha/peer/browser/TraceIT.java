@@ -48,10 +48,9 @@ final class TraceIT {
     Page page = STAGE.signedIn(390, ColorScheme.DARK);
     String hops =
         IntStream.range(1, 40)
-            .mapToObj(
-                i ->
-                    "{\"peer\":\"%s\",\"state\":\"held\",\"at\":%d,\"withinMs\":0.3,\"from\":\"%s\"}"
-                        .formatted(id(i), 1_000 + (i < 30 ? 3 * i : 9_000 * i), id(parent(i))))
+            .mapToObj(i ->
+                "{\"peer\":\"%s\",\"state\":\"held\",\"at\":%d,\"withinMs\":0.3,\"from\":\"%s\"}"
+                    .formatted(id(i), 1_000 + (i < 30 ? 3 * i : 9_000 * i), id(parent(i))))
             .collect(Collectors.joining(","));
     answer(page, "trace", trace());
     answer(page, "hops", "{\"hops\":[" + hops + "],\"silent\":[\"" + id(99) + "\"]}");

@@ -57,12 +57,11 @@ final class TroubledNetworkIT {
   }
 
   private PrivateNodes firstNode() {
-    return new PrivateNodes(
-        (number, changes) -> {
-          if (number == LOW_DISK_NODE) {
-            changes.queueFile = disk.resolve("tx_queue.db");
-          }
-        });
+    return new PrivateNodes((number, changes) -> {
+      if (number == LOW_DISK_NODE) {
+        changes.queueFile = disk.resolve("tx_queue.db");
+      }
+    });
   }
 
   /** Leaves less than the eighth of a small disk that a node needs. */
@@ -92,10 +91,9 @@ final class TroubledNetworkIT {
       var _ =
           application
               .subscriber("billing")
-              .consume(
-                  _ -> {
-                    throw new IllegalStateException("the application's database is down");
-                  });
+              .consume(_ -> {
+                throw new IllegalStateException("the application's database is down");
+              });
       nodes
           .network()
           .await(() -> !application.subscribers().toCompletableFuture().join().isEmpty());
@@ -112,15 +110,14 @@ final class TroubledNetworkIT {
       problems.put(stuck, "billing");
       assertThat(listed(page, killed)).containsText("Gone", EVENTUALLY);
       assertThat(listed(page, cutOff)).containsText(Pattern.compile("Silent|Gone"), EVENTUALLY);
-      problems.forEach(
-          (node, problem) -> {
-            assertThat(row(page, node)).containsText(problem, EVENTUALLY);
-            System.out.printf(
-                Locale.ROOT,
-                "'%s' is shown after %.1f s%n",
-                problem,
-                (System.nanoTime() - began) / 1e9);
-          });
+      problems.forEach((node, problem) -> {
+        assertThat(row(page, node)).containsText(problem, EVENTUALLY);
+        System.out.printf(
+            Locale.ROOT,
+            "'%s' is shown after %.1f s%n",
+            problem,
+            (System.nanoTime() - began) / 1e9);
+      });
       assertThat(row(page, lowDisk)).containsText("lab " + lowDisk.id().substring(0, 10));
       assertThat(page.locator(".to-do")).containsText("warehouse", EVENTUALLY);
       assertThat(page.locator(".to-do")).containsText("ship", EVENTUALLY);

@@ -116,11 +116,10 @@ final class ViewsIT {
             "outbox?tab=dead",
             "propagation/abcdef",
             "transactions/abcdef")
-        .forEach(
-            (former, present) -> {
-              STAGE.open(page, former);
-              assertThat(page).hasURL(STAGE.network().origin() + "/admin/" + present);
-            });
+        .forEach((former, present) -> {
+          STAGE.open(page, former);
+          assertThat(page).hasURL(STAGE.network().origin() + "/admin/" + present);
+        });
   }
 
   @Test

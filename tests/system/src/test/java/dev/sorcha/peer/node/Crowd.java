@@ -34,14 +34,13 @@ final class Crowd implements AutoCloseable {
   /** Settings of one node. */
   static NodeSettings settings(Path folder, String name, List<BootstrapNode> bootstrap) {
     return NodeSettings.defaults(name, folder.resolve(name))
-        .with(
-            changes -> {
-              changes.listenHost = "127.0.0.1";
-              changes.anyPorts();
-              changes.localListeners = false;
-              changes.bootstrap = bootstrap;
-              changes.membership = impatient();
-            });
+        .with(changes -> {
+          changes.listenHost = "127.0.0.1";
+          changes.anyPorts();
+          changes.localListeners = false;
+          changes.bootstrap = bootstrap;
+          changes.membership = impatient();
+        });
   }
 
   /**

@@ -35,11 +35,10 @@ final class DeadDiskIT {
       NodeSettings onThatDisk =
           nodes
               .settings("birch")
-              .with(
-                  changes -> {
-                    changes.dataDir = disk.folder().resolve("birch");
-                    changes.queueFile = changes.dataDir.resolve("tx_queue.db");
-                  });
+              .with(changes -> {
+                changes.dataDir = disk.folder().resolve("birch");
+                changes.queueFile = changes.dataDir.resolve("tx_queue.db");
+              });
       PeerNode birch = nodes.start(onThatDisk);
       PeerNode aspen = nodes.start("aspen", birch);
       Nodes.awaitReachable(1, aspen);

@@ -48,17 +48,15 @@ class EmbeddedNodeIT {
     PeerNode node = nodes.start("alder");
     List<TxId> heard = new ArrayList<>();
     CompletableFuture<Void> both = new CompletableFuture<>();
-    node.onDelivered(
-        batch -> {
-          throw new IllegalStateException("a fault of the application");
-        });
-    node.onDelivered(
-        batch -> {
-          batch.forEach(delivery -> heard.add(delivery.id()));
-          if (heard.size() == 2) {
-            both.complete(null);
-          }
-        });
+    node.onDelivered(batch -> {
+      throw new IllegalStateException("a fault of the application");
+    });
+    node.onDelivered(batch -> {
+      batch.forEach(delivery -> heard.add(delivery.id()));
+      if (heard.size() == 2) {
+        both.complete(null);
+      }
+    });
 
     Transaction first = Nodes.transaction(10, 1);
     Transaction second = Nodes.transaction(10, 2);
@@ -99,12 +97,11 @@ class EmbeddedNodeIT {
   void aListenerMayCloseTheNode() throws Exception {
     PeerNode node = nodes.start("birch");
     CompletableFuture<Duration> closing = new CompletableFuture<>();
-    node.onDelivered(
-        batch -> {
-          long before = System.nanoTime();
-          node.close();
-          closing.complete(Duration.ofNanos(System.nanoTime() - before));
-        });
+    node.onDelivered(batch -> {
+      long before = System.nanoTime();
+      node.close();
+      closing.complete(Duration.ofNanos(System.nanoTime() - before));
+    });
 
     assertThat(node.submit(Nodes.transaction(10, 1))).succeedsWithin(TIMEOUT);
 
@@ -138,12 +135,9 @@ class EmbeddedNodeIT {
 
   @Test
   void unknownListenHostIsRefusedByName() {
-    assertThatThrownBy(
-            () ->
-                nodes.start(
-                    nodes
-                        .settings("elm")
-                        .with(changes -> changes.listenHost = "no such name.invalid")))
+    assertThatThrownBy(() ->
+            nodes.start(
+                nodes.settings("elm").with(changes -> changes.listenHost = "no such name.invalid")))
         .isInstanceOfSatisfying(
             StartException.class, failed -> assertThat(failed.exitCode()).isEqualTo(78))
         .hasMessageContaining("no such name.invalid");

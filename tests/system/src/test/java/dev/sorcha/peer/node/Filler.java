@@ -79,10 +79,8 @@ record Filler(List<TxId> bodies, TxId large, int known, boolean deaf, AtomicInte
 
   private static List<Announcement> invented(int count, long sizeBytes) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
-    return Stream.generate(
-            () ->
-                new Announcement(
-                    new TxId(random.nextLong(INVENTED_IDS), sizeBytes, 2, 3), sizeBytes))
+    return Stream.generate(() ->
+            new Announcement(new TxId(random.nextLong(INVENTED_IDS), sizeBytes, 2, 3), sizeBytes))
         .limit(count)
         .toList();
   }

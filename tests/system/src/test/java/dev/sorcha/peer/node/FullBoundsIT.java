@@ -240,10 +240,9 @@ final class FullBoundsIT {
           "slowest answer %d ms, and %d ms while the bounds filled%n",
           slowest / 1_000_000,
           slowestBefore / 1_000_000);
-      most.forEach(
-          (name, used) ->
-              System.out.printf(
-                  Locale.ROOT, "%s %.0f of %.0f%n", name, used, limits.getOrDefault(name, 0.0)));
+      most.forEach((name, used) ->
+          System.out.printf(
+              Locale.ROOT, "%s %.0f of %.0f%n", name, used, limits.getOrDefault(name, 0.0)));
       assertThat(FILLED).allMatch(this::wasFull);
       // Through the API, the window of the streams and the memory for calls are full long before
       // this table.

@@ -193,9 +193,8 @@ final class GapsIT {
     assertThat(get("/subscribers").body()).contains("\"behind\":3");
     await()
         .atMost(Nodes.SOON)
-        .untilAsserted(
-            () ->
-                assertThat(get("/health").body()).contains("delivery.gap", "sequences 3 to 5000"));
+        .untilAsserted(() ->
+            assertThat(get("/health").body()).contains("delivery.gap", "sequences 3 to 5000"));
   }
 
   /** Adds sequence 3, and damages the bytes of 2 so that only a read of them reveals it. */

@@ -25,9 +25,8 @@ final class HonestPeersIT {
           nodes.start(
               nodes
                   .settings("alder")
-                  .with(
-                      changes ->
-                          changes.limits = LimitsConfig.DEFAULT.withBytes(LimitsConfig.MIN_BYTES)));
+                  .with(changes ->
+                      changes.limits = LimitsConfig.DEFAULT.withBytes(LimitsConfig.MIN_BYTES)));
       awaitNoticed(nodes.start("birch", strict));
     }
   }

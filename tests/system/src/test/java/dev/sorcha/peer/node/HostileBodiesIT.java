@@ -128,11 +128,10 @@ final class HostileBodiesIT {
       await("the attack works")
           .during(A_WHILE)
           .atMost(A_WHILE.multipliedBy(2))
-          .until(
-              () ->
-                  Nodes.find(victim, wanted.id())
-                      .filter(found -> Arrays.equals(found.bytes(), wanted.bytes()))
-                      .isEmpty());
+          .until(() ->
+              Nodes.find(victim, wanted.id())
+                  .filter(found -> Arrays.equals(found.bytes(), wanted.bytes()))
+                  .isEmpty());
     }
   }
 

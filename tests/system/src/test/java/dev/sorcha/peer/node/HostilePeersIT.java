@@ -195,11 +195,10 @@ final class HostilePeersIT {
   private static NodeSettings settings(String name, GossipConfig gossip, PeerNode... bootstrap) {
     return nodes
         .settings(name, bootstrap)
-        .with(
-            changes -> {
-              changes.localListeners = true;
-              changes.gossip = gossip;
-            });
+        .with(changes -> {
+          changes.localListeners = true;
+          changes.gossip = gossip;
+        });
   }
 
   private static int exchanges;

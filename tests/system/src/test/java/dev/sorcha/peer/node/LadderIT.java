@@ -68,11 +68,10 @@ final class LadderIT {
     return nodes.start(
         nodes
             .settings("server")
-            .with(
-                changes -> {
-                  changes.served = Set.of(served);
-                  changes.port = port;
-                }));
+            .with(changes -> {
+              changes.served = Set.of(served);
+              changes.port = port;
+            }));
   }
 
   private LoneCaller calls(LadderConfig ladder, PeerAddress at, Optional<PeerId> expected)

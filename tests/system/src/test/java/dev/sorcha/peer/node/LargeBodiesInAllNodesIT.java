@@ -59,15 +59,14 @@ final class LargeBodiesInAllNodesIT {
     List<PeerNode> others = new CopyOnWriteArrayList<>();
     // A transfer can end before the next node has started, so they are watched from the first one.
     FutureTask<Long> sourceLost =
-        new FutureTask<>(
-            () -> {
-              await()
-                  .pollInterval(Duration.ofMillis(5))
-                  .atMost(TIMEOUT)
-                  .until(() -> isHalfWay(others, large));
-              alder.close();
-              return System.nanoTime();
-            });
+        new FutureTask<>(() -> {
+          await()
+              .pollInterval(Duration.ofMillis(5))
+              .atMost(TIMEOUT)
+              .until(() -> isHalfWay(others, large));
+          alder.close();
+          return System.nanoTime();
+        });
     Thread.startVirtualThread(sourceLost);
     for (NodeSettings settings : joining) {
       others.add(nodes.start(settings));
@@ -119,10 +118,9 @@ final class LargeBodiesInAllNodesIT {
           nodes.start(
               nodes
                   .settings("birch")
-                  .with(
-                      changes ->
-                          changes.bootstrap =
-                              List.of(new BootstrapNode(line.address(), Optional.empty()))));
+                  .with(changes ->
+                      changes.bootstrap =
+                          List.of(new BootstrapNode(line.address(), Optional.empty()))));
       Nodes.awaitReachable(1, alder, birch);
       Map<Object, Long> arrived = new ConcurrentHashMap<>();
       birch.onDelivered(rows -> rows.forEach(row -> arrived.put(row.id(), System.nanoTime())));

@@ -92,20 +92,19 @@ class LegacyPeerIT {
     Nodes.awaitReachable(1, birch);
     await()
         .atMost(Nodes.SOON)
-        .untilAsserted(
-            () -> {
-              PeerListResponse list =
-                  seed.discovery.getPeerList(
-                      PeerListRequest.newBuilder()
-                          .setRequestingPeerId(seed.id())
-                          .setMaxPeers(10)
-                          .build());
-              assertThat(list.getPeersList())
-                  .extracting(PeerInfo::getPeerId)
-                  .containsExactly(birch.id().hex());
-              assertThat(list.getPeers(0).getPort()).isEqualTo(birch.peerAddress().port());
-              assertThat(list.getTotalPeers()).isEqualTo(2);
-            });
+        .untilAsserted(() -> {
+          PeerListResponse list =
+              seed.discovery.getPeerList(
+                  PeerListRequest.newBuilder()
+                      .setRequestingPeerId(seed.id())
+                      .setMaxPeers(10)
+                      .build());
+          assertThat(list.getPeersList())
+              .extracting(PeerInfo::getPeerId)
+              .containsExactly(birch.id().hex());
+          assertThat(list.getPeers(0).getPort()).isEqualTo(birch.peerAddress().port());
+          assertThat(list.getTotalPeers()).isEqualTo(2);
+        });
     assertThat(
             seed.discovery.ping(PingRequest.newBuilder().setPeerId(seed.id()).build()).getPeerId())
         .isEqualTo(node.id().hex());
@@ -165,11 +164,10 @@ class LegacyPeerIT {
     // The node updates its status shortly after the fsync.
     await()
         .atMost(Nodes.SOON)
-        .until(
-            () ->
-                seed.transactions
-                    .notifyTransaction(seed.notification(hash, body.length))
-                    .getAlreadyKnown());
+        .until(() ->
+            seed.transactions
+                .notifyTransaction(seed.notification(hash, body.length))
+                .getAlreadyKnown());
     assertThat(seed.asked).extracting(TransactionRequest::getTransactionHash).containsExactly(hash);
   }
 
@@ -180,10 +178,9 @@ class LegacyPeerIT {
     Nodes.submit(node, transaction);
     await()
         .atMost(Nodes.SOON)
-        .until(
-            () ->
-                seed.notified.stream()
-                    .anyMatch(n -> n.getTransactionHash().equals(transaction.id().base64())));
+        .until(() ->
+            seed.notified.stream()
+                .anyMatch(n -> n.getTransactionHash().equals(transaction.id().base64())));
     TransactionResponse response =
         seed.transactions.getTransaction(
             TransactionRequest.newBuilder()
@@ -293,20 +290,19 @@ class LegacyPeerIT {
         nodes.start(
             nodes
                 .settings("acme")
-                .with(
-                    changes -> {
-                      changes.localListeners = true;
-                      changes.security =
-                          new SecuritySettings(
-                              "acme",
-                              Optional.empty(),
-                              Optional.empty(),
-                              Optional.empty(),
-                              "",
-                              Optional.empty(),
-                              Optional.empty(),
-                              "");
-                    }));
+                .with(changes -> {
+                  changes.localListeners = true;
+                  changes.security =
+                      new SecuritySettings(
+                          "acme",
+                          Optional.empty(),
+                          Optional.empty(),
+                          Optional.empty(),
+                          "",
+                          Optional.empty(),
+                          Optional.empty(),
+                          "");
+                }));
     try (LegacyPeer legacy = new LegacyPeer(root.resolve("legacy"), acme.peerAddress())) {
       PeerInfo self =
           PeerInfo.newBuilder()
@@ -316,15 +312,13 @@ class LegacyPeerIT {
               .addSupportedProtocols("Grpc")
               .build();
       byte[] body = {1, 2, 3};
-      refuses(
-          () ->
-              legacy.discovery.registerPeer(
-                  RegisterPeerRequest.newBuilder().setPeerInfo(self).build()));
+      refuses(() ->
+          legacy.discovery.registerPeer(
+              RegisterPeerRequest.newBuilder().setPeerInfo(self).build()));
       refuses(() -> legacy.discovery.getPeerList(PeerListRequest.getDefaultInstance()));
-      refuses(
-          () ->
-              legacy.transactions.notifyTransaction(
-                  legacy.notification(legacy.hold(body), body.length)));
+      refuses(() ->
+          legacy.transactions.notifyTransaction(
+              legacy.notification(legacy.hold(body), body.length)));
       await().atMost(Nodes.SOON).until(() -> health(acme).contains("network.other"));
       Nodes.submit(acme, Nodes.transaction(500, 1));
       assertThat(legacy.notified).isEmpty();
@@ -337,9 +331,8 @@ class LegacyPeerIT {
   private static void refuses(Runnable call) {
     assertThatExceptionOfType(StatusRuntimeException.class)
         .isThrownBy(call::run)
-        .satisfies(
-            refused ->
-                assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
+        .satisfies(refused ->
+            assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
   }
 
   private String health(PeerNode node) throws Exception {

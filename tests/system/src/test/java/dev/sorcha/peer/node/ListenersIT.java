@@ -60,12 +60,11 @@ final class ListenersIT {
     PeerNode started =
         PeerNode.start(
             NodeSettings.defaults("alder", folder())
-                .with(
-                    changes -> {
-                      changes.listenHost = "127.0.0.1";
-                      changes.anyPorts();
-                      changes.listeners = listeners;
-                    }),
+                .with(changes -> {
+                  changes.listenHost = "127.0.0.1";
+                  changes.anyPorts();
+                  changes.listeners = listeners;
+                }),
             StartupLog.SILENT);
     node = Optional.of(started);
     return started;
@@ -230,10 +229,8 @@ final class ListenersIT {
     try {
       assertThat(withToken(secure).getNode(GetNodeRequest.getDefaultInstance()).getName())
           .isEqualTo("alder");
-      assertThatThrownBy(
-              () ->
-                  NodeServiceGrpc.newBlockingStub(secure)
-                      .getNode(GetNodeRequest.getDefaultInstance()))
+      assertThatThrownBy(() ->
+              NodeServiceGrpc.newBlockingStub(secure).getNode(GetNodeRequest.getDefaultInstance()))
           .hasMessageContaining("UNAUTHENTICATED");
       assertThatThrownBy(() -> withToken(plain).getNode(GetNodeRequest.getDefaultInstance()))
           .isInstanceOf(StatusRuntimeException.class);

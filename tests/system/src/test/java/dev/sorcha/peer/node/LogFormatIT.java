@@ -73,10 +73,9 @@ final class LogFormatIT {
             "formattedMessage",
             "throwable");
     assertThat(events)
-        .anyMatch(
-            event ->
-                event.path("formattedMessage").asString().equals("node-started")
-                    && event.path("kvpList").get(0).isObject());
+        .anyMatch(event ->
+            event.path("formattedMessage").asString().equals("node-started")
+                && event.path("kvpList").get(0).isObject());
   }
 
   @Test

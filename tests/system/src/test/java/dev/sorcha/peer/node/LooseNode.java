@@ -22,11 +22,10 @@ final class LooseNode {
     Path dataDir = Path.of(given.get(given.indexOf("--data-dir") + 1));
     NodeSettings settings =
         NodeSettings.defaults("loose", dataDir)
-            .with(
-                changes -> {
-                  changes.listenHost = "127.0.0.1";
-                  changes.anyPorts();
-                });
+            .with(changes -> {
+              changes.listenHost = "127.0.0.1";
+              changes.anyPorts();
+            });
     StartupLog lines = (stage, verdict, detail) -> System.out.println(stage + " " + detail);
     PeerNode node = Assemblies.withStore(settings, lines, LooseStore::open).start();
     node.awaitStop();

@@ -93,18 +93,16 @@ final class ManyBodiesIT {
             NodeServiceGrpc.newBlockingStub(channel)
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
         List<Status.Code> answers =
-            atOnce(
-                () -> {
-                  byte[] body = Nodes.transaction(BODY, System.nanoTime()).bytes();
-                  try {
-                    calls.submit(
-                        SubmitRequest.newBuilder().setData(ByteString.copyFrom(body)).build());
-                    return Status.Code.OK;
-                  } catch (StatusRuntimeException refused) {
-                    assertThat(refused).hasMessageContaining("BUSY");
-                    return refused.getStatus().getCode();
-                  }
-                });
+            atOnce(() -> {
+              byte[] body = Nodes.transaction(BODY, System.nanoTime()).bytes();
+              try {
+                calls.submit(SubmitRequest.newBuilder().setData(ByteString.copyFrom(body)).build());
+                return Status.Code.OK;
+              } catch (StatusRuntimeException refused) {
+                assertThat(refused).hasMessageContaining("BUSY");
+                return refused.getStatus().getCode();
+              }
+            });
         assertThat(answers).contains(Status.Code.OK);
         assertThat(node.submit(new byte[] {1})).isEqualTo(202);
       } finally {

@@ -53,9 +53,8 @@ final class MassKillIT {
       for (PeerNode node : rest) {
         await()
             .atMost(TIMEOUT)
-            .untilAsserted(
-                () ->
-                    assertThat(known(node)).hasSize(staying - 1 + dying).containsAll(crowd.ids()));
+            .untilAsserted(() ->
+                assertThat(known(node)).hasSize(staying - 1 + dying).containsAll(crowd.ids()));
       }
       // Only the loss of a link tells a node at once that a peer has crashed.
       int others = staying - 1 + dying;

@@ -63,13 +63,12 @@ final class NetworkStatusIT {
     join("never-started");
     await()
         .atMost(Nodes.SOON)
-        .untilAsserted(
-            () -> {
-              for (int observer = 0; observer < 2; observer++) {
-                assertThat(route(observer).path("links").size()).isEqualTo(15);
-                assertThat(route(observer).findValuesAsString("health")).hasSize(6);
-              }
-            });
+        .untilAsserted(() -> {
+          for (int observer = 0; observer < 2; observer++) {
+            assertThat(route(observer).path("links").size()).isEqualTo(15);
+            assertThat(route(observer).findValuesAsString("health")).hasSize(6);
+          }
+        });
 
     stores.getLast().subscribers().open("billing", 0).join();
     Nodes.submit(running.getLast(), Nodes.transaction(100, 1));
@@ -85,11 +84,10 @@ final class NetworkStatusIT {
             "never-started", "member.unverified");
     await()
         .atMost(Nodes.SOON)
-        .untilAsserted(
-            () -> {
-              assertThat(problems(route(0))).isEqualTo(expected);
-              assertThat(problems(route(1))).isEqualTo(expected);
-            });
+        .untilAsserted(() -> {
+          assertThat(problems(route(0))).isEqualTo(expected);
+          assertThat(problems(route(1))).isEqualTo(expected);
+        });
     String json = command("watcher", "network", "status", "--output", "json").out();
     assertThat(problems(JsonMapper.shared().readTree(json))).isEqualTo(expected);
     CommandRun text = command("watcher", "network", "status");

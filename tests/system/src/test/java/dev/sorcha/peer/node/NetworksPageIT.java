@@ -62,11 +62,10 @@ final class NetworksPageIT {
 
       await()
           .atMost(REMOVED_WITHIN)
-          .until(
-              () ->
-                  shell(lab, SECOND, "sorcha-peer health --data-dir ./two")
-                      .output()
-                      .contains("laptop stolen"));
+          .until(() ->
+              shell(lab, SECOND, "sorcha-peer health --data-dir ./two")
+                  .output()
+                  .contains("laptop stolen"));
       assertThat(member(run(lab, FIRST, lines.get(5).replace("./two", "./one"))))
           .contains("removed: laptop stolen");
     }

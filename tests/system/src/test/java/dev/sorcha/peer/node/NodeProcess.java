@@ -94,9 +94,8 @@ public final class NodeProcess implements AutoCloseable {
               .toList();
       boolean whole =
           Stream.of("app", "core", "sim")
-              .allMatch(
-                  module ->
-                      jars.stream().anyMatch(jar -> jar.contains("sorcha-peer-" + module + "-")));
+              .allMatch(module ->
+                  jars.stream().anyMatch(jar -> jar.contains("sorcha-peer-" + module + "-")));
       return whole
           ? Optional.of(new Program(jvmOptions, String.join(File.pathSeparator, jars), mainClass))
           : Optional.empty();
@@ -105,16 +104,15 @@ public final class NodeProcess implements AutoCloseable {
     /** The index of each open jar takes heap, also that of a second copy which a manifest names. */
     private static String withoutTestLibraries() {
       return Arrays.stream(PLAIN.classPath.split(File.pathSeparator))
-          .flatMap(
-              entry -> {
-                String name = new File(entry).getName();
-                Path installed = Checkout.file("app/target/lib").resolve(name);
-                if (Files.exists(installed)) {
-                  return Stream.of(installed.toString());
-                }
-                boolean isOwn = !name.endsWith(".jar") || name.startsWith("sorcha-peer-");
-                return isOwn ? Stream.of(entry) : Stream.empty();
-              })
+          .flatMap(entry -> {
+            String name = new File(entry).getName();
+            Path installed = Checkout.file("app/target/lib").resolve(name);
+            if (Files.exists(installed)) {
+              return Stream.of(installed.toString());
+            }
+            boolean isOwn = !name.endsWith(".jar") || name.startsWith("sorcha-peer-");
+            return isOwn ? Stream.of(entry) : Stream.empty();
+          })
           .collect(Collectors.joining(File.pathSeparator));
     }
 
@@ -181,12 +179,11 @@ public final class NodeProcess implements AutoCloseable {
     List<String> command = new ArrayList<>(program);
     command.addAll(List.of("run", "--data-dir", dataDir.toString()));
     List<String> given = Arrays.asList(options);
-    DEFAULTS.forEach(
-        (option, value) -> {
-          if (!given.contains(option)) {
-            command.addAll(List.of(option, value));
-          }
-        });
+    DEFAULTS.forEach((option, value) -> {
+      if (!given.contains(option)) {
+        command.addAll(List.of(option, value));
+      }
+    });
     command.addAll(given);
     ProcessBuilder builder = heedingHangUps(command).redirectErrorStream(true);
     // Like the start script.

@@ -76,10 +76,9 @@ final class PartitionLabIT {
       long healed = System.nanoTime();
       await()
           .atMost(TOGETHER_WITHIN)
-          .until(
-              () ->
-                  OTHER.stream().allMatch(host -> has(lab, host, here))
-                      && ONE.stream().allMatch(host -> has(lab, host, there)));
+          .until(() ->
+              OTHER.stream().allMatch(host -> has(lab, host, here))
+                  && ONE.stream().allMatch(host -> has(lab, host, there)));
       System.out.printf(
           "one network again after %d ms%n", (System.nanoTime() - healed) / 1_000_000);
     }

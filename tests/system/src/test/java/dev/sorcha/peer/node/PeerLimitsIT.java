@@ -176,11 +176,10 @@ final class PeerLimitsIT {
       assertThat(Nodes.status(node).seen()).isEqualTo(100);
       await()
           .atMost(Nodes.SOON)
-          .until(
-              () -> {
-                stranger.serve(link);
-                return Nodes.status(node).seen() == bodies.size();
-              });
+          .until(() -> {
+            stranger.serve(link);
+            return Nodes.status(node).seen() == bodies.size();
+          });
       assertThat(Nodes.status(node).limitsOf(stranger.id())).containsExactly(Limit.TRANSACTIONS);
     }
   }

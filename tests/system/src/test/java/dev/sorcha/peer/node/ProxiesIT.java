@@ -150,11 +150,10 @@ final class ProxiesIT {
     return nodes.start(
         nodes
             .settings("hub")
-            .with(
-                changes -> {
-                  changes.localListeners = true;
-                  changes.externalHost = advertised.toString();
-                }));
+            .with(changes -> {
+              changes.localListeners = true;
+              changes.externalHost = advertised.toString();
+            }));
   }
 
   /** Joins with an invitation that names only this address. */

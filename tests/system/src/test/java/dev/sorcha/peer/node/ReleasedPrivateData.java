@@ -116,14 +116,13 @@ abstract class ReleasedPrivateData {
   private void assertIsWhole(PeerNode node) throws Exception {
     assertThat(node.id().hex()).isEqualTo(id);
     assertThat(verifiedDeliveries(node))
-        .extracting(
-            delivery ->
-                String.join(
-                    "  ",
-                    String.valueOf(delivery.sequence()),
-                    delivery.id().hex(),
-                    String.valueOf(delivery.sizeBytes()),
-                    delivery.from().map(PeerId::hex).orElse("local")))
+        .extracting(delivery ->
+            String.join(
+                "  ",
+                String.valueOf(delivery.sequence()),
+                delivery.id().hex(),
+                String.valueOf(delivery.sizeBytes()),
+                delivery.from().map(PeerId::hex).orElse("local")))
         .isEqualTo(Files.readAllLines(data.resolve("deliveries.txt")));
     assertOutbox(node);
     assertVerdict(node);

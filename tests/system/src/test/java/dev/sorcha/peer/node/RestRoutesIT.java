@@ -347,10 +347,8 @@ final class RestRoutesIT {
   @Test
   void clientWithoutACertificateIsRefused() throws Exception {
     try (HttpClient nobody = client(new KeyManager[0])) {
-      assertThatThrownBy(
-              () ->
-                  nobody.send(
-                      to("/api/v1/peers/ping").build(), HttpResponse.BodyHandlers.ofString()))
+      assertThatThrownBy(() ->
+              nobody.send(to("/api/v1/peers/ping").build(), HttpResponse.BodyHandlers.ofString()))
           .isInstanceOf(IOException.class);
     }
   }

@@ -260,9 +260,8 @@ final class SelfRepairIT {
     try (Running running = start(name, peer)) {
       assertThat(readAll(running.node())).isEmpty();
 
-      soon(
-          () ->
-              running.store().scrubPasses() > 0 && running.store().status().awaitingRepair() == 0);
+      soon(() ->
+          running.store().scrubPasses() > 0 && running.store().status().awaitingRepair() == 0);
       assertThat(running.store().gaps().all()).isEmpty();
       assertThat(running.store().lastSequence()).isEqualTo(COUNT);
     }

@@ -133,12 +133,11 @@ class ServiceIT {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       NodeSettings settings =
           NodeSettings.defaults("alder", root)
-              .with(
-                  changes -> {
-                    changes.anyPorts();
-                    changes.listenHost = "127.0.0.1";
-                    changes.port = taken.getLocalPort();
-                  });
+              .with(changes -> {
+                changes.anyPorts();
+                changes.listenHost = "127.0.0.1";
+                changes.port = taken.getLocalPort();
+              });
 
       assertThat(ConfigWarnings.of(settings, false, InstantSource.system()))
           .singleElement()

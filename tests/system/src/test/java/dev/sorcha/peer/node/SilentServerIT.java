@@ -44,10 +44,9 @@ final class SilentServerIT {
       nodes.start(
           nodes
               .settings("alder")
-              .with(
-                  changes ->
-                      changes.bootstrap =
-                          List.of(new BootstrapNode(pings.address(), Optional.empty()))));
+              .with(changes ->
+                  changes.bootstrap =
+                      List.of(new BootstrapNode(pings.address(), Optional.empty()))));
       await().atMost(Nodes.SOON).until(() -> opened.get() == 1);
       for (int i = 0; i < PERMITTED; i++) {
         pings.ping();

@@ -58,11 +58,10 @@ final class SitesLabIT {
         submitted.put(host, submit(lab, host, "said in " + host));
       }
       for (String host : HOSTS) {
-        submitted.forEach(
-            (from, id) ->
-                await(host + " gets what " + from + " submits")
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> call(lab, host, "transactions/" + id).equals("200")));
+        submitted.forEach((from, id) ->
+            await(host + " gets what " + from + " submits")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> call(lab, host, "transactions/" + id).equals("200")));
       }
     }
   }

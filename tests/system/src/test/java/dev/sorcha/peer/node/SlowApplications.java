@@ -244,13 +244,12 @@ final class SlowApplications implements AutoCloseable {
 
     @Override
     public void beforeStart(ClientCallStreamObserver<SubmitRequest> call) {
-      call.setOnReadyHandler(
-          () -> {
-            while (call.isReady()) {
-              ByteString body = ByteString.copyFrom(queued.apply(sent++));
-              call.onNext(SubmitRequest.newBuilder().setData(body).setCopies(3).build());
-            }
-          });
+      call.setOnReadyHandler(() -> {
+        while (call.isReady()) {
+          ByteString body = ByteString.copyFrom(queued.apply(sent++));
+          call.onNext(SubmitRequest.newBuilder().setData(body).setCopies(3).build());
+        }
+      });
     }
 
     @Override

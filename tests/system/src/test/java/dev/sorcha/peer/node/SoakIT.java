@@ -127,24 +127,22 @@ final class SoakIT {
     await()
         .pollInterval(Duration.ofSeconds(1))
         .atMost(Duration.ofMinutes(3))
-        .untilAsserted(
-            () -> {
-              assertThat(load.missing())
-                  .allSatisfy(
-                      (node, count) -> assertThat(count).as("missing on %s", node).isZero());
-              for (SoakNode node : nodes) {
-                JsonNode queue =
-                    JsonMapper.shared()
-                        .readTree(
-                            node.send("/queue?limit=1", Optional.empty())
-                                .map(HttpResponse::body)
-                                .orElse(new byte[0]));
-                assertThat(queue.path("waiting").asInt(-1)).as("outbox of %s", node.name).isZero();
-                assertThat(queue.path("deadLetters").asInt(-1))
-                    .as("dead letters of %s", node.name)
-                    .isZero();
-              }
-            });
+        .untilAsserted(() -> {
+          assertThat(load.missing())
+              .allSatisfy((node, count) -> assertThat(count).as("missing on %s", node).isZero());
+          for (SoakNode node : nodes) {
+            JsonNode queue =
+                JsonMapper.shared()
+                    .readTree(
+                        node.send("/queue?limit=1", Optional.empty())
+                            .map(HttpResponse::body)
+                            .orElse(new byte[0]));
+            assertThat(queue.path("waiting").asInt(-1)).as("outbox of %s", node.name).isZero();
+            assertThat(queue.path("deadLetters").asInt(-1))
+                .as("dead letters of %s", node.name)
+                .isZero();
+          }
+        });
   }
 
   private void judge(SoakLoad load, int faults) {
@@ -155,23 +153,22 @@ final class SoakIT {
         "Soak: %d faults, %d accepted, %d of %d requests failed; second quarter %s, last quarter"
             + " %s%n",
         faults, load.accepted.size(), load.failures.sum(), requests, early, late);
-    SoftAssertions.assertSoftly(
-        all -> {
-          all.assertThat(load.problems).isEmpty();
-          all.assertThat(load.accepted).isNotEmpty();
-          all.assertThat(1 - load.failures.doubleValue() / requests)
-              .as("availability")
-              .isGreaterThanOrEqualTo(AVAILABILITY);
-          all.assertThat(late.memoryBytes())
-              .as("memory")
-              .isLessThanOrEqualTo(early.memoryBytes() + MEMORY_ALLOWANCE);
-          all.assertThat(late.threads())
-              .as("threads")
-              .isLessThanOrEqualTo(early.threads() + COUNT_ALLOWANCE);
-          all.assertThat(late.openFiles())
-              .as("open files")
-              .isLessThanOrEqualTo(early.openFiles() + COUNT_ALLOWANCE);
-        });
+    SoftAssertions.assertSoftly(all -> {
+      all.assertThat(load.problems).isEmpty();
+      all.assertThat(load.accepted).isNotEmpty();
+      all.assertThat(1 - load.failures.doubleValue() / requests)
+          .as("availability")
+          .isGreaterThanOrEqualTo(AVAILABILITY);
+      all.assertThat(late.memoryBytes())
+          .as("memory")
+          .isLessThanOrEqualTo(early.memoryBytes() + MEMORY_ALLOWANCE);
+      all.assertThat(late.threads())
+          .as("threads")
+          .isLessThanOrEqualTo(early.threads() + COUNT_ALLOWANCE);
+      all.assertThat(late.openFiles())
+          .as("open files")
+          .isLessThanOrEqualTo(early.openFiles() + COUNT_ALLOWANCE);
+    });
   }
 
   /** The median usage in a quarter of the soak, counted from 0. */

@@ -180,9 +180,8 @@ final class SoakLoad implements AutoCloseable {
   /** The number of accepted transactions that each node's reader lacks, by the node's name. */
   Map<String, Long> missing() {
     Map<String, Long> missing = new TreeMap<>();
-    delivered.forEach(
-        (node, ids) ->
-            missing.put(node.name, accepted.stream().filter(id -> !ids.contains(id)).count()));
+    delivered.forEach((node, ids) ->
+        missing.put(node.name, accepted.stream().filter(id -> !ids.contains(id)).count()));
     return missing;
   }
 

@@ -129,11 +129,10 @@ final class StructureTest {
     Map<String, Set<String>> reach = new HashMap<>();
     uses.keySet().forEach(type -> reach.put(type, reachableFrom(type, uses)));
     return reach.entrySet().stream()
-        .<Set<String>>map(
-            type ->
-                type.getValue().stream()
-                    .filter(other -> reach.getOrDefault(other, Set.of()).contains(type.getKey()))
-                    .collect(toCollection(TreeSet::new)))
+        .<Set<String>>map(type ->
+            type.getValue().stream()
+                .filter(other -> reach.getOrDefault(other, Set.of()).contains(type.getKey()))
+                .collect(toCollection(TreeSet::new)))
         .filter(cycle -> cycle.size() > 1)
         .distinct()
         .toList();

@@ -76,18 +76,17 @@ final class Submitters implements AutoCloseable {
       Random random = new Random(seed * 31 + i);
       clients.add(
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    try {
-                      while (!stopped) {
-                        byte[] bytes = new byte[16 + random.nextInt(maxBytes - 15)];
-                        random.nextBytes(bytes);
-                        submitAfter(peer, bytes);
-                      }
-                    } catch (UncheckedIOException killed) {
-                      // The pending submission stays unanswered in the log.
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  while (!stopped) {
+                    byte[] bytes = new byte[16 + random.nextInt(maxBytes - 15)];
+                    random.nextBytes(bytes);
+                    submitAfter(peer, bytes);
+                  }
+                } catch (UncheckedIOException killed) {
+                  // The pending submission stays unanswered in the log.
+                }
+              }));
     }
     // On a slow machine the crash could otherwise come before the first such submission.
     await()

@@ -258,21 +258,19 @@ final class SubscriberIT {
           reading.cancel(null);
           await()
               .atMost(Nodes.SOON)
-              .until(
-                  () ->
-                      client
-                          .listSubscribers(ListSubscribersRequest.getDefaultInstance())
-                          .getSubscribersList()
-                          .stream()
-                          .noneMatch(Subscriber::getStreaming));
+              .until(() ->
+                  client
+                      .listSubscribers(ListSubscribersRequest.getDefaultInstance())
+                      .getSubscribersList()
+                      .stream()
+                      .noneMatch(Subscriber::getStreaming));
         }
 
         assertThatExceptionOfType(StatusRuntimeException.class)
-            .isThrownBy(
-                () ->
-                    client
-                        .subscribe(SubscribeRequest.newBuilder().setSubscriber("more").build())
-                        .next())
+            .isThrownBy(() ->
+                client
+                    .subscribe(SubscribeRequest.newBuilder().setSubscriber("more").build())
+                    .next())
             .withMessageStartingWith("RESOURCE_EXHAUSTED: TOO_MANY_SUBSCRIBERS: ");
       } finally {
         channel.shutdownNow();

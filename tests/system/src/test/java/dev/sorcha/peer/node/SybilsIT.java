@@ -80,12 +80,11 @@ final class SybilsIT {
     }
     NodeSettings settings =
         large("node", Duration.ZERO)
-            .with(
-                changes -> {
-                  changes.served = Set.of();
-                  // One for the bootstrap node.
-                  changes.link = LARGE.withOutbound(2);
-                });
+            .with(changes -> {
+              changes.served = Set.of();
+              // One for the bootstrap node.
+              changes.link = LARGE.withOutbound(2);
+            });
     PeerNode before = nodes.start(startingAt(settings, honest.peerAddress()));
     Nodes.awaitReachable(1, before);
     before.close();
@@ -196,10 +195,8 @@ final class SybilsIT {
         nodes.start(
             nodes
                 .settings("second", first)
-                .with(
-                    changes ->
-                        changes.gossip =
-                            defended ? HostileBodiesIT.USUAL : HostileBodiesIT.PATIENT));
+                .with(changes ->
+                    changes.gossip = defended ? HostileBodiesIT.USUAL : HostileBodiesIT.PATIENT));
     Nodes.awaitReachable(1, first, second);
     List<HostilePeer.Script> scripts = new ArrayList<>(HostileScripts.all().values());
     HostileBodiesIT.Announcer early = new HostileBodiesIT.Announcer(false);
@@ -224,11 +221,10 @@ final class SybilsIT {
   private NodeSettings large(String name, Duration visits) {
     return nodes
         .settings(name)
-        .with(
-            changes -> {
-              changes.link = LARGE;
-              changes.reconcile = ReconcileConfig.DEFAULT.withVisitInterval(visits);
-            });
+        .with(changes -> {
+          changes.link = LARGE;
+          changes.reconcile = ReconcileConfig.DEFAULT.withVisitInterval(visits);
+        });
   }
 
   /** Names these peers when asked, and passes on nothing. */

@@ -88,12 +88,11 @@ final class TraceLabIT {
         String id = shortId(ids, host);
         assertThat(lines).noneMatch(line -> line.matches(HOP.formatted(id)));
         assertThat(lines)
-            .anyMatch(
-                line ->
-                    line.matches(
-                        id
-                            + " +unknown +.*(cannot be reached|not linked to this node), last"
-                            + " heard \\d+ s ago.*"));
+            .anyMatch(line ->
+                line.matches(
+                    id
+                        + " +unknown +.*(cannot be reached|not linked to this node), last"
+                        + " heard \\d+ s ago.*"));
       }
 
       lab.heal();

@@ -102,12 +102,11 @@ final class TracingIT {
       Nodes.awaitHeld(transaction, alder, cedar);
       await()
           .atMost(Nodes.SOON)
-          .untilAsserted(
-              () -> {
-                assertThat(collector.of(transaction.id(), alder.id(), "receive")).hasSize(1);
-                assertThat(collector.of(transaction.id(), cedar.id(), "receive")).hasSize(1);
-                assertThat(collector.of(transaction.id(), birch.id(), "custody")).hasSize(1);
-              });
+          .untilAsserted(() -> {
+            assertThat(collector.of(transaction.id(), alder.id(), "receive")).hasSize(1);
+            assertThat(collector.of(transaction.id(), cedar.id(), "receive")).hasSize(1);
+            assertThat(collector.of(transaction.id(), birch.id(), "custody")).hasSize(1);
+          });
 
       Exported submit = only(collector.of(transaction.id(), birch.id(), "submit"));
       assertThat(submit.parent()).isEmpty();

@@ -62,11 +62,10 @@ final class TutorialPageIT {
   private static List<Step> steps(String page) {
     return STEP.matcher(page)
         .results()
-        .map(
-            found ->
-                new Step(
-                    found.group(1),
-                    found.group(2) == null ? List.of() : found.group(2).lines().toList()))
+        .map(found ->
+            new Step(
+                found.group(1),
+                found.group(2) == null ? List.of() : found.group(2).lines().toList()))
         .toList();
   }
 

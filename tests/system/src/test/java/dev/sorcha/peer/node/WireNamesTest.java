@@ -101,9 +101,8 @@ class WireNamesTest {
     }
     for (EnumDescriptor kind : file.getEnumTypes()) {
       kind.getValues()
-          .forEach(
-              value ->
-                  lines.add(kind.getFullName() + "." + value.getName() + " " + value.getNumber()));
+          .forEach(value ->
+              lines.add(kind.getFullName() + "." + value.getName() + " " + value.getNumber()));
     }
     return lines;
   }

@@ -243,9 +243,8 @@ public final class ApiTestNode implements AutoCloseable {
     // The store prunes after each commit.
     Awaitility.await()
         .pollDelay(Duration.ZERO)
-        .until(
-            () ->
-                !store.subscribers().remove("nobody").join() && store.firstSequence() == sequence);
+        .until(() ->
+            !store.subscribers().remove("nobody").join() && store.firstSequence() == sequence);
   }
 
   /** Sets the dead letters. */
@@ -276,11 +275,10 @@ public final class ApiTestNode implements AutoCloseable {
             asked
                 .only()
                 .filter(ApiSamples.OTHER::equals)
-                .map(
-                    _ -> {
-                      know(List.of(ApiSamples.answered(ApiSamples.linked())));
-                      return new Report.Refreshing(1, 0);
-                    }));
+                .map(_ -> {
+                  know(List.of(ApiSamples.answered(ApiSamples.linked())));
+                  return new Report.Refreshing(1, 0);
+                }));
   }
 
   /** Sets the absent peers. */
@@ -374,11 +372,10 @@ public final class ApiTestNode implements AutoCloseable {
     public CompletableFuture<Report.Imported> importBatch(
         List<Transaction> transactions, PeerId from, Optional<Instant> oldAt) {
       Transaction first = transactions.getFirst();
-      return mailbox.ask(
-          replyTo ->
-              first.size() > Frame.MAX_WHOLE
-                  ? new Input.ImportedLarge(first.id(), Chunk.allOf(first), from, oldAt, replyTo)
-                  : new Input.Imported(transactions, from, oldAt, replyTo));
+      return mailbox.ask(replyTo ->
+          first.size() > Frame.MAX_WHOLE
+              ? new Input.ImportedLarge(first.id(), Chunk.allOf(first), from, oldAt, replyTo)
+              : new Input.Imported(transactions, from, oldAt, replyTo));
     }
   }
 }

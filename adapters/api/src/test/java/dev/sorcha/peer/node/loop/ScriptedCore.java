@@ -131,10 +131,9 @@ public final class ScriptedCore implements AutoCloseable {
       outcomes.add(mailbox.ask(to -> new Input.Submitted(it, batch.application(), to)));
       if (batch.copies() > 0) {
         copies.add(
-            mailbox.ask(
-                to ->
-                    new Input.CopiesAsked(
-                        it.id(), batch.copies(), batch.strict(), batch.copyTimeout(), to)));
+            mailbox.ask(to ->
+                new Input.CopiesAsked(
+                    it.id(), batch.copies(), batch.strict(), batch.copyTimeout(), to)));
       }
     }
     var _ =

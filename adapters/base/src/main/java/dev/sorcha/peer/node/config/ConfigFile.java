@@ -48,10 +48,9 @@ final class ConfigFile {
       }
       byte[] bytes =
           BoundedFile.read(path, MAX_BYTES)
-              .orElseThrow(
-                  () ->
-                      new ConfigException(
-                          "%s: too large (expected: at most %d bytes)".formatted(path, MAX_BYTES)));
+              .orElseThrow(() ->
+                  new ConfigException(
+                      "%s: too large (expected: at most %d bytes)".formatted(path, MAX_BYTES)));
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       // Editors on Windows add a byte order mark.
       return text.startsWith("\uFEFF") ? text.substring(1) : text;

@@ -54,11 +54,10 @@ public final class ConfigSchema {
 
   private ObjectNode schema() {
     ObjectNode node = section(Keys.ROOT);
-    Keys.SECTIONS.forEach(
-        name -> {
-          definitions.set(name, section(name));
-          refer(node, name, "#/definitions/" + name);
-        });
+    Keys.SECTIONS.forEach(name -> {
+      definitions.set(name, section(name));
+      refer(node, name, "#/definitions/" + name);
+    });
     Stream.concat(Keys.FOREIGN.stream(), Keys.UNUSED.stream())
         .forEach(name -> node.withObjectProperty("properties").putObject(name));
     definitions.set("node", node);
@@ -70,14 +69,10 @@ public final class ConfigSchema {
     ArrayNode wrapped = schema.putObject("if").putArray("anyOf");
     ObjectNode inner = schema.putObject("then");
     spellings(Keys.WRAPPER)
-        .forEach(
-            name -> {
-              wrapped.addObject().putArray("required").add(name);
-              inner
-                  .withObjectProperty("properties")
-                  .putObject(name)
-                  .put("$ref", "#/definitions/node");
-            });
+        .forEach(name -> {
+          wrapped.addObject().putArray("required").add(name);
+          inner.withObjectProperty("properties").putObject(name).put("$ref", "#/definitions/node");
+        });
     schema.putObject("else").put("$ref", "#/definitions/node");
     schema.set("definitions", definitions);
     return schema;
@@ -187,16 +182,13 @@ public final class ConfigSchema {
   /** Returns a pattern for all spellings. */
   private static String pattern(String name) {
     return words(name).stream()
-        .map(
-            word -> {
-              String lower = word.toLowerCase(Locale.ROOT);
-              return Stream.of(
-                      lower,
-                      lower.substring(0, 1).toUpperCase(Locale.ROOT) + lower.substring(1),
-                      word)
-                  .distinct()
-                  .collect(Collectors.joining("|", "(", ")"));
-            })
+        .map(word -> {
+          String lower = word.toLowerCase(Locale.ROOT);
+          return Stream.of(
+                  lower, lower.substring(0, 1).toUpperCase(Locale.ROOT) + lower.substring(1), word)
+              .distinct()
+              .collect(Collectors.joining("|", "(", ")"));
+        })
         .collect(Collectors.joining("[-_]?"));
   }
 }

@@ -184,36 +184,35 @@ public record Configuration(
     private NodeSettings settings() {
       return NodeSettings.defaults(
               one(Keys.NODE_ID).orElseGet(Draft::hostName), value(Keys.DATA_DIR))
-          .with(
-              changes -> {
-                one(Keys.PERSISTENCE_PATH).ifPresent(file -> changes.queueFile = file);
-                changes.listenHost = value(Keys.LISTEN_ADDRESS);
-                changes.port = value(Keys.LISTEN_PORT);
-                changes.externalHost =
-                    one(Keys.EXTERNAL_ADDRESS).flatMap(ValueType.dialable()::read).orElse("");
-                changes.address = address();
-                changes.security = security();
-                changes.listeners = listeners();
-                changes.apiPort = value(Keys.API_PORT);
-                changes.apiGrpcPort = value(Keys.API_GRPC_PORT);
-                changes.telemetryPort = value(Keys.TELEMETRY_PORT);
-                changes.bootstrap = all(Keys.BOOTSTRAP_NODES);
-                changes.roles = RoleWords.of(all(Keys.ROLES));
-                changes.cacheTtl = value(Keys.CACHE_TTL);
-                changes.retention = retention();
-                changes.membership = membership();
-                changes.link = link();
-                changes.notInForce = notInForce();
-                changes.origins = origins();
-                changes.connectTimeout = value(Keys.CONNECTION_TIMEOUT);
-                changes.notificationTimeout = value(Keys.NOTIFICATION_TIMEOUT);
-                changes.compression = value(Keys.ENABLE_COMPRESSION);
-                changes.trace = TraceConfig.DEFAULT.withShares(value(Keys.SHARE_RECEIVE_TIMES));
-                changes.shareSummary = one(Keys.SHARE_SUMMARY);
-                changes.gossip = gossip();
-                changes.outbox = outbox();
-                changes.limits = limits();
-              });
+          .with(changes -> {
+            one(Keys.PERSISTENCE_PATH).ifPresent(file -> changes.queueFile = file);
+            changes.listenHost = value(Keys.LISTEN_ADDRESS);
+            changes.port = value(Keys.LISTEN_PORT);
+            changes.externalHost =
+                one(Keys.EXTERNAL_ADDRESS).flatMap(ValueType.dialable()::read).orElse("");
+            changes.address = address();
+            changes.security = security();
+            changes.listeners = listeners();
+            changes.apiPort = value(Keys.API_PORT);
+            changes.apiGrpcPort = value(Keys.API_GRPC_PORT);
+            changes.telemetryPort = value(Keys.TELEMETRY_PORT);
+            changes.bootstrap = all(Keys.BOOTSTRAP_NODES);
+            changes.roles = RoleWords.of(all(Keys.ROLES));
+            changes.cacheTtl = value(Keys.CACHE_TTL);
+            changes.retention = retention();
+            changes.membership = membership();
+            changes.link = link();
+            changes.notInForce = notInForce();
+            changes.origins = origins();
+            changes.connectTimeout = value(Keys.CONNECTION_TIMEOUT);
+            changes.notificationTimeout = value(Keys.NOTIFICATION_TIMEOUT);
+            changes.compression = value(Keys.ENABLE_COMPRESSION);
+            changes.trace = TraceConfig.DEFAULT.withShares(value(Keys.SHARE_RECEIVE_TIMES));
+            changes.shareSummary = one(Keys.SHARE_SUMMARY);
+            changes.gossip = gossip();
+            changes.outbox = outbox();
+            changes.limits = limits();
+          });
     }
 
     private SecuritySettings security() {
@@ -379,14 +378,13 @@ public record Configuration(
       // A wrong address does not stop the node, which can find the right one itself.
       one(Keys.EXTERNAL_ADDRESS)
           .filter(text -> ValueType.dialable().read(text).isEmpty())
-          .ifPresent(
-              text ->
-                  lines.add(
-                      "%s: %s (expected: %s): the node determines its address itself"
-                          .formatted(
-                              Keys.EXTERNAL_ADDRESS.path(),
-                              DisplayText.text(text),
-                              ValueType.dialable().expected())));
+          .ifPresent(text ->
+              lines.add(
+                  "%s: %s (expected: %s): the node determines its address itself"
+                      .formatted(
+                          Keys.EXTERNAL_ADDRESS.path(),
+                          DisplayText.text(text),
+                          ValueType.dialable().expected())));
       int threshold = value(Keys.STREAMING_THRESHOLD);
       if (threshold != Frame.MAX_WHOLE) {
         lines.add(

@@ -133,11 +133,10 @@ final class EnvironmentKeys {
   private static ConfigTree nested(List<Variable> variables, int depth) {
     boolean list =
         variables.stream()
-            .allMatch(
-                each ->
-                    each.key().map(Key::list).orElse(false)
-                        && each.path().size() == depth + 1
-                        && each.path().get(depth).matches("[0-9]{1,9}"));
+            .allMatch(each ->
+                each.key().map(Key::list).orElse(false)
+                    && each.path().size() == depth + 1
+                    && each.path().get(depth).matches("[0-9]{1,9}"));
     return list
         ? new ConfigTree.Items(
             variables.getFirst().line(),

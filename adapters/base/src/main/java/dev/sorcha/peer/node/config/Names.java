@@ -25,11 +25,10 @@ final class Names {
       return Optional.empty();
     }
     return candidates.stream()
-        .filter(
-            candidate -> {
-              String known = normal(candidate);
-              return EditDistance.between(wanted, known) <= Math.max(2, known.length() / 3);
-            })
+        .filter(candidate -> {
+          String known = normal(candidate);
+          return EditDistance.between(wanted, known) <= Math.max(2, known.length() / 3);
+        })
         .min(Comparator.comparingInt(candidate -> EditDistance.between(wanted, normal(candidate))));
   }
 }

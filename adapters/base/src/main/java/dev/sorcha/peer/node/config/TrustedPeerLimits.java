@@ -36,33 +36,29 @@ public final class TrustedPeerLimits {
       return settings;
     }
     // Settings that a program has built have no origins, so a changed value also counts as set.
-    return settings.with(
-        changes -> {
-          if (settings.limits().bytes() == LimitsConfig.DEFAULT.bytes()
-              && isDefault(settings, Keys.LIMIT_BYTES)) {
-            changes.limits = settings.limits().withBytes(BYTES);
-            changes.origins =
-                withDefault(changes.origins, Keys.LIMIT_BYTES, BYTES / 1_000_000 + "MB");
-          }
-          if (settings.outbox().maxEntries() == OutboxConfig.DEFAULT.maxEntries()
-              && isDefault(settings, Keys.MAX_QUEUE_SIZE)) {
-            changes.outbox = settings.outbox().withMaxEntries(OutboxConfig.ANY_NUMBER);
-            changes.origins = withDefault(changes.origins, Keys.MAX_QUEUE_SIZE, "");
-          }
-          if (settings.cacheTtl().equals(Keys.DEFAULT.cacheTtl())
-              && isDefault(settings, Keys.CACHE_TTL)) {
-            changes.cacheTtl = RETENTION_AGE;
-            changes.origins = withDefault(changes.origins, Keys.CACHE_TTL, "7d");
-          }
-          if (hasDefaultSize(settings.retention())) {
-            long size =
-                Math.clamp(
-                    ((diskBytes(settings.queueFile()) / 10) >> 20) << 20, MIN_SIZE, MAX_SIZE);
-            changes.retention = settings.retention().withSizeBytes(size);
-            changes.origins =
-                withDefault(changes.origins, Keys.RETENTION_SIZE, (size >> 20) + "MiB");
-          }
-        });
+    return settings.with(changes -> {
+      if (settings.limits().bytes() == LimitsConfig.DEFAULT.bytes()
+          && isDefault(settings, Keys.LIMIT_BYTES)) {
+        changes.limits = settings.limits().withBytes(BYTES);
+        changes.origins = withDefault(changes.origins, Keys.LIMIT_BYTES, BYTES / 1_000_000 + "MB");
+      }
+      if (settings.outbox().maxEntries() == OutboxConfig.DEFAULT.maxEntries()
+          && isDefault(settings, Keys.MAX_QUEUE_SIZE)) {
+        changes.outbox = settings.outbox().withMaxEntries(OutboxConfig.ANY_NUMBER);
+        changes.origins = withDefault(changes.origins, Keys.MAX_QUEUE_SIZE, "");
+      }
+      if (settings.cacheTtl().equals(Keys.DEFAULT.cacheTtl())
+          && isDefault(settings, Keys.CACHE_TTL)) {
+        changes.cacheTtl = RETENTION_AGE;
+        changes.origins = withDefault(changes.origins, Keys.CACHE_TTL, "7d");
+      }
+      if (hasDefaultSize(settings.retention())) {
+        long size =
+            Math.clamp(((diskBytes(settings.queueFile()) / 10) >> 20) << 20, MIN_SIZE, MAX_SIZE);
+        changes.retention = settings.retention().withSizeBytes(size);
+        changes.origins = withDefault(changes.origins, Keys.RETENTION_SIZE, (size >> 20) + "MiB");
+      }
+    });
   }
 
   private static boolean hasDefaultSize(RetentionSettings retention) {
@@ -90,9 +86,8 @@ public final class TrustedPeerLimits {
 
   private static List<Setting> withDefault(List<Setting> origins, Key<?> key, String value) {
     return origins.stream()
-        .map(
-            it ->
-                it.key().equals(key.path()) ? new Setting(it.key(), value, it.origin(), value) : it)
+        .map(it ->
+            it.key().equals(key.path()) ? new Setting(it.key(), value, it.origin(), value) : it)
         .toList();
   }
 }

@@ -54,18 +54,17 @@ public final class DisplayNames {
       Map<PeerId, String> certified, Map<PeerId, String> claimed) {
     Map<PeerId, String> chosen = new LinkedHashMap<>();
     Map<String, Set<String>> choosers = new LinkedHashMap<>();
-    certified.forEach(
-        (id, member) -> {
-          String claim = claimed.getOrDefault(id, "");
-          String name =
-              CERTIFIABLE.matcher(claim).matches()
-                  ? ""
-                  : compose(PeerName.toDisplayName(compose(claim)));
-          if (!CERTIFIABLE.matcher(name).matches()) {
-            chosen.put(id, name);
-            choosers.computeIfAbsent(spelling(name), _ -> new LinkedHashSet<>()).add(member);
-          }
-        });
+    certified.forEach((id, member) -> {
+      String claim = claimed.getOrDefault(id, "");
+      String name =
+          CERTIFIABLE.matcher(claim).matches()
+              ? ""
+              : compose(PeerName.toDisplayName(compose(claim)));
+      if (!CERTIFIABLE.matcher(name).matches()) {
+        chosen.put(id, name);
+        choosers.computeIfAbsent(spelling(name), _ -> new LinkedHashSet<>()).add(member);
+      }
+    });
     if (chosen.isEmpty()) {
       return chosen;
     }
@@ -75,11 +74,10 @@ public final class DisplayNames {
     }
     chosen
         .entrySet()
-        .removeIf(
-            one ->
-                choosers.getOrDefault(spelling(one.getValue()), Set.of()).size() > 1
-                    || resembled(one.getValue(), owners).stream()
-                        .anyMatch(member -> !member.equals(certified.get(one.getKey()))));
+        .removeIf(one ->
+            choosers.getOrDefault(spelling(one.getValue()), Set.of()).size() > 1
+                || resembled(one.getValue(), owners).stream()
+                    .anyMatch(member -> !member.equals(certified.get(one.getKey()))));
     return chosen;
   }
 

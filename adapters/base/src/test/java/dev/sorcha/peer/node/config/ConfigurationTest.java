@@ -42,11 +42,10 @@ final class ConfigurationTest {
     assertThat(
             configuration
                 .settings()
-                .with(
-                    changes -> {
-                      changes.address = AddressSettings.NOBODY;
-                      changes.origins = List.of();
-                    }))
+                .with(changes -> {
+                  changes.address = AddressSettings.NOBODY;
+                  changes.origins = List.of();
+                }))
         .isEqualTo(defaults);
     assertThat(configuration.enabled()).isTrue();
     assertThat(configuration.notInForce()).isEmpty();
@@ -343,10 +342,9 @@ final class ConfigurationTest {
     assertThat(problems)
         .hasSize(3)
         .anyMatch(problem -> problem.contains("peer.yaml:1: ListenPort: 70000"))
-        .anyMatch(
-            problem ->
-                problem.contains("peer.yaml:3: PeerDiscovery.min-healthy-peer: unknown key")
-                    && problem.contains("did you mean MinHealthyPeers?"))
+        .anyMatch(problem ->
+            problem.contains("peer.yaml:3: PeerDiscovery.min-healthy-peer: unknown key")
+                && problem.contains("did you mean MinHealthyPeers?"))
         .anyMatch(problem -> problem.contains("peer.yaml:4: PeerDiscovery.MaxPeersInList: 0"));
   }
 
@@ -568,16 +566,15 @@ final class ConfigurationTest {
     Thread writer =
         Thread.ofPlatform()
             .daemon()
-            .start(
-                () -> {
-                  try (OutputStream out = Files.newOutputStream(pipe)) {
-                    while (true) {
-                      out.write(new byte[8_192]);
-                    }
-                  } catch (IOException readerHasLeft) {
-                    return;
-                  }
-                });
+            .start(() -> {
+              try (OutputStream out = Files.newOutputStream(pipe)) {
+                while (true) {
+                  out.write(new byte[8_192]);
+                }
+              } catch (IOException readerHasLeft) {
+                return;
+              }
+            });
 
     assertThatThrownBy(() -> Configuration.of(pipe, Map.of(), new ConfigOptions()))
         .isInstanceOf(ConfigException.class)

@@ -83,14 +83,13 @@ final class ByteBudgetTest {
   void concurrentLeasesStayWithinTheLimitAndLeaveNothing() {
     IntStream.range(0, 100_000)
         .parallel()
-        .forEach(
-            _ -> {
-              try (Lease lease = budget.lease()) {
-                if (lease.tryAcquire(60)) {
-                  assertThat(budget.held()).isEqualTo(60);
-                }
-              }
-            });
+        .forEach(_ -> {
+          try (Lease lease = budget.lease()) {
+            if (lease.tryAcquire(60)) {
+              assertThat(budget.held()).isEqualTo(60);
+            }
+          }
+        });
     assertThat(budget.held()).isZero();
   }
 

@@ -140,14 +140,12 @@ final class DefaultRoute {
         .map(String::strip)
         .filter(line -> line.startsWith("gateway:"))
         .findFirst()
-        .flatMap(
-            line -> {
-              try {
-                return Optional.of(
-                    InetAddress.ofLiteral(line.substring("gateway:".length()).strip()));
-              } catch (IllegalArgumentException noAddress) {
-                return Optional.empty();
-              }
-            });
+        .flatMap(line -> {
+          try {
+            return Optional.of(InetAddress.ofLiteral(line.substring("gateway:".length()).strip()));
+          } catch (IllegalArgumentException noAddress) {
+            return Optional.empty();
+          }
+        });
   }
 }

@@ -50,13 +50,12 @@ final class Stun {
       return new Result(
           message
               .mapped()
-              .map(
-                  mapped ->
-                      new FoundAddress(
-                          AddressSource.STUN,
-                          Texts.literal(mapped.getAddress()),
-                          mapped.getPort(),
-                          by)),
+              .map(mapped ->
+                  new FoundAddress(
+                      AddressSource.STUN,
+                      Texts.literal(mapped.getAddress()),
+                      mapped.getPort(),
+                      by)),
           Optional.empty(),
           Optional.empty(),
           Optional.empty());
@@ -104,11 +103,10 @@ final class Stun {
         Arrays.stream(all)
             .filter(address -> address instanceof Inet4Address == four)
             .findFirst()
-            .ifPresent(
-                address ->
-                    targets.put(
-                        server + (four ? "" : " over IPv6"),
-                        new InetSocketAddress(address, server.port())));
+            .ifPresent(address ->
+                targets.put(
+                    server + (four ? "" : " over IPv6"),
+                    new InetSocketAddress(address, server.port())));
       }
     } catch (UnknownHostException unknown) {
       failures.add(server + ": no address for this name");

@@ -128,18 +128,16 @@ final class Upnp implements PortProtocol {
     URI base =
         device.text("URLBase").flatMap(text -> Ssdp.at(text, gateway.router())).orElse(description);
     return device.all("service").stream()
-        .filter(
-            it ->
-                it.text("serviceType")
-                    .orElse("")
-                    .matches("urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:[12]"))
-        .flatMap(
-            it ->
-                it
-                    .text("controlURL")
-                    .flatMap(path -> resolved(base, path))
-                    .map(at -> new Connection(it.text("serviceType").orElse(""), at))
-                    .stream())
+        .filter(it ->
+            it.text("serviceType")
+                .orElse("")
+                .matches("urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:[12]"))
+        .flatMap(it ->
+            it
+                .text("controlURL")
+                .flatMap(path -> resolved(base, path))
+                .map(at -> new Connection(it.text("serviceType").orElse(""), at))
+                .stream())
         .limit(MAX_CONNECTIONS)
         .toList();
   }
@@ -237,12 +235,11 @@ final class Upnp implements PortProtocol {
   /** Reads the destination of a port in a router's answer. */
   static Optional<Entry> entry(Xml told) {
     return told.text("NewInternalClient")
-        .map(
-            host ->
-                new Entry(
-                    host,
-                    Soap.number(told, "NewInternalPort"),
-                    Duration.ofSeconds(Soap.number(told, "NewLeaseDuration"))));
+        .map(host ->
+            new Entry(
+                host,
+                Soap.number(told, "NewInternalPort"),
+                Duration.ofSeconds(Soap.number(told, "NewLeaseDuration"))));
   }
 
   private boolean leadsHere(Entry entry) {

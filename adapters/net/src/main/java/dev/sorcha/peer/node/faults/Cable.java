@@ -75,11 +75,10 @@ final class Cable extends ChannelDuplexHandler {
   void resume() {
     context()
         .executor()
-        .execute(
-            () -> {
-              outbound.retryNow();
-              inbound.retryNow();
-            });
+        .execute(() -> {
+          outbound.retryNow();
+          inbound.retryNow();
+        });
   }
 
   /** Ends the connection for both nodes at once, below gRPC, which would wait for open streams. */

@@ -100,11 +100,9 @@ public final class OwnCertificate {
     JcaX509v3CertificateBuilder builder = builder(key, BEGIN, NEVER);
     GeneralName[] hosts =
         names.stream()
-            .map(
-                name ->
-                    new GeneralName(
-                        Hosts.isIpLiteral(name) ? GeneralName.iPAddress : GeneralName.dNSName,
-                        name))
+            .map(name ->
+                new GeneralName(
+                    Hosts.isIpLiteral(name) ? GeneralName.iPAddress : GeneralName.dNSName, name))
             .toArray(GeneralName[]::new);
     try {
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));

@@ -123,12 +123,11 @@ final class AuthorityTasks {
     }
     return roster.named(own.get().name()).stream()
         .filter(other -> !other.keys().contains(state.self()))
-        .filter(
-            other ->
-                state
-                    .selfAdmission(other.key())
-                    .filter(theirs -> theirs.joined().isBefore(own.get().joined()))
-                    .isPresent())
+        .filter(other ->
+            state
+                .selfAdmission(other.key())
+                .filter(theirs -> theirs.joined().isBefore(own.get().joined()))
+                .isPresent())
         .toList();
   }
 
@@ -168,12 +167,11 @@ final class AuthorityTasks {
     Roster roster = state.roster();
     List<Statement> unsigned = new ArrayList<>();
     adoptions.unsigned().forEach(one -> unsigned.add(unsigned(Signer.FOUNDING_VERSION, one)));
-    register.ifPresent(
-        old -> {
-          long version = state.statements().nextVersion() + Signer.FOUNDING_VERSION;
-          old.missingClaims(roster, now).forEach(one -> unsigned.add(unsigned(version, one)));
-          old.missingRemovals(roster).forEach(one -> unsigned.add(Statement.of(one)));
-        });
+    register.ifPresent(old -> {
+      long version = state.statements().nextVersion() + Signer.FOUNDING_VERSION;
+      old.missingClaims(roster, now).forEach(one -> unsigned.add(unsigned(version, one)));
+      old.missingRemovals(roster).forEach(one -> unsigned.add(Statement.of(one)));
+    });
     if (unsigned.isEmpty()) {
       return roster;
     }

@@ -136,12 +136,11 @@ final class Register {
   List<Claim> missingClaims(Roster roster, Instant now) {
     List<Claim> missing = new ArrayList<>();
     admissions.stream()
-        .filter(
-            one ->
-                roster
-                    .admissionOf(one.key())
-                    .filter(known -> !Adoptions.isAdopted(known) || Adoptions.isAdopted(one))
-                    .isEmpty())
+        .filter(one ->
+            roster
+                .admissionOf(one.key())
+                .filter(known -> !Adoptions.isAdopted(known) || Adoptions.isAdopted(one))
+                .isEmpty())
         .forEach(missing::add);
     invitations.stream()
         .filter(one -> roster.invitation(one.secretHash()).isEmpty())
@@ -153,12 +152,11 @@ final class Register {
   /** The removals and key changes that a roster lacks, without signatures. */
   List<Removal> missingRemovals(Roster roster) {
     return removals.stream()
-        .filter(
-            one ->
-                (one.successor().isPresent()
-                        ? roster.removalOf(one.peer())
-                        : roster.memberRemovalOf(one.peer()))
-                    .isEmpty())
+        .filter(one ->
+            (one.successor().isPresent()
+                    ? roster.removalOf(one.peer())
+                    : roster.memberRemovalOf(one.peer()))
+                .isEmpty())
         .toList();
   }
 }

@@ -129,12 +129,11 @@ final class Channels {
     return builder
         .eventLoopGroup(sockets)
         .withOption(ChannelOption.ALLOCATOR, Buffers.SHARED)
-        .channelFactory(
-            () -> {
-              Channel channel = carriers.newChannel();
-              wire.dialled(channel.pipeline());
-              return channel;
-            });
+        .channelFactory(() -> {
+          Channel channel = carriers.newChannel();
+          wire.dialled(channel.pipeline());
+          return channel;
+        });
   }
 
   /** Lets gRPC resolve only a name that a plain socket dials. An IP address saves it a thread. */

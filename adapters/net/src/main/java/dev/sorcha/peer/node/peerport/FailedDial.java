@@ -31,15 +31,14 @@ final class FailedDial {
     }
     Thread.ofVirtual()
         .name("look-up " + host)
-        .start(
-            () ->
-                inbox.put(
-                    new Input.DialFailed(
-                        failed.address(),
-                        failed.transport(),
-                        failed.stage(),
-                        failed.presented(),
-                        failed.failure(),
-                        areSeveral.test(host))));
+        .start(() ->
+            inbox.put(
+                new Input.DialFailed(
+                    failed.address(),
+                    failed.transport(),
+                    failed.stage(),
+                    failed.presented(),
+                    failed.failure(),
+                    areSeveral.test(host))));
   }
 }

@@ -147,22 +147,21 @@ public final class MembershipClient {
    * @throws IOException if no address answers
    */
   public AuthorityLocation locate() throws IOException, MembershipHandler.RefusedException {
-    return ask(
-        stub -> {
-          try {
-            var answer = stub.locate(LocateRequest.getDefaultInstance());
-            return new AuthorityLocation(
-                answer.getStatementsList(),
-                answer.getRemovalsList(),
-                address(answer.getAddress()),
-                answer.getRenews());
-          } catch (StatusRuntimeException failed) {
-            if (failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-              return new AuthorityLocation(List.of(), List.of(), Optional.empty(), false);
-            }
-            throw failed;
-          }
-        });
+    return ask(stub -> {
+      try {
+        var answer = stub.locate(LocateRequest.getDefaultInstance());
+        return new AuthorityLocation(
+            answer.getStatementsList(),
+            answer.getRemovalsList(),
+            address(answer.getAddress()),
+            answer.getRenews());
+      } catch (StatusRuntimeException failed) {
+        if (failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+          return new AuthorityLocation(List.of(), List.of(), Optional.empty(), false);
+        }
+        throw failed;
+      }
+    });
   }
 
   private static Optional<PeerAddress> address(String text) {

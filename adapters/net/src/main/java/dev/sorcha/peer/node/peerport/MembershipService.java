@@ -169,24 +169,22 @@ final class MembershipService extends PeerMembershipGrpc.PeerMembershipImplBase 
     Thread.ofPlatform()
         .daemon()
         .name("membership")
-        .start(
-            () -> {
-              try {
-                answer.onNext(work.run(shown));
-                answer.onCompleted();
-              } catch (MembershipHandler.RefusedException no) {
-                answer.onError(
-                    Status.FAILED_PRECONDITION.withDescription(no.getMessage()).asException());
-              } catch (IOException | GeneralSecurityException broken) {
-                answer.onError(
-                    Status.UNAVAILABLE.withDescription(broken.getMessage()).asException());
-              } catch (RuntimeException | Error bug) {
-                FailedAnswers.log(bug);
-                FailedAnswers.end(answer);
-              } finally {
-                free.release();
-              }
-            });
+        .start(() -> {
+          try {
+            answer.onNext(work.run(shown));
+            answer.onCompleted();
+          } catch (MembershipHandler.RefusedException no) {
+            answer.onError(
+                Status.FAILED_PRECONDITION.withDescription(no.getMessage()).asException());
+          } catch (IOException | GeneralSecurityException broken) {
+            answer.onError(Status.UNAVAILABLE.withDescription(broken.getMessage()).asException());
+          } catch (RuntimeException | Error bug) {
+            FailedAnswers.log(bug);
+            FailedAnswers.end(answer);
+          } finally {
+            free.release();
+          }
+        });
   }
 
   private static Membership message(MembershipHandler.Membership issued)

@@ -124,14 +124,13 @@ final class RestCalls {
 
   /** Dials a peer; the outcome goes to the core. */
   void dial(PeerAddress address, Optional<PeerId> expected) {
-    loop.execute(
-        () -> {
-          try {
-            new Dial(address, expected).begin();
-          } catch (SSLException unusable) {
-            dialFailed(address, false, Optional.empty(), unusable);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        new Dial(address, expected).begin();
+      } catch (SSLException unusable) {
+        dialFailed(address, false, Optional.empty(), unusable);
+      }
+    });
   }
 
   private void dialFailed(
@@ -243,9 +242,8 @@ final class RestCalls {
     if (request instanceof Request.Register(var claim) && messages.ownHost().isNeeded(to, claim)) {
       Thread.ofVirtual()
           .name("register at " + at)
-          .start(
-              () ->
-                  call(to, at, request, new Request.Register(claim.withHost(OwnHost.towards(at)))));
+          .start(() ->
+              call(to, at, request, new Request.Register(claim.withHost(OwnHost.towards(at)))));
     } else {
       call(to, at, request, request);
     }
@@ -258,12 +256,11 @@ final class RestCalls {
    * @param sent the request to send instead
    */
   private void call(PeerId to, PeerAddress at, Request request, Request sent) {
-    loop.execute(
-        () -> {
-          if (!stopped) {
-            pool(new Target(to, at)).make(exchange(to, request, sent));
-          }
-        });
+    loop.execute(() -> {
+      if (!stopped) {
+        pool(new Target(to, at)).make(exchange(to, request, sent));
+      }
+    });
   }
 
   private RestExchange exchange(PeerId to, Request request, Request sent) {
@@ -461,11 +458,10 @@ final class RestCalls {
 
   /** Closes all connections. */
   void close() {
-    loop.execute(
-        () -> {
-          stopped = true;
-          List.copyOf(pools.values()).forEach(RestPool::close);
-          pools.clear();
-        });
+    loop.execute(() -> {
+      stopped = true;
+      List.copyOf(pools.values()).forEach(RestPool::close);
+      pools.clear();
+    });
   }
 }

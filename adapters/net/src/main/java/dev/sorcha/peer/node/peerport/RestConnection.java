@@ -150,12 +150,11 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
     ChannelFuture connecting = bootstrap.connect(Connector.socketAddress(address));
     connection.channel = connecting.channel();
     var _ =
-        connecting.addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                connection.end(done.cause());
-              }
-            });
+        connecting.addListener(done -> {
+          if (!done.isSuccess()) {
+            connection.end(done.cause());
+          }
+        });
     return connection;
   }
 

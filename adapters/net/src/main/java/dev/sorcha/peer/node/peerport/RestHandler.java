@@ -308,19 +308,18 @@ final class RestHandler extends ChannelDuplexHandler {
 
     var _ =
         RestWriter.write(context, response, head ? RestContent.EMPTY : content)
-            .addListener(
-                written -> {
-                  busy = false;
-                  head = false;
-                  unread.update();
-                  bytes.release();
-                  answer.handover().end(written.isSuccess());
-                  if (last || ending || !written.isSuccess()) {
-                    end(context);
-                  } else {
-                    context.channel().config().setAutoRead(true);
-                  }
-                });
+            .addListener(written -> {
+              busy = false;
+              head = false;
+              unread.update();
+              bytes.release();
+              answer.handover().end(written.isSuccess());
+              if (last || ending || !written.isSuccess()) {
+                end(context);
+              } else {
+                context.channel().config().setAutoRead(true);
+              }
+            });
   }
 
   @Override

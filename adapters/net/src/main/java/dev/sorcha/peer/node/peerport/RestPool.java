@@ -97,15 +97,14 @@ final class RestPool implements RestConnection.Owner {
   public void onClosed(
       RestConnection connection, boolean secured, Optional<RestExchange> pending, Throwable why) {
     connections.remove(connection);
-    pending.ifPresent(
-        exchange -> {
-          if (connection.answeredOnce() && !exchange.sentBefore && !exchange.isOver()) {
-            exchange.sentBefore = true;
-            waiting.addFirst(exchange);
-          } else {
-            exchange.fail(why);
-          }
-        });
+    pending.ifPresent(exchange -> {
+      if (connection.answeredOnce() && !exchange.sentBefore && !exchange.isOver()) {
+        exchange.sentBefore = true;
+        waiting.addFirst(exchange);
+      } else {
+        exchange.fail(why);
+      }
+    });
     if (!secured) {
       failAll(why);
     } else {

@@ -121,9 +121,8 @@ final class RestRoutes {
   private CompletableFuture<RestAnswer> refuse(Caller caller, RestAnswer refusal) {
     return inbox
         .call(replyTo -> new Input.Received(caller, new Request.Ping(), replyTo))
-        .handle(
-            (response, problem) ->
-                response instanceof Response.Later(_, var pause) ? atLimit(pause) : refusal);
+        .handle((response, problem) ->
+            response instanceof Response.Later(_, var pause) ? atLimit(pause) : refusal);
   }
 
   private static RestAnswer atLimit(Duration pause) {

@@ -38,14 +38,12 @@ final class RestWriter {
     var _ =
         context
             .writeAndFlush(new DefaultHttpContent(bytes))
-            .addListener(
-                written -> {
-                  if (written.isSuccess()) {
-                    FailedAnswers.run(
-                        () -> writeParts(context, parts, done), () -> done.cancel(false));
-                  } else {
-                    var _ = done.setFailure(written.cause());
-                  }
-                });
+            .addListener(written -> {
+              if (written.isSuccess()) {
+                FailedAnswers.run(() -> writeParts(context, parts, done), () -> done.cancel(false));
+              } else {
+                var _ = done.setFailure(written.cause());
+              }
+            });
   }
 }

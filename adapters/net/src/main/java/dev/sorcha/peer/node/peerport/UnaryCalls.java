@@ -105,27 +105,25 @@ final class UnaryCalls {
   }
 
   private void begin(String ownHost, PeerId to, PeerAddress at, Request request) {
-    owner.execute(
-        () -> {
-          try {
-            Target target = new Target(to, at);
-            make(target, channel(target), request, ownHost);
-          } catch (SSLException unusable) {
-            String detail = String.valueOf(unusable.getMessage());
-            inbox.put(new Input.CallFailed(to, request, new Failure(Failure.Kind.REFUSED, detail)));
-          }
-        });
+    owner.execute(() -> {
+      try {
+        Target target = new Target(to, at);
+        make(target, channel(target), request, ownHost);
+      } catch (SSLException unusable) {
+        String detail = String.valueOf(unusable.getMessage());
+        inbox.put(new Input.CallFailed(to, request, new Failure(Failure.Kind.REFUSED, detail)));
+      }
+    });
   }
 
   /** Closes the channel to this peer, if there is one. */
   void hangUp(PeerId to, PeerAddress at) {
-    owner.execute(
-        () -> {
-          ManagedChannel known = open.remove(new Target(to, at));
-          if (known != null) {
-            known.shutdown();
-          }
-        });
+    owner.execute(() -> {
+      ManagedChannel known = open.remove(new Target(to, at));
+      if (known != null) {
+        known.shutdown();
+      }
+    });
   }
 
   private ManagedChannel channel(Target target) throws SSLException {
@@ -144,13 +142,11 @@ final class UnaryCalls {
   /** Keeps the channel on which a dial was answered, unless the peer already has one. */
   void adopt(PeerId peer, PeerAddress at, ManagedChannel channel) {
     try {
-      owner.execute(
-          () -> {
-            if (open.size() >= maxChannels
-                || open.putIfAbsent(new Target(peer, at), channel) != null) {
-              channel.shutdown();
-            }
-          });
+      owner.execute(() -> {
+        if (open.size() >= maxChannels || open.putIfAbsent(new Target(peer, at), channel) != null) {
+          channel.shutdown();
+        }
+      });
     } catch (RejectedExecutionException stopping) {
       channel.shutdownNow();
     }
@@ -162,12 +158,11 @@ final class UnaryCalls {
    */
   private void drop(Target target, ManagedChannel failed) {
     try {
-      owner.execute(
-          () -> {
-            if (open.remove(target, failed)) {
-              failed.shutdown();
-            }
-          });
+      owner.execute(() -> {
+        if (open.remove(target, failed)) {
+          failed.shutdown();
+        }
+      });
     } catch (RejectedExecutionException stopping) {
       // The node is stopping, and all channels are closed.
     }

@@ -81,13 +81,12 @@ final class Authorities {
         .filter(CertificatePaths::hasValidSignatures)
         .map(path -> checkPath(path, revocations, now))
         .max(Comparator.comparing(Authorities::rank))
-        .orElseGet(
-            () ->
-                new Invalid(
-                    new Refused(
-                        Exclusion.BROKEN_CHAIN,
-                        "certificate chain: a signature is invalid in the chain of "
-                            + name(chain.getFirst()))));
+        .orElseGet(() ->
+            new Invalid(
+                new Refused(
+                    Exclusion.BROKEN_CHAIN,
+                    "certificate chain: a signature is invalid in the chain of "
+                        + name(chain.getFirst()))));
   }
 
   /** Valid paths rank highest. Among refusals a revocation wins, as it holds in every mode. */

@@ -81,10 +81,9 @@ final class CertificatePaths {
   private static boolean hasAuthority(List<X509Certificate> path, X509Certificate authority) {
     return path.stream()
         .skip(1)
-        .anyMatch(
-            one ->
-                one.getSubjectX500Principal().equals(authority.getSubjectX500Principal())
-                    && one.getPublicKey().equals(authority.getPublicKey()));
+        .anyMatch(one ->
+            one.getSubjectX500Principal().equals(authority.getSubjectX500Principal())
+                && one.getPublicKey().equals(authority.getPublicKey()));
   }
 
   private final class Search {

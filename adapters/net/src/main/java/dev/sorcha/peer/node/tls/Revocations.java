@@ -117,10 +117,9 @@ final class Revocations {
     return file.content().stream()
         .map(SignedList::crl)
         .filter(crl -> crl.nextUpdate().filter(now::isAfter).isPresent())
-        .map(
-            crl ->
-                "the revocation list of '%s' was due for an update on %s"
-                    .formatted(crl.issuer().getName(), crl.nextUpdate().orElseThrow()))
+        .map(crl ->
+            "the revocation list of '%s' was due for an update on %s"
+                .formatted(crl.issuer().getName(), crl.nextUpdate().orElseThrow()))
         .toList();
   }
 

@@ -96,12 +96,11 @@ public record NetworkSetup(
     List<X509Certificate> all = KeyFiles.readCertificates(file);
     List<X509Certificate> authorities =
         all.stream()
-            .filter(
-                one ->
-                    one.getBasicConstraints() >= 0
-                        // Old roots are of version 1, without constraints.
-                        || (one.getVersion() == 1
-                            && one.getIssuerX500Principal().equals(one.getSubjectX500Principal())))
+            .filter(one ->
+                one.getBasicConstraints() >= 0
+                    // Old roots are of version 1, without constraints.
+                    || (one.getVersion() == 1
+                        && one.getIssuerX500Principal().equals(one.getSubjectX500Principal())))
             .toList();
     if (authorities.isEmpty()) {
       throw new IOException(
@@ -213,19 +212,17 @@ public record NetworkSetup(
   /** The configured bootstrap nodes, and in a private network the authority's node. */
   public List<BootstrapNode> bootstrap(List<BootstrapNode> configured) {
     List<BootstrapNode> all = new ArrayList<>(configured);
-    network.ifPresent(
-        one -> {
-          PrivateNetwork.About about = one.about();
-          if (!about.issuer().equals(identity.id())) {
-            about.addresses().stream()
-                // Its certificate proves that it is a member, and its key may change.
-                .map(at -> new BootstrapNode(at, Optional.empty()))
-                .filter(
-                    node ->
-                        configured.stream().noneMatch(it -> it.address().equals(node.address())))
-                .forEach(all::add);
-          }
-        });
+    network.ifPresent(one -> {
+      PrivateNetwork.About about = one.about();
+      if (!about.issuer().equals(identity.id())) {
+        about.addresses().stream()
+            // Its certificate proves that it is a member, and its key may change.
+            .map(at -> new BootstrapNode(at, Optional.empty()))
+            .filter(
+                node -> configured.stream().noneMatch(it -> it.address().equals(node.address())))
+            .forEach(all::add);
+      }
+    });
     return all;
   }
 

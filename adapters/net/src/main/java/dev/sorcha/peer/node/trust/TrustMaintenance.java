@@ -136,11 +136,10 @@ public final class TrustMaintenance implements AutoCloseable {
                 context.clock()));
     context.parts().add(tasks);
     tasks.repeat(INTERVAL_SECONDS, tasks::reviewPeers);
-    tasks.member.ifPresent(
-        member -> {
-          tasks.repeat(0, member::maintain);
-          tasks.repeat(0, member::renewIfDue);
-        });
+    tasks.member.ifPresent(member -> {
+      tasks.repeat(0, member::maintain);
+      tasks.repeat(0, member::renewIfDue);
+    });
     return tasks;
   }
 
@@ -182,10 +181,9 @@ public final class TrustMaintenance implements AutoCloseable {
 
   /** Returns this node as a member, and refuses the request outside private networks. */
   public LocalMember requireMember() throws Issuer.RefusedException {
-    return member.orElseThrow(
-        () ->
-            new Issuer.RefusedException(
-                "this node belongs to no private network ('sorcha-peer network create NAME')"));
+    return member.orElseThrow(() ->
+        new Issuer.RefusedException(
+            "this node belongs to no private network ('sorcha-peer network create NAME')"));
   }
 
   /** Gets a certificate for a new key, which is in force from the next start on. */

@@ -118,11 +118,10 @@ final class PortMappingIT {
       await()
           .atMost(Duration.ofSeconds(20))
           .pollInterval(Duration.ofSeconds(1))
-          .until(
-              () -> {
-                announcing.send(new DatagramPacket(new byte[24], 24, listening));
-                return !router.forwardedPorts().isEmpty();
-              });
+          .until(() -> {
+            announcing.send(new DatagramPacket(new byte[24], 24, listening));
+            return !router.forwardedPorts().isEmpty();
+          });
     }
   }
 

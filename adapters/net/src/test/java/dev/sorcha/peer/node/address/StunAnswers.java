@@ -35,18 +35,16 @@ public final class StunAnswers implements FuzzTarget {
   @Override
   public void check(byte[] input) {
     StunMessage.read(ByteBuffer.wrap(input))
-        .ifPresent(
-            read -> {
-              assertThat(input).hasSizeLessThanOrEqualTo(StunMessage.MAX_BYTES);
-              assertThat(read.answers(Arrays.copyOfRange(input, 8, StunMessage.HEADER_BYTES)))
-                  .isTrue();
-              if (!read.isSuccess()) {
-                assertThat(read.error()).isBetween(300, 699);
-              }
-              Stream.of(read.mapped(), read.other(), read.alternate())
-                  .flatMap(Optional::stream)
-                  .forEach(
-                      at -> assertThat(Hosts.isIpLiteral(Texts.literal(at.getAddress()))).isTrue());
-            });
+        .ifPresent(read -> {
+          assertThat(input).hasSizeLessThanOrEqualTo(StunMessage.MAX_BYTES);
+          assertThat(read.answers(Arrays.copyOfRange(input, 8, StunMessage.HEADER_BYTES))).isTrue();
+          if (!read.isSuccess()) {
+            assertThat(read.error()).isBetween(300, 699);
+          }
+          Stream.of(read.mapped(), read.other(), read.alternate())
+              .flatMap(Optional::stream)
+              .forEach(
+                  at -> assertThat(Hosts.isIpLiteral(Texts.literal(at.getAddress()))).isTrue());
+        });
   }
 }

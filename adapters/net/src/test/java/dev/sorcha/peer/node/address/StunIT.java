@@ -64,19 +64,18 @@ final class StunIT {
   void ignoresAHundredThousandSpoofedAnswers() throws Exception {
     try (StunServer liar = StunServer.start(question -> new byte[0][]);
         StunServer server =
-            StunServer.start(
-                question -> {
-                  SplittableRandom random = new SplittableRandom(1);
-                  byte[][] all = new byte[201][];
-                  for (int i = 0; i < all.length - 1; i++) {
-                    byte[] id = question.id();
-                    // One wrong bit is as good as many.
-                    id[random.nextInt(12)] ^= (byte) (1 << random.nextInt(8));
-                    all[i] = StunServer.success(id, 666, LIE);
-                  }
-                  all[all.length - 1] = question.truth();
-                  return all;
-                });
+            StunServer.start(question -> {
+              SplittableRandom random = new SplittableRandom(1);
+              byte[][] all = new byte[201][];
+              for (int i = 0; i < all.length - 1; i++) {
+                byte[] id = question.id();
+                // One wrong bit is as good as many.
+                id[random.nextInt(12)] ^= (byte) (1 << random.nextInt(8));
+                all[i] = StunServer.success(id, 666, LIE);
+              }
+              all[all.length - 1] = question.truth();
+              return all;
+            });
         StunClient client = StunClient.open(LOCAL)) {
       assertThat(liar.address()).isNotEqualTo(server.address());
       int looked = 0;
@@ -106,16 +105,15 @@ final class StunIT {
     try (StunClient client = StunClient.open(LOCAL);
         StunClient stranger = StunClient.open(LOCAL);
         StunServer server =
-            StunServer.start(
-                question -> {
-                  try {
-                    // The right ID, but from a socket that was not asked.
-                    stranger.sendRaw(StunServer.success(question.id(), 666, LIE), question.from());
-                  } catch (IOException broken) {
-                    throw new IllegalStateException(broken);
-                  }
-                  return new byte[0][];
-                })) {
+            StunServer.start(question -> {
+              try {
+                // The right ID, but from a socket that was not asked.
+                stranger.sendRaw(StunServer.success(question.id(), 666, LIE), question.from());
+              } catch (IOException broken) {
+                throw new IllegalStateException(broken);
+              }
+              return new byte[0][];
+            })) {
       assertThat(client.ask(server.address(), 0, Duration.ofMillis(800))).isEmpty();
       assertThat(client.ignored()).isPositive();
     }
@@ -125,22 +123,21 @@ final class StunIT {
   void ignoresGarbage() throws Exception {
     SplittableRandom random = new SplittableRandom(7);
     try (StunServer server =
-            StunServer.start(
-                question -> {
-                  byte[][] all = new byte[500][];
-                  for (int i = 0; i < all.length; i++) {
-                    all[i] = question.truth();
-                    all[i] =
-                        i % 2 == 0
-                            ? java.util.Arrays.copyOf(all[i], random.nextInt(all[i].length))
-                            : all[i];
-                    // Corrupts the length or the type.
-                    if (i % 2 == 1) {
-                      all[i][i % 4 == 1 ? 3 : 1] ^= (byte) (1 + random.nextInt(255));
-                    }
-                  }
-                  return all;
-                });
+            StunServer.start(question -> {
+              byte[][] all = new byte[500][];
+              for (int i = 0; i < all.length; i++) {
+                all[i] = question.truth();
+                all[i] =
+                    i % 2 == 0
+                        ? java.util.Arrays.copyOf(all[i], random.nextInt(all[i].length))
+                        : all[i];
+                // Corrupts the length or the type.
+                if (i % 2 == 1) {
+                  all[i][i % 4 == 1 ? 3 : 1] ^= (byte) (1 + random.nextInt(255));
+                }
+              }
+              return all;
+            });
         StunClient client = StunClient.open(LOCAL)) {
       assertThat(client.ask(server.address(), 0, Duration.ofMillis(800))).isEmpty();
     }
@@ -153,16 +150,15 @@ final class StunIT {
         ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       Thread server =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    try (Socket one = tcp.accept()) {
-                      byte[] request = one.getInputStream().readNBytes(20);
-                      byte[] id = java.util.Arrays.copyOfRange(request, 8, 20);
-                      one.getOutputStream().write(StunServer.success(id, 77, LIE));
-                    } catch (IOException broken) {
-                      throw new IllegalStateException(broken);
-                    }
-                  });
+              .start(() -> {
+                try (Socket one = tcp.accept()) {
+                  byte[] request = one.getInputStream().readNBytes(20);
+                  byte[] id = java.util.Arrays.copyOfRange(request, 8, 20);
+                  one.getOutputStream().write(StunServer.success(id, 77, LIE));
+                } catch (IOException broken) {
+                  throw new IllegalStateException(broken);
+                }
+              });
       PeerAddress where = at((InetSocketAddress) tcp.getLocalSocketAddress());
       PeerAddress nowhere = at((InetSocketAddress) silent.getLocalSocketAddress());
       long began = System.nanoTime();
@@ -190,11 +186,10 @@ final class StunIT {
   void errorResponseEndsTheQuestion() throws Exception {
     int[] asked = new int[1];
     try (StunServer server =
-        StunServer.start(
-            question -> {
-              asked[0]++;
-              return new byte[][] {StunServer.error(question.id(), 400, 0)};
-            })) {
+        StunServer.start(question -> {
+          asked[0]++;
+          return new byte[][] {StunServer.error(question.id(), 400, 0)};
+        })) {
       AddressFindings told = new Stun(List.of(at(server.address()))).ask();
       assertThat(told.failures()).containsExactly(at(server.address()) + ": error 400");
       assertThat(asked[0]).isEqualTo(1);

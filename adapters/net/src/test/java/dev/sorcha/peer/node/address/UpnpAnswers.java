@@ -50,11 +50,10 @@ public final class UpnpAnswers implements FuzzTarget {
         .connections(URI.create("http://192.0.2.1/root.xml"), told)
         .forEach(one -> leadsToTheRouter(one.at()));
     Upnp.entry(told)
-        .ifPresent(
-            entry -> {
-              assertThat(entry.port()).isNotNegative();
-              assertThat(entry.lease().isNegative()).isFalse();
-            });
+        .ifPresent(entry -> {
+          assertThat(entry.port()).isNotNegative();
+          assertThat(entry.lease().isNegative()).isFalse();
+        });
     try {
       assertThat(Upnp.outside(told).isAnyLocalAddress()).isFalse();
     } catch (IOException none) {

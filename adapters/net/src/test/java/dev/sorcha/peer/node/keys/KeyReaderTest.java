@@ -89,13 +89,12 @@ final class KeyReaderTest {
   private void refuses(Path file, String password, String... words) {
     assertThatExceptionOfType(IOException.class)
         .isThrownBy(() -> load(file, password))
-        .satisfies(
-            refused ->
-                assertThat(refused.getMessage())
-                    .startsWith(file.toString())
-                    .contains(words)
-                    .doesNotContain(PASSWORD)
-                    .doesNotContain("wrong one"));
+        .satisfies(refused ->
+            assertThat(refused.getMessage())
+                .startsWith(file.toString())
+                .contains(words)
+                .doesNotContain(PASSWORD)
+                .doesNotContain("wrong one"));
   }
 
   @ParameterizedTest
@@ -230,10 +229,9 @@ final class KeyReaderTest {
         .verify(opened.certificate().getPublicKey());
     if (!passphrase.isEmpty()) {
       assertThatExceptionOfType(IOException.class)
-          .isThrownBy(
-              () ->
-                  Authority.open(
-                      "acme", key, KeyFiles.readCertificates(certificate).getFirst(), new char[0]))
+          .isThrownBy(() ->
+              Authority.open(
+                  "acme", key, KeyFiles.readCertificates(certificate).getFirst(), new char[0]))
           .withMessageContaining("set SORCHA_PEER_CA_PASSPHRASE");
     }
   }

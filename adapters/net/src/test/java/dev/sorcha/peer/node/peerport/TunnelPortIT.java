@@ -104,15 +104,14 @@ final class TunnelPortIT {
   private TunnelEnd tunnel(Consumer<Tunnel> receiver) {
     long id = ids.incrementAndGet();
     Thread.ofVirtual()
-        .start(
-            () -> {
-              for (Tunnel frame = fromPort(); ; frame = fromPort()) {
-                receiver.accept(recorded(frame));
-                if (frame instanceof Tunnel.Close) {
-                  return;
-                }
-              }
-            });
+        .start(() -> {
+          for (Tunnel frame = fromPort(); ; frame = fromPort()) {
+            receiver.accept(recorded(frame));
+            if (frame instanceof Tunnel.Close) {
+              return;
+            }
+          }
+        });
     TunnelEnd end = new TunnelEnd(id, frame -> toPort(recorded(frame)));
     toPort(new Tunnel.Open(id, ports.calledId, Tunnel.Purpose.GUEST));
     return new TunnelEnd(

@@ -160,10 +160,9 @@ final class UnaryCallsIT {
     ports.caller.call(ports.calledId, ports.address(), Protocol.GRPC, list);
     List<PeerInfo> infos =
         IntStream.range(0, 150)
-            .mapToObj(
-                i ->
-                    new PeerInfo(
-                        stranger(i), "192.0.2.1", 5001, List.of(), new Capabilities(true, true, 1)))
+            .mapToObj(i ->
+                new PeerInfo(
+                    stranger(i), "192.0.2.1", 5001, List.of(), new Capabilities(true, true, 1)))
             .toList();
 
     next(ports.asked).answer().complete(new Response.Peers(list, infos, 150));

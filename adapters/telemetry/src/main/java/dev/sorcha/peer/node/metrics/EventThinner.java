@@ -85,15 +85,14 @@ public final class EventThinner {
               .with("in-custody", inCustody)
               .with("bytes", bytes));
     }
-    alike.forEach(
-        (code, count) -> {
-          if (count > MAX_ALIKE) {
-            lines.add(
-                EventLines.warn(Kind.ERROR, "events-alike")
-                    .with("code", code)
-                    .with("more", count - MAX_ALIKE));
-          }
-        });
+    alike.forEach((code, count) -> {
+      if (count > MAX_ALIKE) {
+        lines.add(
+            EventLines.warn(Kind.ERROR, "events-alike")
+                .with("code", code)
+                .with("more", count - MAX_ALIKE));
+      }
+    });
     alike.clear();
     accepted = 0;
     learned = 0;

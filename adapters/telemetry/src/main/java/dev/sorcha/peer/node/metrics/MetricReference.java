@@ -46,12 +46,9 @@ public final class MetricReference {
     /** {@code reason=a, b}. */
     public String labelWords() {
       return labels.entrySet().stream()
-          .map(
-              label ->
-                  label.getKey()
-                      + (label.getValue().isEmpty()
-                          ? ""
-                          : ": " + String.join(", ", label.getValue())))
+          .map(label ->
+              label.getKey()
+                  + (label.getValue().isEmpty() ? "" : ": " + String.join(", ", label.getValue())))
           .collect(Collectors.joining("; "));
     }
   }
@@ -142,18 +139,17 @@ public final class MetricReference {
       }
     }
     List<Row> rows = new ArrayList<>();
-    meanings.forEach(
-        (name, meaning) -> {
-          if (!name.matches("(jvm|process|system)_.*")) {
-            rows.add(
-                new Row(
-                    name,
-                    types.getOrDefault(name, "gauge"),
-                    unit(name),
-                    labels.getOrDefault(name, Map.of()),
-                    meaning));
-          }
-        });
+    meanings.forEach((name, meaning) -> {
+      if (!name.matches("(jvm|process|system)_.*")) {
+        rows.add(
+            new Row(
+                name,
+                types.getOrDefault(name, "gauge"),
+                unit(name),
+                labels.getOrDefault(name, Map.of()),
+                meaning));
+      }
+    });
     return rows;
   }
 

@@ -256,9 +256,8 @@ public final class Metrics implements AutoCloseable {
   private static List<MultiGauge.Row<?>> rows(
       List<Facts.Backlog> backlogs, ToLongFunction<Facts.Backlog> value) {
     return backlogs.stream()
-        .<MultiGauge.Row<?>>map(
-            lag ->
-                MultiGauge.Row.of(Tags.of("subscriber", lag.subscriber()), value.applyAsLong(lag)))
+        .<MultiGauge.Row<?>>map(lag ->
+            MultiGauge.Row.of(Tags.of("subscriber", lag.subscriber()), value.applyAsLong(lag)))
         .toList();
   }
 

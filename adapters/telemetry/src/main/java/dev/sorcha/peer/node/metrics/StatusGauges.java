@@ -71,10 +71,9 @@ final class StatusGauges {
         now ->
             now.queue()
                 .oldest()
-                .map(
-                    since ->
-                        Math.max(0, Duration.between(since, NodeClock.PROCESS.instant()).toMillis())
-                            / 1e3)
+                .map(since ->
+                    Math.max(0, Duration.between(since, NodeClock.PROCESS.instant()).toMillis())
+                        / 1e3)
                 .orElse(0.0));
     gauge(registry, "transaction.dead.letters.size", "Dead letters", now -> now.queue().dead());
     gauge(

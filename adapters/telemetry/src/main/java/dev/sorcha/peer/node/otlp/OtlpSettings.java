@@ -44,12 +44,11 @@ public final class OtlpSettings {
 
   static Map<String, String> merged(Map<String, String> environment, Properties properties) {
     Map<String, String> merged = new TreeMap<>();
-    environment.forEach(
-        (name, value) -> {
-          if (name.startsWith("OTEL_")) {
-            merged.put(name.toLowerCase(Locale.ROOT).replace('_', '.'), value);
-          }
-        });
+    environment.forEach((name, value) -> {
+      if (name.startsWith("OTEL_")) {
+        merged.put(name.toLowerCase(Locale.ROOT).replace('_', '.'), value);
+      }
+    });
     for (String name : properties.stringPropertyNames()) {
       if (name.startsWith("otel.")) {
         merged.put(name, properties.getProperty(name));

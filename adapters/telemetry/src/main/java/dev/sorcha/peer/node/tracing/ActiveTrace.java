@@ -161,15 +161,14 @@ final class ActiveTrace {
    * @param failure reason of the failure; empty if all chunks arrived
    */
   void transferOver(Optional<String> failure, Instant now) {
-    large.ifPresent(
-        transfer -> {
-          Part part =
-              new Part("get", SpanKind.CLIENT, transfer.since(), now)
-                  .with(Part.VIA, "chunks")
-                  .events(transfer.events());
-          failure.ifPresent(part::failed);
-          write(part);
-        });
+    large.ifPresent(transfer -> {
+      Part part =
+          new Part("get", SpanKind.CLIENT, transfer.since(), now)
+              .with(Part.VIA, "chunks")
+              .events(transfer.events());
+      failure.ifPresent(part::failed);
+      write(part);
+    });
     large = Optional.empty();
     failure.ifPresent(why -> lastMiss = why);
   }

@@ -22,14 +22,13 @@ final class WatchedExporter implements SpanExporter {
     int count = spans.size();
     backlog.left(count);
     CompletableResultCode result = exporter.export(spans);
-    result.whenComplete(
-        () -> {
-          if (result.isSuccess()) {
-            backlog.taken(count);
-          } else {
-            backlog.refused(count, OtlpSdk.reason(result));
-          }
-        });
+    result.whenComplete(() -> {
+      if (result.isSuccess()) {
+        backlog.taken(count);
+      } else {
+        backlog.refused(count, OtlpSdk.reason(result));
+      }
+    });
     return result;
   }
 

@@ -47,11 +47,10 @@ final class MetricsPageTest {
     assertThat(MetricReference.rows())
         .filteredOn(row -> row.name().equals("resource_limit"))
         .singleElement()
-        .satisfies(
-            row ->
-                assertThat(row.labels().get("resource"))
-                    .isNotEmpty()
-                    .allSatisfy(name -> assertThat(threats).contains("`{" + name + "}`")));
+        .satisfies(row ->
+            assertThat(row.labels().get("resource"))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(threats).contains("`{" + name + "}`")));
   }
 
   private static String table() {

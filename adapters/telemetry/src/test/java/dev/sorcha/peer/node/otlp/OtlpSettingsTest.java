@@ -71,14 +71,13 @@ final class OtlpSettingsTest {
         .isThrownBy(() -> of(Signal.TRACES, "OTEL_TRACES_EXPORTER", "zipkin"))
         .withMessage("OTEL_TRACES_EXPORTER: zipkin (expected: otlp or none)");
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                of(
-                    Signal.METRICS,
-                    "OTEL_METRICS_EXPORTER",
-                    "otlp",
-                    "OTEL_EXPORTER_OTLP_PROTOCOL",
-                    "grpc"))
+        .isThrownBy(() ->
+            of(
+                Signal.METRICS,
+                "OTEL_METRICS_EXPORTER",
+                "otlp",
+                "OTEL_EXPORTER_OTLP_PROTOCOL",
+                "grpc"))
         .withMessage("OTEL_EXPORTER_OTLP_PROTOCOL: grpc (expected: http/protobuf)");
   }
 

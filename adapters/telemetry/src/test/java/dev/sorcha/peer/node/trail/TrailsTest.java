@@ -60,14 +60,13 @@ final class TrailsTest {
 
   private List<String> words() {
     return trails.find(TX).orElseThrow().steps().stream()
-        .map(
-            step ->
-                (step.what().word()
-                        + " "
-                        + step.peer().map(peer -> peer.hex().substring(0, 1)).orElse("-")
-                        + " "
-                        + step.detail())
-                    .strip())
+        .map(step ->
+            (step.what().word()
+                    + " "
+                    + step.peer().map(peer -> peer.hex().substring(0, 1)).orElse("-")
+                    + " "
+                    + step.detail())
+                .strip())
         .toList();
   }
 

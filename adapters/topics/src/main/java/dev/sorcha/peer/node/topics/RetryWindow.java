@@ -27,24 +27,22 @@ final class RetryWindow {
   /** Recovers the window of earlier runs. Time without a process does not count. */
   void load(TopicIndex index, long nanos) throws StoreException {
     AtomicLong newest = new AtomicLong(Long.MIN_VALUE);
-    index.readOwn(
-        entry -> {
-          long since = newest.accumulateAndGet(entry.receivedAt(), Math::max) - DURATION.toMillis();
-          if (entry.receivedAt() < since) {
-            return false;
-          }
-          long number = entry.firstNumber();
-          for (RequestMark mark : entry.requests()) {
-            if (mark.hasKey() && !requests.containsKey(mark.key())) {
-              var result =
-                  new PublishResult.Published(
-                      entry.hash(), entry.epoch(), number, mark.count(), true);
-              requests.putFirst(mark.key(), new Known(mark.checksum(), result, nanos));
-            }
-            number += mark.count();
-          }
-          return requests.size() < MAX_REQUESTS;
-        });
+    index.readOwn(entry -> {
+      long since = newest.accumulateAndGet(entry.receivedAt(), Math::max) - DURATION.toMillis();
+      if (entry.receivedAt() < since) {
+        return false;
+      }
+      long number = entry.firstNumber();
+      for (RequestMark mark : entry.requests()) {
+        if (mark.hasKey() && !requests.containsKey(mark.key())) {
+          var result =
+              new PublishResult.Published(entry.hash(), entry.epoch(), number, mark.count(), true);
+          requests.putFirst(mark.key(), new Known(mark.checksum(), result, nanos));
+        }
+        number += mark.count();
+      }
+      return requests.size() < MAX_REQUESTS;
+    });
   }
 
   void add(RequestMark mark, PublishResult.Published first, long nanos) {

@@ -69,12 +69,10 @@ public final class CheckCommand extends Subcommand {
               queueFile == null ? QueueLocation.of(checked) : queueFile,
               new KeysAndMembers(),
               (done, total) ->
-                  progress.say(
-                      () ->
-                          total == 0
-                              ? "unpacked %d MB".formatted(done / 1_000_000)
-                              : "checked %d of %d MB"
-                                  .formatted(done / 1_000_000, total / 1_000_000)));
+                  progress.say(() ->
+                      total == 0
+                          ? "unpacked %d MB".formatted(done / 1_000_000)
+                          : "checked %d of %d MB".formatted(done / 1_000_000, total / 1_000_000)));
     } catch (StoreException refused) {
       throw new CommandFailed(ExitCode.FAILED, String.valueOf(refused.getMessage()));
     }

@@ -35,11 +35,10 @@ public final class OptionalDetails {
             .map(NameJson.All::names)
             .orElse(List.of())) {
       PeerId.named(row.id())
-          .ifPresent(
-              id -> {
-                (row.certified() ? certified : claimed).put(id, row.name());
-                displayNames.put(id, row.displayName());
-              });
+          .ifPresent(id -> {
+            (row.certified() ? certified : claimed).put(id, row.name());
+            displayNames.put(id, row.displayName());
+          });
     }
     return PeerNames.of(certified, claimed).withDisplayNames(displayNames);
   }

@@ -37,9 +37,8 @@ public final class Moment {
     if (text.equals("today") || text.equals("yesterday")) {
       int days = text.equals("today") ? 0 : 1;
       return Optional.of(
-          new Moment(
-              now ->
-                  LocalDate.ofInstant(now, zone).minusDays(days).atStartOfDay(zone).toInstant()));
+          new Moment(now ->
+              LocalDate.ofInstant(now, zone).minusDays(days).atStartOfDay(zone).toInstant()));
     }
     if (text.matches("([01]\\d|2[0-3]):[0-5]\\d(:[0-5]\\d)?")) {
       LocalTime time = LocalTime.parse(text);
@@ -47,10 +46,9 @@ public final class Moment {
           new Moment(now -> LocalDate.ofInstant(now, zone).atTime(time).atZone(zone).toInstant()));
     }
     return Quantities.time(text, ChronoUnit.SECONDS)
-        .map(
-            age ->
-                new Moment(
-                    now -> age.toSeconds() > now.getEpochSecond() ? Instant.EPOCH : now.minus(age)))
+        .map(age ->
+            new Moment(
+                now -> age.toSeconds() > now.getEpochSecond() ? Instant.EPOCH : now.minus(age)))
         .or(() -> absolute(text.replace(' ', 'T'), zone).map(time -> new Moment(_ -> time)));
   }
 

@@ -172,10 +172,9 @@ public final class NodeOptions {
     if (api == null && dataDir.equals(DEFAULT_FOLDER) && Files.notExists(dataDir)) {
       List<Path> found =
           RunningNodes.folders().stream()
-              .filter(
-                  folder ->
-                      Files.exists(folder.resolve("network/ca.key"))
-                          || Files.exists(folder.resolve("network/register.json")))
+              .filter(folder ->
+                  Files.exists(folder.resolve("network/ca.key"))
+                      || Files.exists(folder.resolve("network/register.json")))
               .toList();
       if (found.size() == 1) {
         return of(found.getFirst());

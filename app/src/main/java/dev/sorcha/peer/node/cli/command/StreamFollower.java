@@ -87,11 +87,10 @@ public final class StreamFollower {
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     Thread timer = timeout == null ? null : startTimer(timeout);
     Thread reader =
-        OutputPipe.whenClosed(
-            () -> {
-              outputClosed = true;
-              end();
-            });
+        OutputPipe.whenClosed(() -> {
+          outputClosed = true;
+          end();
+        });
     try {
       return follow();
     } finally {
@@ -105,15 +104,14 @@ public final class StreamFollower {
   /** Closes the client at the end of the time, which interrupts a pending read. */
   private Thread startTimer(Duration time) {
     return Thread.ofVirtual()
-        .start(
-            () -> {
-              try {
-                Thread.sleep(time);
-              } catch (InterruptedException notNeeded) {
-                return;
-              }
-              end();
-            });
+        .start(() -> {
+          try {
+            Thread.sleep(time);
+          } catch (InterruptedException notNeeded) {
+            return;
+          }
+          end();
+        });
   }
 
   private void end() {

@@ -12,8 +12,7 @@ public final class TimeConverter implements ITypeConverter<Duration> {
   public Duration convert(String text) {
     return Quantities.time(text, ChronoUnit.SECONDS)
         .filter(Duration::isPositive)
-        .orElseThrow(
-            () ->
-                new TypeConversionException("'" + text + "' (expected: a time such as 30s or 5m)"));
+        .orElseThrow(() ->
+            new TypeConversionException("'" + text + "' (expected: a time such as 30s or 5m)"));
   }
 }

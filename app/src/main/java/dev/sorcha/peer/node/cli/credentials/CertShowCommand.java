@@ -85,10 +85,8 @@ final class CertShowCommand extends Subcommand {
     rows.add(List.of("holder", Formats.sanitize(facts.subject(), 200)));
     facts
         .member()
-        .ifPresent(
-            one ->
-                rows.add(
-                    List.of("member", one.name() + " of " + one.network() + ", " + one.role())));
+        .ifPresent(one ->
+            rows.add(List.of("member", one.name() + " of " + one.network() + ", " + one.role())));
     rows.add(List.of("peer ID", facts.peer().hex()));
     rows.add(List.of("key", facts.key()));
     rows.add(

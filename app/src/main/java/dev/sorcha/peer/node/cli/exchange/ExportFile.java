@@ -333,13 +333,12 @@ final class ExportFile {
 
     /** Waits for the disk: people unplug a stick as soon as the command has ended. */
     void end() throws CommandFailed {
-      write(
-          () -> {
-            out.flush();
-            if (file != null) {
-              file.force(true);
-            }
-          });
+      write(() -> {
+        out.flush();
+        if (file != null) {
+          file.force(true);
+        }
+      });
     }
 
     private CommandFailed failed(IOException why) {

@@ -239,16 +239,15 @@ public final class HttpConnection implements AutoCloseable {
     }
     Thread timer =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    Thread.sleep(timeout);
-                    writeTimedOut = true;
-                    close();
-                  } catch (InterruptedException written) {
-                    // In time.
-                  }
-                });
+            .start(() -> {
+              try {
+                Thread.sleep(timeout);
+                writeTimedOut = true;
+                close();
+              } catch (InterruptedException written) {
+                // In time.
+              }
+            });
     try {
       content.writeTo(out);
       out.flush();

@@ -88,11 +88,10 @@ public final class CliJson {
       case OBJECT -> {
         out.writeStartObject();
         json.properties()
-            .forEach(
-                member -> {
-                  out.writeName(member.getKey());
-                  write(member.getValue(), out);
-                });
+            .forEach(member -> {
+              out.writeName(member.getKey());
+              write(member.getValue(), out);
+            });
         out.writeEndObject();
       }
       case ARRAY -> {

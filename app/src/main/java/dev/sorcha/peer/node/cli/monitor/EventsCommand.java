@@ -150,11 +150,10 @@ public final class EventsCommand extends NodeCommand {
       return;
     }
     Thread reader =
-        OutputPipe.whenClosed(
-            () -> {
-              outputClosed.set(true);
-              client.close();
-            });
+        OutputPipe.whenClosed(() -> {
+          outputClosed.set(true);
+          client.close();
+        });
     try (EventStream events =
         new EventStream(client.stream("/api/v1/events/stream?after=" + after + filter))) {
       Optional<EventStream.Event> event = events.next();
@@ -212,16 +211,15 @@ public final class EventsCommand extends NodeCommand {
     Map<String, String> named = event.fields();
     Instant at = Instant.ofEpochMilli(event.at());
     List<String> fields = new ArrayList<>();
-    named.forEach(
-        (key, value) -> {
-          if (key.equals("peer")
-              || (key.equals("target")
-                  && (named.containsKey("peerName") || named.containsKey("claimedName")))) {
-            fields.add(key + "=" + peer(named, value));
-          } else if (!key.equals("peerName") && !key.equals("claimedName")) {
-            fields.add(Formats.sanitize(key, 40) + "=" + value(key, value));
-          }
-        });
+    named.forEach((key, value) -> {
+      if (key.equals("peer")
+          || (key.equals("target")
+              && (named.containsKey("peerName") || named.containsKey("claimedName")))) {
+        fields.add(key + "=" + peer(named, value));
+      } else if (!key.equals("peerName") && !key.equals("claimedName")) {
+        fields.add(Formats.sanitize(key, 40) + "=" + value(key, value));
+      }
+    });
     return String.format(
         Locale.ROOT,
         "%s  %-8s  %-22s %s",

@@ -177,13 +177,12 @@ public final class TopCommand extends NodeCommand {
 
   private static String rate(
       Optional<Sample> last, Growth growth, Sample now, String unit, double per) {
-    return last.map(
-            sample ->
-                String.format(
-                    Locale.ROOT,
-                    " %.1f%s",
-                    growth.since(sample) / per / ((now.nanos() - sample.nanos()) / 1e9),
-                    unit))
+    return last.map(sample ->
+            String.format(
+                Locale.ROOT,
+                " %.1f%s",
+                growth.since(sample) / per / ((now.nanos() - sample.nanos()) / 1e9),
+                unit))
         .orElse(" -");
   }
 }

@@ -95,9 +95,8 @@ public final class NetworkCommand extends NodeCommand {
   private void strangers(List<NetworkJson.Stranger> strangers) {
     if (!strangers.isEmpty()) {
       console().print("connected without a certificate ('network close' cuts them off):");
-      strangers.forEach(
-          peer ->
-              console().print("  " + Cells.text(peer.id()) + "  " + Cells.text(peer.address())));
+      strangers.forEach(peer ->
+          console().print("  " + Cells.text(peer.id()) + "  " + Cells.text(peer.address())));
     }
   }
 }

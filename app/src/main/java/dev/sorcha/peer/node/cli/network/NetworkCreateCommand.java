@@ -68,12 +68,11 @@ final class NetworkCreateCommand extends NodeCommand {
     Duration time =
         Quantities.time(lifetime, ChronoUnit.DAYS)
             .filter(given -> given.compareTo(Networks.MIN_LIFETIME) >= 0)
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        "--lifetime: '"
-                            + Formats.sanitize(lifetime, 40)
-                            + "' (expected: a time such as 90d, at least 30s)"));
+            .orElseThrow(() ->
+                new UsageException(
+                    "--lifetime: '"
+                        + Formats.sanitize(lifetime, 40)
+                        + "' (expected: a time such as 90d, at least 30s)"));
     String passphrase = console().environment().getOrDefault(Networks.PASSPHRASE, "");
     try {
       Networks.Created created =

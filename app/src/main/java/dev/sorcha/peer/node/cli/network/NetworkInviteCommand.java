@@ -74,12 +74,11 @@ final class NetworkInviteCommand extends AuthorityCommand {
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     Duration time =
         Quantities.time(valid, ChronoUnit.SECONDS)
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        "--valid: '"
-                            + Formats.sanitize(valid, 40)
-                            + "' (expected: a time such as 1h or 7d)"));
+            .orElseThrow(() ->
+                new UsageException(
+                    "--valid: '"
+                        + Formats.sanitize(valid, 40)
+                        + "' (expected: a time such as 1h or 7d)"));
     // An older node refuses members that it does not know, so the default is left out.
     Long maxUses = uses == 1 ? null : Long.valueOf(uses);
     RequestJson.InviteRequest request =

@@ -83,12 +83,9 @@ final class NetworkJoinCommand extends NodeCommand {
   protected int run() throws CommandFailed, InterruptedException {
     Duration limit =
         Quantities.time(wait, ChronoUnit.SECONDS)
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        "--wait: '"
-                            + Formats.sanitize(wait, 40)
-                            + "' (expected: a time such as 30s)"));
+            .orElseThrow(() ->
+                new UsageException(
+                    "--wait: '" + Formats.sanitize(wait, 40) + "' (expected: a time such as 30s)"));
     NodeSettings settings = settings();
     Optional<FolderOwner> owner = FolderOwner.other(settings.dataDir());
     if (owner.isPresent() && owner.get().user().equals("root")) {
@@ -167,9 +164,8 @@ final class NetworkJoinCommand extends NodeCommand {
   private Networks.Joined join(NodeSettings settings, String line, Duration limit)
       throws IOException, InterruptedException {
     JoinBackoff waiting =
-        new JoinBackoff(
-            reason ->
-                console().say("waiting for up to " + Formats.duration(limit) + ", as " + reason));
+        new JoinBackoff(reason ->
+            console().say("waiting for up to " + Formats.duration(limit) + ", as " + reason));
     long start = System.nanoTime();
     while (true) {
       try {

@@ -149,11 +149,10 @@ final class NetworkStatusText {
     int more = members.size() - MAX_NAMED;
     return members.stream()
             .limit(MAX_NAMED)
-            .map(
-                member ->
-                    member.name().isEmpty()
-                        ? Formats.shortId(Cells.text(member.id()))
-                        : Cells.name(name(member), Layout.WIDTH / 2))
+            .map(member ->
+                member.name().isEmpty()
+                    ? Formats.shortId(Cells.text(member.id()))
+                    : Cells.name(name(member), Layout.WIDTH / 2))
             .collect(Collectors.joining(", "))
         + (more > 0 ? " and " + more + " more" : "");
   }

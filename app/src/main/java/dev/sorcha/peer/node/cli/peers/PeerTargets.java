@@ -87,10 +87,9 @@ final class PeerTargets {
     boolean isCompleteId = digits.filter(id -> id.length() == Digits.ALL).isPresent();
     List<Target> candidates =
         known.stream()
-            .filter(
-                peer ->
-                    digits.filter(peer.id()::startsWith).isPresent()
-                        || (!isCompleteId && peer.name().equals(new PeerName(text, true))))
+            .filter(peer ->
+                digits.filter(peer.id()::startsWith).isPresent()
+                    || (!isCompleteId && peer.name().equals(new PeerName(text, true))))
             .toList();
     if (candidates.isEmpty() && digits.isEmpty()) {
       candidates = claiming(text);
@@ -134,10 +133,8 @@ final class PeerTargets {
             "ID: '%s' %s; %s".formatted(Formats.sanitize(text, 80), problem, consequence));
     candidates.stream()
         .limit(MAX_CANDIDATES)
-        .forEach(
-            peer ->
-                message.append(
-                    "%n  %s  %s%s".formatted(peer.id(), peer.address(), peer.nameColumn())));
+        .forEach(peer ->
+            message.append("%n  %s  %s%s".formatted(peer.id(), peer.address(), peer.nameColumn())));
     if (candidates.size() > MAX_CANDIDATES) {
       message.append("%n  and %d more".formatted(candidates.size() - MAX_CANDIDATES));
     }

@@ -130,12 +130,11 @@ public final class RunCommand extends Subcommand {
     configuration
         .origin("DataDir")
         .filter(setting -> setting.origin().equals(NodeOptions.FOLDER_VARIABLE))
-        .ifPresent(
-            setting ->
-                lines.stage(
-                    "config",
-                    "ok",
-                    "DataDir " + setting.value() + " from " + NodeOptions.FOLDER_VARIABLE));
+        .ifPresent(setting ->
+            lines.stage(
+                "config",
+                "ok",
+                "DataDir " + setting.value() + " from " + NodeOptions.FOLDER_VARIABLE));
     configuration.notInForce().forEach(line -> lines.stage("config", "none", line));
     if (!configuration.ignored().isEmpty()) {
       lines.stage(
@@ -153,17 +152,16 @@ public final class RunCommand extends Subcommand {
     boolean terminal =
         Optional.ofNullable(System.console()).filter(java.io.Console::isTerminal).isPresent();
     Optional<URI> shown = terminal ? node.signInLink() : node.dashboard();
-    shown.ifPresent(
-        link ->
-            lines.stage(
-                "dashboard",
-                "ok",
-                terminal
-                    ? link + "  (works once, within 10 minutes)"
-                    : link
-                        + NodeOptions.of(folder)
-                            .hints()
-                            .in("  (sign in with 'sorcha-peer dashboard')")));
+    shown.ifPresent(link ->
+        lines.stage(
+            "dashboard",
+            "ok",
+            terminal
+                ? link + "  (works once, within 10 minutes)"
+                : link
+                    + NodeOptions.of(folder)
+                        .hints()
+                        .in("  (sign in with 'sorcha-peer dashboard')")));
   }
 
   private PeerNode start(LiveConfiguration live, StartupLines lines) throws StartException {
@@ -191,11 +189,10 @@ public final class RunCommand extends Subcommand {
       LiveConfiguration live, StartupLines lines, ServiceManager service, ShutdownHook shutdown)
       throws StartException, InterruptedException {
     JoinBackoff waiting =
-        new JoinBackoff(
-            reason -> {
-              lines.stage("join", "wait", reason + "; the node keeps trying");
-              service.alive("waiting to join: " + reason);
-            });
+        new JoinBackoff(reason -> {
+          lines.stage("join", "wait", reason + "; the node keeps trying");
+          service.alive("waiting to join: " + reason);
+        });
     while (true) {
       try {
         return Optional.of(start(live, lines));

@@ -120,11 +120,10 @@ public final class GetCommand extends NodeCommand {
         new StoredTransactions(client()).withPrefix(id.hex()).stream().findFirst();
     if (output.isJson()) {
       ObjectNode json = JsonNodeFactory.instance.objectNode().put("hash", id.hex());
-      row.ifPresent(
-          it ->
-              json.put("sequence", it.sequence())
-                  .put("receivedAt", it.receivedAt())
-                  .put("from", it.from()));
+      row.ifPresent(it ->
+          json.put("sequence", it.sequence())
+              .put("receivedAt", it.receivedAt())
+              .put("from", it.from()));
       PayloadText.put(json.put("size", body.length), body);
       if (!messages.isEmpty()) {
         json.putArray("messages").addAll(messages.stream().map(Document::json).toList());

@@ -42,13 +42,12 @@ final class SubscribersShowCommand extends SubscriberCommand {
             .stream()
             .filter(row -> row.value().name().equals(name()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CommandFailed(
-                        ExitCode.NOT_FOUND,
-                        "the node has no subscriber \""
-                            + Cells.text(name())
-                            + "\"; 'sorcha-peer subscribers' lists all"));
+            .orElseThrow(() ->
+                new CommandFailed(
+                    ExitCode.NOT_FOUND,
+                    "the node has no subscriber \""
+                        + Cells.text(name())
+                        + "\"; 'sorcha-peer subscribers' lists all"));
     if (output.isJson()) {
       console().print(PayloadText.json("subscriber/v1", found.json()));
       return ExitCode.OK;
@@ -117,16 +116,15 @@ final class SubscribersShowCommand extends SubscriberCommand {
           .page(query).stream()
               .map(Document::value)
               .filter(message -> message.position() == next.sequence())
-              .flatMap(
-                  message ->
-                      Stream.of(
-                          List.of(
-                              "message",
-                              Formats.shortId(Cells.text(message.id()))
-                                  + ", signed by "
-                                  + MessageText.member(message.origin())),
-                          contentRow(
-                              PayloadText.line(message.headers(), MessageText.payload(message)))))
+              .flatMap(message ->
+                  Stream.of(
+                      List.of(
+                          "message",
+                          Formats.shortId(Cells.text(message.id()))
+                              + ", signed by "
+                              + MessageText.member(message.origin())),
+                      contentRow(
+                          PayloadText.line(message.headers(), MessageText.payload(message)))))
               .toList();
     } catch (ApiProblem unavailable) {
       return List.of();

@@ -37,17 +37,16 @@ public final class OutputPipe {
   public static Thread whenClosed(Runnable end) {
     return Thread.ofVirtual()
         .name("output-pipe")
-        .start(
-            () -> {
-              try {
-                while (!isBroken()) {
-                  Thread.sleep(PAUSE_MILLIS);
-                }
-                end.run();
-              } catch (InterruptedException overBefore) {
-                // The command has finished.
-              }
-            });
+        .start(() -> {
+          try {
+            while (!isBroken()) {
+              Thread.sleep(PAUSE_MILLIS);
+            }
+            end.run();
+          } catch (InterruptedException overBefore) {
+            // The command has finished.
+          }
+        });
   }
 
   /**

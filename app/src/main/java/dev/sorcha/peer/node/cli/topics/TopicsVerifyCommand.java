@@ -97,10 +97,8 @@ final class TopicsVerifyCommand extends Subcommand {
   private static String wholeId(String text) {
     return Digits.ofPeer(text)
         .filter(digits -> digits.length() == Digits.ALL)
-        .orElseThrow(
-            () ->
-                new UsageException(
-                    "--origin: '" + Cells.text(text) + "' (expected: 64 hex digits)"));
+        .orElseThrow(() ->
+            new UsageException("--origin: '" + Cells.text(text) + "' (expected: 64 hex digits)"));
   }
 
   private byte[] read() throws CommandFailed, InvalidEnvelopeException {

@@ -25,14 +25,13 @@ public final class TransactionLookup {
   /** Checks an argument without asking a node. */
   public static String checked(String text) throws CommandFailed {
     return Digits.ofHash(text)
-        .orElseThrow(
-            () ->
-                new CommandFailed(
-                    ExitCode.USAGE,
-                    "HASH: '"
-                        + Formats.sanitize(text, 80)
-                        + "' (expected: 64 hex digits or at least the first 6, Base64 or"
-                        + " Base64url)"));
+        .orElseThrow(() ->
+            new CommandFailed(
+                ExitCode.USAGE,
+                "HASH: '"
+                    + Formats.sanitize(text, 80)
+                    + "' (expected: 64 hex digits or at least the first 6, Base64 or"
+                    + " Base64url)"));
   }
 
   /**

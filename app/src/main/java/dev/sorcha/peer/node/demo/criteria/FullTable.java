@@ -69,11 +69,10 @@ final class FullTable {
       throws IOException, StartException, InterruptedException {
     NodeSettings settings =
         NodeSettings.defaults("full", folder)
-            .with(
-                changes -> {
-                  changes.listenHost = "127.0.0.1";
-                  changes.anyPorts();
-                });
+            .with(changes -> {
+              changes.listenHost = "127.0.0.1";
+              changes.anyPorts();
+            });
     try (PeerNode node = PeerNode.start(settings, StartupLog.SILENT)) {
       int known = DemoNetwork.status(node).peers().size();
       Thread.sleep(TO_SETTLE);

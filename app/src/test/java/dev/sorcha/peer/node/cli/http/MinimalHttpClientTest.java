@@ -176,9 +176,8 @@ final class MinimalHttpClientTest {
     answers.add("HTTP/1.1 100 Continue\r\n\r\n" + "|" + SILENCE);
     Content large = Content.of(new byte[64 << 20]);
 
-    assertThatThrownBy(
-            () ->
-                http.send(new Request("POST", "/", Map.of(), large), Duration.ofMillis(300), false))
+    assertThatThrownBy(() ->
+            http.send(new Request("POST", "/", Map.of(), large), Duration.ofMillis(300), false))
         .isInstanceOf(SocketTimeoutException.class);
   }
 

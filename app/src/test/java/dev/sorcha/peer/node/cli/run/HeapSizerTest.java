@@ -52,11 +52,10 @@ final class HeapSizerTest {
               heapMebibytes * MEBI);
       sizer
           .onSample(now)
-          .ifPresent(
-              size -> {
-                chosen.add(size);
-                sizer.onResized(size, now);
-              });
+          .ifPresent(size -> {
+            chosen.add(size);
+            sizer.onResized(size, now);
+          });
     }
     return chosen;
   }

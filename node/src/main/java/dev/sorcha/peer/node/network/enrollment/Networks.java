@@ -75,10 +75,9 @@ public final class Networks {
   public static String close(Path dataDir) throws IOException {
     PrivateNetwork network =
         PrivateNetwork.of(dataDir)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        dataDir + ": this node belongs to no private network ('network join')"));
+            .orElseThrow(() ->
+                new IOException(
+                    dataDir + ": this node belongs to no private network ('network join')"));
     PrivateNetwork.About about = network.about();
     network.with(
         new PrivateNetwork.About(

@@ -167,10 +167,9 @@ final class OwnAuthorityIT {
     assertThat(command("lab-1", "peers", "--output", "json")).contains(idOf("lab-2"));
     await()
         .atMost(SOON)
-        .untilAsserted(
-            () ->
-                assertThat(CommandRun.of("health", "--data-dir", at("stranger")).out())
-                    .contains("network."));
+        .untilAsserted(() ->
+            assertThat(CommandRun.of("health", "--data-dir", at("stranger")).out())
+                .contains("network."));
     assertThat(has("stranger", hash)).isFalse();
   }
 

@@ -137,11 +137,10 @@ final class PrivateMoveIT {
     String third = idOf("third");
     await()
         .atMost(SOON)
-        .untilAsserted(
-            () ->
-                assertThat(command("stopped", "network"))
-                    .contains("acme", "first, full", "cuts them off", third)
-                    .doesNotContain(second));
+        .untilAsserted(() ->
+            assertThat(command("stopped", "network"))
+                .contains("acme", "first, full", "cuts them off", third)
+                .doesNotContain(second));
     awaitHeld(submit("third", "while it becomes private"), "stopped", "second");
 
     for (String member : List.of("stopped", "second")) {
@@ -153,12 +152,11 @@ final class PrivateMoveIT {
     awaitHeld(submit("second", "from the other member"), "stopped");
     await()
         .atMost(SOON)
-        .untilAsserted(
-            () ->
-                assertThat(CommandRun.of("health", "--data-dir", root.resolve("third").toString()))
-                    .extracting(CommandRun::out)
-                    .asString()
-                    .contains("network."));
+        .untilAsserted(() ->
+            assertThat(CommandRun.of("health", "--data-dir", root.resolve("third").toString()))
+                .extracting(CommandRun::out)
+                .asString()
+                .contains("network."));
     assertThat(has("third", secret)).isFalse();
     assertThat(command("stopped", "network")).contains("acme", "ca").doesNotContain(third);
     assertReleasedContent();

@@ -100,12 +100,11 @@ final class RsaMembersIT {
       String changed = done(name, "network", "change-key");
       await()
           .atMost(SOON)
-          .untilAsserted(
-              () ->
-                  assertThat(changed)
-                      .contains(
-                          done(name, "cert", "show")
-                              .replaceFirst("(?s).*peer ID +([0-9a-f]{64}).*", "$1")));
+          .untilAsserted(() ->
+              assertThat(changed)
+                  .contains(
+                      done(name, "cert", "show")
+                          .replaceFirst("(?s).*peer ID +([0-9a-f]{64}).*", "$1")));
       assertThat(done(name, "cert", "show")).contains("EC of 256 bits");
       awaitExchange("after the change of " + name);
     }

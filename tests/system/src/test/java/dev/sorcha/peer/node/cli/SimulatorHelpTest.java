@@ -10,11 +10,10 @@ final class SimulatorHelpTest {
   @Test
   void everyHelpFitsEightyColumns() throws ReflectiveOperationException {
     CliNames.simulatorCommands()
-        .forEach(
-            (name, command) ->
-                assertThat(command.commandLine().getUsageMessage(Help.Ansi.OFF).lines())
-                    .as(name)
-                    .isNotEmpty()
-                    .allMatch(line -> line.length() <= 80));
+        .forEach((name, command) ->
+            assertThat(command.commandLine().getUsageMessage(Help.Ansi.OFF).lines())
+                .as(name)
+                .isNotEmpty()
+                .allMatch(line -> line.length() <= 80));
   }
 }

@@ -32,19 +32,18 @@ class WatchProgressIT {
         NodeProcess receiver = NodeProcess.run(birch, "--bootstrap", line.address().toString())) {
       assertThat(receiver.isReady()).as(receiver.output()).isTrue();
       CompletableFuture<CommandRun> watching =
-          CompletableFuture.supplyAsync(
-              () ->
-                  CommandRun.of(
-                      "watch",
-                      "--data-dir",
-                      birch.toString(),
-                      "--after",
-                      "0",
-                      "--count",
-                      "1",
-                      "--progress",
-                      "--timeout",
-                      "60s"));
+          CompletableFuture.supplyAsync(() ->
+              CommandRun.of(
+                  "watch",
+                  "--data-dir",
+                  birch.toString(),
+                  "--after",
+                  "0",
+                  "--count",
+                  "1",
+                  "--progress",
+                  "--timeout",
+                  "60s"));
       byte[] body = new byte[SIZE];
       new Random(1).nextBytes(body);
       Path file = Files.write(root.resolve("film"), body);

@@ -18,22 +18,21 @@ final class CorpusTest {
   @TestFactory
   Stream<DynamicTest> parserHandlesItsCorpus() {
     return Targets.names().stream()
-        .map(
-            name ->
-                DynamicTest.dynamicTest(
-                    name,
-                    () -> {
-                      FuzzTarget target = Targets.of(name);
-                      List<byte[]> inputs = new ArrayList<>(target.examples());
-                      assertThat(inputs).isNotEmpty();
-                      inputs.add(new byte[0]);
-                      for (Path file : corpus(name)) {
-                        inputs.add(Files.readAllBytes(file));
-                      }
-                      for (byte[] input : inputs) {
-                        target.check(input);
-                      }
-                    }));
+        .map(name ->
+            DynamicTest.dynamicTest(
+                name,
+                () -> {
+                  FuzzTarget target = Targets.of(name);
+                  List<byte[]> inputs = new ArrayList<>(target.examples());
+                  assertThat(inputs).isNotEmpty();
+                  inputs.add(new byte[0]);
+                  for (Path file : corpus(name)) {
+                    inputs.add(Files.readAllBytes(file));
+                  }
+                  for (byte[] input : inputs) {
+                    target.check(input);
+                  }
+                }));
   }
 
   /** The files of a target, in {@code src/test/resources/corpus}. */

@@ -114,16 +114,15 @@ final class Application implements FeedReader.Listener {
       node.history.bySequence.subMap(highest, false, row.sequence(), false).values().stream()
           .filter(skipped -> !skipped.isUndone && !wasToldOf(skipped.sequence))
           .findFirst()
-          .ifPresent(
-              skipped ->
-                  world.transcript.violated(
-                      Promise.GAPS_ARE_REPORTED,
-                      "%s gets %d after %d and is not told of %d, %s",
-                      this,
-                      row.sequence(),
-                      highest,
-                      skipped.sequence,
-                      skipped.tracked));
+          .ifPresent(skipped ->
+              world.transcript.violated(
+                  Promise.GAPS_ARE_REPORTED,
+                  "%s gets %d after %d and is not told of %d, %s",
+                  this,
+                  row.sequence(),
+                  highest,
+                  skipped.sequence,
+                  skipped.tracked));
       highest = row.sequence();
     }
     received.add(row.id());

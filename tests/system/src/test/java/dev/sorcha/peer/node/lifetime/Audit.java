@@ -125,12 +125,11 @@ final class Audit {
    */
   private boolean isDestroyedAtItsOrigin(Tracked tracked) {
     return world.nodes.stream()
-        .allMatch(
-            node -> {
-              NodeHistory.Entry entry = node.history.latest.get(tracked.id());
-              return entry == null
-                  || entry.isUndone
-                  || node.history.destroyedAt.containsKey(tracked.id());
-            });
+        .allMatch(node -> {
+          NodeHistory.Entry entry = node.history.latest.get(tracked.id());
+          return entry == null
+              || entry.isUndone
+              || node.history.destroyedAt.containsKey(tracked.id());
+        });
   }
 }

@@ -53,21 +53,19 @@ final class CursorCheck {
       to.history.bySequence.headMap(cursor.position(), true).values().stream()
           .filter(it -> it.sequence > begunAt.getOrDefault(List.of(from, to), 0L))
           .filter(it -> !it.isUndone && it.tracked.acceptedAt > from.history.joinedAt)
-          .filter(
-              it ->
-                  !from.history.latest.containsKey(it.tracked.id())
-                      && !to.history.destroyedAt.containsKey(it.tracked.id()))
+          .filter(it ->
+              !from.history.latest.containsKey(it.tracked.id())
+                  && !to.history.destroyedAt.containsKey(it.tracked.id()))
           .findFirst()
-          .ifPresent(
-              it ->
-                  world.transcript.violated(
-                      Promise.CURSOR_IS_TRUE,
-                      "%s has read %s through %d without %d, %s",
-                      from,
-                      to,
-                      cursor.position(),
-                      it.sequence,
-                      it.tracked));
+          .ifPresent(it ->
+              world.transcript.violated(
+                  Promise.CURSOR_IS_TRUE,
+                  "%s has read %s through %d without %d, %s",
+                  from,
+                  to,
+                  cursor.position(),
+                  it.sequence,
+                  it.tracked));
     }
   }
 }

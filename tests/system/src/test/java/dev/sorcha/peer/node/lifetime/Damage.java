@@ -97,15 +97,14 @@ final class Damage {
     int same = Arrays.mismatch(newest.toCharArray(), Folders.read(files.getLast()).toCharArray());
     world.ledger.lostTail(
         node, unflushed, same < 0 ? 0 : Math.min(unflushed.length(), newest.length() - same));
-    before.forEach(
-        (file, old) -> {
-          String now = Folders.read(file);
-          if (!now.equals(old)) {
-            world.ledger.all.stream()
-                .filter(it -> isChanged(it.transaction, old, now))
-                .forEach(it -> world.ledger.destroyed(node, it));
-          }
-        });
+    before.forEach((file, old) -> {
+      String now = Folders.read(file);
+      if (!now.equals(old)) {
+        world.ledger.all.stream()
+            .filter(it -> isChanged(it.transaction, old, now))
+            .forEach(it -> world.ledger.destroyed(node, it));
+      }
+    });
   }
 
   /**

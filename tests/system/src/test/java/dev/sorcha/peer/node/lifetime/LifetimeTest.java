@@ -164,11 +164,10 @@ final class LifetimeTest {
 
   private static Optional<Set<Fault>> chosenFaults() {
     return Optional.ofNullable(System.getProperty("faults"))
-        .map(
-            names ->
-                Arrays.stream(names.split(","))
-                    .filter(name -> !name.isEmpty())
-                    .map(Fault::valueOf)
-                    .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.class))));
+        .map(names ->
+            Arrays.stream(names.split(","))
+                .filter(name -> !name.isEmpty())
+                .map(Fault::valueOf)
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.class))));
   }
 }

@@ -136,11 +136,10 @@ final class MemberEvents {
 
   /** A node that takes itself for the authority. During a partition there may be several. */
   private Member anyAuthority() {
-    return anyMachine(
-        one ->
-            one.isRunning()
-                && one.node().member.status().issues()
-                && Files.exists(one.dataDir().resolve("network/ca.key")));
+    return anyMachine(one ->
+        one.isRunning()
+            && one.node().member.status().issues()
+            && Files.exists(one.dataDir().resolve("network/ca.key")));
   }
 
   private String happen(Event event) throws IOException, RefusedException {

@@ -51,10 +51,9 @@ final class MemberLedger {
   boolean mustRefuse(MemberRun node, Member machine) {
     List<Removal> held = Statement.removalsIn(node.statements.all());
     return held.stream()
-        .anyMatch(
-            removal ->
-                removal.peer().equals(machine.node().id())
-                    || (removal.successor().isEmpty()
-                        && machine.id.equals(memberOfKey.get(removal.peer()))));
+        .anyMatch(removal ->
+            removal.peer().equals(machine.node().id())
+                || (removal.successor().isEmpty()
+                    && machine.id.equals(memberOfKey.get(removal.peer()))));
   }
 }

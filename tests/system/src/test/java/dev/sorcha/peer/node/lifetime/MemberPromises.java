@@ -153,11 +153,10 @@ record MemberPromises(Members members, MemberLedger ledger, Operators operators)
     List<Member> stranded =
         present().stream()
             .filter(one -> !isAccepted(one, authority))
-            .filter(
-                one ->
-                    present().stream()
-                        .filter(other -> isAccepted(other, authority))
-                        .noneMatch(other -> knows(one, other.address())))
+            .filter(one ->
+                present().stream()
+                    .filter(other -> isAccepted(other, authority))
+                    .noneMatch(other -> knows(one, other.address())))
             .toList();
     for (Member machine : stranded) {
       members.note(machine + " knows no working member, and is given the address of " + authority);

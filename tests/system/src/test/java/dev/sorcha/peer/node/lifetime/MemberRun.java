@@ -79,12 +79,11 @@ final class MemberRun implements MemberListener {
 
   /** Passes the statements on to the core, which has just started. */
   void onStarted() {
-    statements.subscribe(
-        known -> {
-          if (!machine.hostile) {
-            tell(new Input.StatementsKnown(known));
-          }
-        });
+    statements.subscribe(known -> {
+      if (!machine.hostile) {
+        tell(new Input.StatementsKnown(known));
+      }
+    });
   }
 
   PeerId id() {

@@ -154,12 +154,11 @@ final class Messaging {
     world.ledger.submitted(run.node, tracked);
     return run.submitter
         .submitEnvelope(envelope, "", isUrgent)
-        .whenComplete(
-            (answer, _) -> {
-              if (answer != null) {
-                world.ledger.answered(run.node, tracked, answer);
-              }
-            });
+        .whenComplete((answer, _) -> {
+          if (answer != null) {
+            world.ledger.answered(run.node, tracked, answer);
+          }
+        });
   }
 
   private static Envelope parse(Transaction envelope) {

@@ -91,13 +91,12 @@ final class Network {
   /** Whether two nodes have a working link that has been open for at least this time. */
   boolean areLinked(Node one, Node other, Duration time) {
     return ends.values().stream()
-        .anyMatch(
-            end ->
-                end.run.node == one
-                    && end.peer.node == other
-                    && end.peer.isAlive()
-                    && !end.isStalled()
-                    && world.simulation.since(end.openedAt).compareTo(time) >= 0);
+        .anyMatch(end ->
+            end.run.node == one
+                && end.peer.node == other
+                && end.peer.isAlive()
+                && !end.isStalled()
+                && world.simulation.since(end.openedAt).compareTo(time) >= 0);
   }
 
   /** Must be called after nodes have changed their side or their hub. */
@@ -180,9 +179,8 @@ final class Network {
           () -> {
             Optional<Node> there =
                 world.nodes.stream()
-                    .filter(
-                        it ->
-                            it.address.equals(address) && it.isDialable && it.hasRouteTo(run.node))
+                    .filter(it ->
+                        it.address.equals(address) && it.isDialable && it.hasRouteTo(run.node))
                     .findFirst();
             Optional<NodeRun> peer = there.flatMap(Node::running);
             Optional<PeerId> presented = peer.map(it -> it.node.id);
@@ -281,12 +279,11 @@ final class Network {
             var _ = answer.thenAccept(response -> noteAcknowledgement(peer, response));
             run.after(CONNECT_TIMEOUT, () -> answer.cancel(false));
             var _ =
-                answer.whenComplete(
-                    (response, problem) ->
-                        run.receive(
-                            problem == null
-                                ? new Input.Answered(to, response)
-                                : failed.apply(new Failure(Failure.Kind.TIMED_OUT, "no answer"))));
+                answer.whenComplete((response, problem) ->
+                    run.receive(
+                        problem == null
+                            ? new Input.Answered(to, response)
+                            : failed.apply(new Failure(Failure.Kind.TIMED_OUT, "no answer"))));
           },
           (failure, _) -> failed.apply(failure));
     }

@@ -103,54 +103,51 @@ record Scenario(
   NodeSettings settings(Node node, List<BootstrapNode> bootstrap) {
     NodeSettings defaults =
         NodeSettings.defaults(node.name, node.disk.folder)
-            .with(
-                it -> {
-                  it.externalHost = node.address.host();
-                  it.port = node.address.port();
-                  it.localListeners = false;
-                  it.bootstrap = bootstrap;
-                });
+            .with(it -> {
+              it.externalHost = node.address.host();
+              it.port = node.address.port();
+              it.localListeners = false;
+              it.bootstrap = bootstrap;
+            });
     return ids == REAL_IDS ? TrustedPeerLimits.apply(defaults, isPrivate) : scale(defaults, node);
   }
 
   private NodeSettings scale(NodeSettings defaults, Node node) {
-    return defaults.with(
-        it -> {
-          it.cacheTtl = cacheTtl.multipliedBy(node.retentionFactor);
-          it.retention =
-              it.retention
-                  .withArchive(node.isArchive)
-                  .withOwnAge(ownAge.multipliedBy(node.retentionFactor))
-                  .withOwnCount(idsOf(node) / 2)
-                  .withOthersCount(idsOf(node) / 2);
-          it.gossip =
-              it.gossip.withSeenCapacity(ids).withRecentOnLinkUp(ids / 40).withPoolBytes(2_000);
-          it.outbox =
-              it.outbox
-                  .withMaxEntries(ids / 4)
-                  .withMaxInFlight(maxInFlight())
-                  .withReceipts(ids / 10)
-                  .withAttemptTime(Duration.ofSeconds(6))
-                  .withNudges(List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)))
-                  .withPauses(List.of(Duration.ofSeconds(1), Duration.ofSeconds(5)))
-                  .withEchoPatience(Duration.ofSeconds(10));
-          it.reconcile =
-              it.reconcile
-                  .withWindow(ids / 8)
-                  .withInterval(Duration.ofSeconds(2))
-                  .withQuietInterval(Duration.ofSeconds(6));
-          it.membership =
-              it.membership
-                  .withBackoffMax(Duration.ofSeconds(4))
-                  .withBootstrapRetryMax(Duration.ofSeconds(4))
-                  .withTurnedAwayPause(Duration.ofSeconds(4));
-          it.link =
-              it.link.withLadder(
-                  it.link
-                      .ladder()
-                      .withBreakerReset(Duration.ofSeconds(4))
-                      .withClimbInterval(Duration.ofSeconds(8)));
-        });
+    return defaults.with(it -> {
+      it.cacheTtl = cacheTtl.multipliedBy(node.retentionFactor);
+      it.retention =
+          it.retention
+              .withArchive(node.isArchive)
+              .withOwnAge(ownAge.multipliedBy(node.retentionFactor))
+              .withOwnCount(idsOf(node) / 2)
+              .withOthersCount(idsOf(node) / 2);
+      it.gossip = it.gossip.withSeenCapacity(ids).withRecentOnLinkUp(ids / 40).withPoolBytes(2_000);
+      it.outbox =
+          it.outbox
+              .withMaxEntries(ids / 4)
+              .withMaxInFlight(maxInFlight())
+              .withReceipts(ids / 10)
+              .withAttemptTime(Duration.ofSeconds(6))
+              .withNudges(List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)))
+              .withPauses(List.of(Duration.ofSeconds(1), Duration.ofSeconds(5)))
+              .withEchoPatience(Duration.ofSeconds(10));
+      it.reconcile =
+          it.reconcile
+              .withWindow(ids / 8)
+              .withInterval(Duration.ofSeconds(2))
+              .withQuietInterval(Duration.ofSeconds(6));
+      it.membership =
+          it.membership
+              .withBackoffMax(Duration.ofSeconds(4))
+              .withBootstrapRetryMax(Duration.ofSeconds(4))
+              .withTurnedAwayPause(Duration.ofSeconds(4));
+      it.link =
+          it.link.withLadder(
+              it.link
+                  .ladder()
+                  .withBreakerReset(Duration.ofSeconds(4))
+                  .withClimbInterval(Duration.ofSeconds(8)));
+    });
   }
 
   /** The number of IDs that a node remembers. It keeps half as many bodies of each kind. */

@@ -33,14 +33,13 @@ final class Script {
   }
 
   private static Transcript run(Function<Path, World> world, Consumer<Script> steps) {
-    return Folders.inTemporary(
-        root ->
-            Lifetime.run(
-                world.apply(root),
-                lifetime -> {
-                  steps.accept(new Script(lifetime));
-                  lifetime.settleAndAudit();
-                }));
+    return Folders.inTemporary(root ->
+        Lifetime.run(
+            world.apply(root),
+            lifetime -> {
+              steps.accept(new Script(lifetime));
+              lifetime.settleAndAudit();
+            }));
   }
 
   /** Starts a node. The first ones are the scenario's hubs. */

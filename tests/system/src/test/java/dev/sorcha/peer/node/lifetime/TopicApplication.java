@@ -170,14 +170,9 @@ final class TopicApplication {
       messaging.all.subList(before.number + 1, sent.number).stream()
           .filter(it -> it.series.equals(sent.series) && it.isAccepted && it.number >= toldOfGapAt)
           .findFirst()
-          .ifPresent(
-              skipped ->
-                  world.transcript.violated(
-                      Promise.ORDER_IS_KEPT,
-                      "%s gets %s and is not told of %s",
-                      this,
-                      sent,
-                      skipped));
+          .ifPresent(skipped ->
+              world.transcript.violated(
+                  Promise.ORDER_IS_KEPT, "%s gets %s and is not told of %s", this, sent, skipped));
     }
   }
 

@@ -106,11 +106,10 @@ final class Workload {
             .skip(world.random.nextInt(log.size()))
             .map(it -> it.tracked)
             .distinct()
-            .filter(
-                it ->
-                    it.acceptedAt >= 0
-                        && it.transaction.size() <= Frame.MAX_WHOLE
-                        && source.holds(it.id()))
+            .filter(it ->
+                it.acceptedAt >= 0
+                    && it.transaction.size() <= Frame.MAX_WHOLE
+                    && source.holds(it.id()))
             .limit(MAX_IMPORTED)
             .toList();
     if (file.isEmpty()) {
@@ -146,14 +145,12 @@ final class Workload {
   /** Checks an answer when it comes. The future would swallow a failure of the check itself. */
   private <T> void when(CompletableFuture<T> answer, Consumer<T> check) {
     var _ =
-        answer.thenAccept(
-            value -> {
-              try {
-                check.accept(value);
-              } catch (RuntimeException defect) {
-                world.transcript.violated(
-                    Promise.NODES_WORK, "checking %s fails: %s", value, defect);
-              }
-            });
+        answer.thenAccept(value -> {
+          try {
+            check.accept(value);
+          } catch (RuntimeException defect) {
+            world.transcript.violated(Promise.NODES_WORK, "checking %s fails: %s", value, defect);
+          }
+        });
   }
 }

@@ -44,12 +44,11 @@ final class HttpAttackIT {
     node =
         PeerNode.start(
             NodeSettings.defaults("alder", root.resolve("alder"))
-                .with(
-                    changes -> {
-                      changes.listenHost = "127.0.0.1";
-                      changes.anyPorts();
-                      changes.localListeners = false;
-                    }),
+                .with(changes -> {
+                  changes.listenHost = "127.0.0.1";
+                  changes.anyPorts();
+                  changes.localListeners = false;
+                }),
             StartupLog.SILENT);
   }
 

@@ -89,10 +89,9 @@ final class LostFounderIT {
       assertThat(api.linked(stranded)).isEmpty();
       await()
           .atMost(NodeApi.TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(api.get(stranded, "/health").toString())
-                      .contains("--bootstrap", "bootstrap node 127.0.0.1:1 cannot help"));
+          .untilAsserted(() ->
+              assertThat(api.get(stranded, "/health").toString())
+                  .contains("--bootstrap", "bootstrap node 127.0.0.1:1 cannot help"));
       stranded.run().process().destroyForcibly().onExit().join();
 
       Node back = program.startNode("away", "--bootstrap " + heir.fact("peer")).awaitReady(1);

@@ -119,12 +119,11 @@ final class MixedVersionsIT {
     String id = other.fact("id");
     await()
         .atMost(NodeApi.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(api.get(reader, "/network/status").path("members"))
-                    .filteredOn(row -> row.path("id").asString().equals(id))
-                    .flatMap(row -> row.findValuesAsString("version"))
-                    .containsExactly(api.get(other, "/status").required("version").asString()));
+        .untilAsserted(() ->
+            assertThat(api.get(reader, "/network/status").path("members"))
+                .filteredOn(row -> row.path("id").asString().equals(id))
+                .flatMap(row -> row.findValuesAsString("version"))
+                .containsExactly(api.get(other, "/status").required("version").asString()));
   }
 
   private byte[] bytes(int size) {
@@ -139,12 +138,11 @@ final class MixedVersionsIT {
 
     await()
         .atMost(NodeApi.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(api.get(sender, "/transactions/" + hash + "/status").path("peers"))
-                    .filteredOn(peer -> peer.path("custody").asLong(0) > 0)
-                    .map(peer -> peer.path("id").asString())
-                    .containsExactly(receiver.fact("id")));
+        .untilAsserted(() ->
+            assertThat(api.get(sender, "/transactions/" + hash + "/status").path("peers"))
+                .filteredOn(peer -> peer.path("custody").asLong(0) > 0)
+                .map(peer -> peer.path("id").asString())
+                .containsExactly(receiver.fact("id")));
     api.awaitBytes(receiver, body);
   }
 }

@@ -97,13 +97,12 @@ final class NodeApi implements AutoCloseable {
     for (Node node : nodes) {
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(get(node, "/network/members").required("members"))
-                      .as("the members on %s", node.dataDir().getFileName())
-                      .filteredOn(member -> member.required("removed").isNull())
-                      .map(member -> member.required("name").asString())
-                      .containsExactlyInAnyOrder(names));
+          .untilAsserted(() ->
+              assertThat(get(node, "/network/members").required("members"))
+                  .as("the members on %s", node.dataDir().getFileName())
+                  .filteredOn(member -> member.required("removed").isNull())
+                  .map(member -> member.required("name").asString())
+                  .containsExactlyInAnyOrder(names));
     }
   }
 

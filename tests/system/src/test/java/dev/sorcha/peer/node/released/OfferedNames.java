@@ -194,11 +194,10 @@ final class OfferedNames {
       add("metric", metric.name(), metric.type());
       metric
           .labels()
-          .forEach(
-              (label, values) -> {
-                add("metric", metric.name(), "label", label);
-                values.forEach(value -> add("metric", metric.name(), "label", label + "=" + value));
-              });
+          .forEach((label, values) -> {
+            add("metric", metric.name(), "label", label);
+            values.forEach(value -> add("metric", metric.name(), "label", label + "=" + value));
+          });
     }
   }
 }

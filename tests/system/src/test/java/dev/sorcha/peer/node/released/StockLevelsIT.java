@@ -195,11 +195,10 @@ final class StockLevelsIT {
       for (Site origin : sites.values()) {
         await()
             .atMost(Program.TIMEOUT)
-            .untilAsserted(
-                () ->
-                    assertThat(reader.levelsOf(origin))
-                        .as("the levels of %s at %s", origin.name, reader.name)
-                        .isEqualTo(origin.published));
+            .untilAsserted(() ->
+                assertThat(reader.levelsOf(origin))
+                    .as("the levels of %s at %s", origin.name, reader.name)
+                    .isEqualTo(origin.published));
       }
     }
   }

@@ -30,10 +30,9 @@ final class CommandCalls {
   /** Returns all commands, except those that only list their subcommands. */
   List<String> required() {
     return commands.entrySet().stream()
-        .filter(
-            command ->
-                command.getValue().subcommands().isEmpty()
-                    || command.getValue().findOption("--output") != null)
+        .filter(command ->
+            command.getValue().subcommands().isEmpty()
+                || command.getValue().findOption("--output") != null)
         .map(command -> "command " + command.getKey())
         .toList();
   }

@@ -30,9 +30,8 @@ final class Observations {
   List<String> calls(String text) {
     return PLACEHOLDER
         .matcher(text)
-        .replaceAll(
-            name ->
-                Matcher.quoteReplacement(placeholders.getOrDefault(name.group(1), name.group())))
+        .replaceAll(name ->
+            Matcher.quoteReplacement(placeholders.getOrDefault(name.group(1), name.group())))
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())

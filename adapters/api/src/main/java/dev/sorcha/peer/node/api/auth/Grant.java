@@ -86,13 +86,12 @@ public record Grant(String name, Set<Right> rights, List<TopicRight> scopes, Str
     if (!has(Right.READ)) {
       subscriptions
           .find(subscriber)
-          .ifPresent(
-              kept -> {
-                if (!kept.readsTopics()) {
-                  throw missing(Right.READ.word());
-                }
-                requireRead(MessageSelection.parse(kept.topics()).topics());
-              });
+          .ifPresent(kept -> {
+            if (!kept.readsTopics()) {
+              throw missing(Right.READ.word());
+            }
+            requireRead(MessageSelection.parse(kept.topics()).topics());
+          });
     }
   }
 

@@ -106,12 +106,10 @@ public final class Sessions {
             .filter(open -> same(open.session().cookie(), cookie))
             .filter(open -> same(open.session().key(), key))
             .findFirst();
-    found.ifPresent(
-        open -> {
-          sessions.remove(open);
-          sessions.addLast(
-              new Open(open.session(), open.grant(), clock.instant().plus(IDLE_TIMEOUT)));
-        });
+    found.ifPresent(open -> {
+      sessions.remove(open);
+      sessions.addLast(new Open(open.session(), open.grant(), clock.instant().plus(IDLE_TIMEOUT)));
+    });
     return found.map(Open::grant);
   }
 

@@ -88,14 +88,13 @@ public final class SessionRoutes {
             ? sessions.open(grant.get())
             : sessions
                 .redeem(code(ctx))
-                .orElseThrow(
-                    () ->
-                        new ApiException(
-                            ErrorCode.BAD_SIGN_IN,
-                            "code (expected: that of an unused link, not older"
-                                + " than "
-                                + Sessions.LINK_TTL.toMinutes()
-                                + " minutes)"));
+                .orElseThrow(() ->
+                    new ApiException(
+                        ErrorCode.BAD_SIGN_IN,
+                        "code (expected: that of an unused link, not older"
+                            + " than "
+                            + Sessions.LINK_TTL.toMinutes()
+                            + " minutes)"));
     ctx.header("Set-Cookie", names(ctx).cookieName() + "=" + session.cookie() + attributes(ctx));
     HttpListener.json(ctx, 200, new SessionJson.Opened(SessionJson.SESSION_SCHEMA, session.key()));
   }

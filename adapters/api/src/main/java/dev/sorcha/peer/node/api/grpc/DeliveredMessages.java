@@ -96,13 +96,12 @@ final class DeliveredMessages {
             .setEnvelope(isEnvelope)
             .setRetry(row.isRetry());
     row.gap()
-        .ifPresent(
-            gap ->
-                message.setGap(
-                    Gap.newBuilder()
-                        .setAfter(gap.after())
-                        .setThrough(gap.through())
-                        .setCause(gap.cause().word())));
+        .ifPresent(gap ->
+            message.setGap(
+                Gap.newBuilder()
+                    .setAfter(gap.after())
+                    .setThrough(gap.through())
+                    .setCause(gap.cause().word())));
     if (request.getWithoutData()) {
       send(message, out);
     } else if (row.sizeBytes() <= Frame.MAX_WHOLE) {

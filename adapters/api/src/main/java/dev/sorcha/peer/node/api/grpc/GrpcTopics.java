@@ -220,13 +220,12 @@ final class GrpcTopics {
     message
         .row()
         .gap()
-        .ifPresent(
-            gap ->
-                built.setGap(
-                    Gap.newBuilder()
-                        .setAfter(gap.after())
-                        .setThrough(gap.through())
-                        .setCause(gap.cause().word())));
+        .ifPresent(gap ->
+            built.setGap(
+                Gap.newBuilder()
+                    .setAfter(gap.after())
+                    .setThrough(gap.through())
+                    .setCause(gap.cause().word())));
     return built.build();
   }
 }

@@ -56,12 +56,8 @@ final class NodeMessages {
         .view()
         .subscriber()
         .gap()
-        .ifPresent(
-            gap ->
-                message
-                    .setGapAfter(gap.after())
-                    .setGapThrough(gap.through())
-                    .setGapSince(gap.since()));
+        .ifPresent(gap ->
+            message.setGapAfter(gap.after()).setGapThrough(gap.through()).setGapSince(gap.since()));
     return message.build();
   }
 

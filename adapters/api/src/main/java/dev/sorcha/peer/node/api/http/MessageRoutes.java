@@ -205,10 +205,9 @@ final class MessageRoutes {
         .flatMap(subscriptions::find)
         .filter(Subscriber::readsTopics)
         .map(known -> MessageSelection.parse(known.topics()))
-        .orElseGet(
-            () ->
-                MessageQuery.select(
-                    Objects.requireNonNullElse(topics, "*"), Parameter.flag(ctx, "strangers")));
+        .orElseGet(() ->
+            MessageQuery.select(
+                Objects.requireNonNullElse(topics, "*"), Parameter.flag(ctx, "strangers")));
   }
 
   private MessageQuery query(Context ctx, StartPoint usual) {

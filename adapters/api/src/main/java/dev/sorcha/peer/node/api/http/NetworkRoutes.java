@@ -55,11 +55,10 @@ final class NetworkRoutes {
             ? List.of()
             : admin.status().peers().stream()
                 .filter(peer -> !peer.path().isEmpty() && !network.isMember(peer.info().id()))
-                .map(
-                    peer ->
-                        new NetworkJson.Stranger(
-                            peer.info().id().hex(),
-                            peer.info().address().map(PeerAddress::toString).orElse("")))
+                .map(peer ->
+                    new NetworkJson.Stranger(
+                        peer.info().id().hex(),
+                        peer.info().address().map(PeerAddress::toString).orElse("")))
                 .toList();
     return new NetworkJson.Network(
         "network/v1",
@@ -107,21 +106,19 @@ final class NetworkRoutes {
     status
         .network()
         .absent()
-        .forEach(
-            gone ->
-                signs.put(
-                    gone.info().id(),
-                    new Signs(false, Optional.of(gone.since()), gone.presence().word())));
+        .forEach(gone ->
+            signs.put(
+                gone.info().id(),
+                new Signs(false, Optional.of(gone.since()), gone.presence().word())));
     status
         .peers()
-        .forEach(
-            peer ->
-                signs.put(
-                    peer.info().id(),
-                    new Signs(
-                        !peer.path().isEmpty(),
-                        peer.lastSeen(),
-                        PeerJson.status(PeerState.of(peer, startedAt), peer))));
+        .forEach(peer ->
+            signs.put(
+                peer.info().id(),
+                new Signs(
+                    !peer.path().isEmpty(),
+                    peer.lastSeen(),
+                    PeerJson.status(PeerState.of(peer, startedAt), peer))));
     List<PeerId> admitted =
         members.stream().filter(row -> row.removed().isEmpty()).map(MemberRow::id).toList();
     NetworkOverview overview =
@@ -199,11 +196,10 @@ final class NetworkRoutes {
     HttpListener.json(
         ctx,
         200,
-        orRefuse(
-            () -> {
-              admin.network().takeOver(key, passphrase, addresses, by);
-              return describe();
-            }));
+        orRefuse(() -> {
+          admin.network().takeOver(key, passphrase, addresses, by);
+          return describe();
+        }));
   }
 
   void renewRoot(Context ctx) throws IOException {
@@ -211,10 +207,9 @@ final class NetworkRoutes {
     HttpListener.json(
         ctx,
         200,
-        orRefuse(
-            () -> {
-              admin.network().renewRoot(by);
-              return describe();
-            }));
+        orRefuse(() -> {
+          admin.network().renewRoot(by);
+          return describe();
+        }));
   }
 }

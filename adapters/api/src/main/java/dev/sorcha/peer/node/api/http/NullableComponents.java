@@ -38,8 +38,7 @@ final class NullableComponents {
   private static boolean isNullable(RecordComponentInfo component) {
     return component.findAttribute(Attributes.runtimeVisibleTypeAnnotations()).stream()
         .flatMap(attribute -> attribute.annotations().stream())
-        .anyMatch(
-            use ->
-                use.targetPath().isEmpty() && use.annotation().className().equalsString(NULLABLE));
+        .anyMatch(use ->
+            use.targetPath().isEmpty() && use.annotation().className().equalsString(NULLABLE));
   }
 }

@@ -114,14 +114,13 @@ final class OpenApi {
         .results()
         .map(MatchResult::group)
         .map(braced -> braced.substring(1, braced.length() - 1))
-        .forEach(
-            name -> {
-              Map<String, Object> parameter = schema("name", name, "in", "path");
-              parameter.put("required", true);
-              parameter.put("description", String.valueOf(PATH_PARAMETERS.get(name)));
-              parameter.put("schema", schema("type", "string"));
-              parameters.add(parameter);
-            });
+        .forEach(name -> {
+          Map<String, Object> parameter = schema("name", name, "in", "path");
+          parameter.put("required", true);
+          parameter.put("description", String.valueOf(PATH_PARAMETERS.get(name)));
+          parameter.put("schema", schema("type", "string"));
+          parameters.add(parameter);
+        });
     for (Operation.Query query : operation.query()) {
       Map<String, Object> parameter = schema("name", query.name(), "in", "query");
       parameter.put("description", query.meaning());

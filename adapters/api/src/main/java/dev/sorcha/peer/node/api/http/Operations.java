@@ -167,9 +167,8 @@ final class Operations {
           operation.path(),
           ctx -> {
             ApiAuthorizer.grantOf(ctx)
-                .filter(
-                    grant ->
-                        !operation.takesTopicRights() || !grant.hasForSomeTopics(operation.right()))
+                .filter(grant ->
+                    !operation.takesTopicRights() || !grant.hasForSomeTopics(operation.right()))
                 .ifPresent(grant -> grant.require(operation.right()));
             handler.handle(ctx);
           });

@@ -141,15 +141,12 @@ final class PeerPing {
             .filter(event -> peer.hex().equals(event.fields().get("peer")))
             .findFirst();
     return chosen
-        .map(
-            event -> {
-              String reason = event.fields().getOrDefault("reason", "");
-              String next = event.fields().getOrDefault("next-try", "none");
-              return reason
-                  + (next.equals("none")
-                      ? ""
-                      : "; next attempt with a better transport at " + next);
-            })
+        .map(event -> {
+          String reason = event.fields().getOrDefault("reason", "");
+          String next = event.fields().getOrDefault("next-try", "none");
+          return reason
+              + (next.equals("none") ? "" : "; next attempt with a better transport at " + next);
+        })
         .orElse("");
   }
 

@@ -100,11 +100,10 @@ final class RejectionRoutes {
       message =
           opener
               .open(row, 0)
-              .map(
-                  it ->
-                      it.content().payload().size() <= Frame.MAX_WHOLE
-                          ? TopicJson.Message.of(it)
-                          : TopicJson.Message.withoutPayload(it))
+              .map(it ->
+                  it.content().payload().size() <= Frame.MAX_WHOLE
+                      ? TopicJson.Message.of(it)
+                      : TopicJson.Message.withoutPayload(it))
               .orElse(null);
     }
     return new RejectionJson.Row(

@@ -114,10 +114,8 @@ public final class HttpListener implements AutoCloseable {
       RequestFilter filter =
           new RequestFilter(names, authorizer.apply(names), binding.pathPrefix());
       Javalin server =
-          Javalin.create(
-                  config ->
-                      configure(
-                          config, connector(binding, socket, filter), handlers, filter, routes))
+          Javalin.create(config ->
+                  configure(config, connector(binding, socket, filter), handlers, filter, routes))
               .start();
       return new HttpListener(bound, handlers, server);
     } catch (UncheckedIOException failed) {
@@ -157,12 +155,11 @@ public final class HttpListener implements AutoCloseable {
     config.jetty.threadPool = threads(handlers);
     config.jetty.modifyHttpConfiguration(HttpListener::configureHttp);
     config.jetty.addConnector(connector);
-    config.jetty.modifyServer(
-        server -> {
-          server.setStopTimeout(STOP_MILLIS);
-          server.setHandler(filter);
-          server.setErrorHandler(RequestFilter::onError);
-        });
+    config.jetty.modifyServer(server -> {
+      server.setStopTimeout(STOP_MILLIS);
+      server.setHandler(filter);
+      server.setErrorHandler(RequestFilter::onError);
+    });
     config.jetty.modifyServletContextHandler(
         context -> context.getServletHandler().setDecodeAmbiguousURIs(true));
     RoutesConfig own = config.routes;
@@ -178,15 +175,14 @@ public final class HttpListener implements AutoCloseable {
           refuse(ctx, ErrorCode.INTERNAL, "the node's log has the details");
         });
     // Javalin's exception handlers do not see an Error.
-    config.router.handlerWrapper(
-        endpoint ->
-            ctx -> {
-              try {
-                endpoint.handler.handle(ctx);
-              } catch (Error bug) {
-                throw new IllegalStateException(bug);
-              }
-            });
+    config.router.handlerWrapper(endpoint ->
+        ctx -> {
+          try {
+            endpoint.handler.handle(ctx);
+          } catch (Error bug) {
+            throw new IllegalStateException(bug);
+          }
+        });
     routes.accept(own);
   }
 
@@ -227,11 +223,10 @@ public final class HttpListener implements AutoCloseable {
               1,
               binding
                   .tls()
-                  .map(
-                      context ->
-                          new ConnectionFactory[] {
-                            new SslConnectionFactory(secured(context), plain.getProtocol()), plain
-                          })
+                  .map(context ->
+                      new ConnectionFactory[] {
+                        new SslConnectionFactory(secured(context), plain.getProtocol()), plain
+                      })
                   .orElse(new ConnectionFactory[] {plain})),
           socket,
           filter);

@@ -97,48 +97,44 @@ public final class JsonBody {
   /** Returns a text member, if present. */
   public Optional<String> text(String name) {
     return member(name)
-        .map(
-            value -> {
-              require(value.isString(), name, "a text", value);
-              return value.asString();
-            });
+        .map(value -> {
+          require(value.isString(), name, "a text", value);
+          return value.asString();
+        });
   }
 
   /** Returns a whole number, if present. */
   public Optional<Long> number(String name) {
     return member(name)
-        .map(
-            value -> {
-              boolean whole = value.isIntegralNumber() && value.canConvertToLong();
-              require(whole, name, "a whole number", value);
-              return value.asLong();
-            });
+        .map(value -> {
+          boolean whole = value.isIntegralNumber() && value.canConvertToLong();
+          require(whole, name, "a whole number", value);
+          return value.asLong();
+        });
   }
 
   /** Returns a list of whole numbers; empty if absent. */
   public List<Long> numbers(String name) {
     return member(name)
-        .map(
-            value -> {
-              boolean whole =
-                  value.isArray()
-                      && value
-                          .valueStream()
-                          .allMatch(one -> one.isIntegralNumber() && one.canConvertToLong());
-              require(whole, name, "a list of whole numbers", value);
-              return value.valueStream().map(JsonNode::asLong).toList();
-            })
+        .map(value -> {
+          boolean whole =
+              value.isArray()
+                  && value
+                      .valueStream()
+                      .allMatch(one -> one.isIntegralNumber() && one.canConvertToLong());
+          require(whole, name, "a list of whole numbers", value);
+          return value.valueStream().map(JsonNode::asLong).toList();
+        })
         .orElse(List.of());
   }
 
   /** Returns a boolean, if present. */
   public Optional<Boolean> flag(String name) {
     return member(name)
-        .map(
-            value -> {
-              require(value.isBoolean(), name, "true or false", value);
-              return value.asBoolean();
-            });
+        .map(value -> {
+          require(value.isBoolean(), name, "true or false", value);
+          return value.asBoolean();
+        });
   }
 
   /** Returns a list of texts; empty if absent. A single text counts as a list of one. */
@@ -159,25 +155,22 @@ public final class JsonBody {
   /** Returns a list of objects that have only these members; empty if absent. */
   public Stream<JsonBody> objects(String name, String... members) {
     return member(name).stream()
-        .flatMap(
-            value -> {
-              boolean objects = value.isArray() && value.valueStream().allMatch(JsonNode::isObject);
-              require(objects, name, "a list of objects", value);
-              return value.valueStream().map(one -> withKnown(one, members));
-            });
+        .flatMap(value -> {
+          boolean objects = value.isArray() && value.valueStream().allMatch(JsonNode::isObject);
+          require(objects, name, "a list of objects", value);
+          return value.valueStream().map(one -> withKnown(one, members));
+        });
   }
 
   /** Returns an object whose members are texts; empty if absent. */
   public Map<String, String> textsByName(String name) {
     Map<String, String> texts = new LinkedHashMap<>();
     member(name)
-        .ifPresent(
-            value -> {
-              boolean isValid =
-                  value.isObject() && value.valueStream().allMatch(JsonNode::isString);
-              require(isValid, name, "an object of texts", value);
-              value.properties().forEach(it -> texts.put(it.getKey(), it.getValue().asString()));
-            });
+        .ifPresent(value -> {
+          boolean isValid = value.isObject() && value.valueStream().allMatch(JsonNode::isString);
+          require(isValid, name, "an object of texts", value);
+          value.properties().forEach(it -> texts.put(it.getKey(), it.getValue().asString()));
+        });
     return texts;
   }
 

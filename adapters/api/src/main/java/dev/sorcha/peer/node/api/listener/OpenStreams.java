@@ -73,12 +73,11 @@ public final class OpenStreams {
 
   /** Ends the streams of all other grants. */
   public void endUnless(Predicate<Grant> current) {
-    writers.forEach(
-        (writer, grant) -> {
-          if (!current.test(grant)) {
-            writer.interrupt();
-          }
-        });
+    writers.forEach((writer, grant) -> {
+      if (!current.test(grant)) {
+        writer.interrupt();
+      }
+    });
   }
 
   /** Returns the number of open streams. */

@@ -17,13 +17,12 @@ public final class NameJson {
       return new All(
           SCHEMA,
           names.all().entrySet().stream()
-              .map(
-                  one ->
-                      new Row(
-                          one.getKey().hex(),
-                          one.getValue().text(),
-                          one.getValue().certified(),
-                          one.getValue().displayName()))
+              .map(one ->
+                  new Row(
+                      one.getKey().hex(),
+                      one.getValue().text(),
+                      one.getValue().certified(),
+                      one.getValue().displayName()))
               .toList());
     }
   }

@@ -34,16 +34,15 @@ public final class ProbeJson {
 
     public static Check of(String name, Optional<Finding> wrong) {
       return wrong
-          .map(
-              finding ->
-                  new Check(
-                      name,
-                      false,
-                      null,
-                      null,
-                      finding.code().word(),
-                      finding.cause(),
-                      finding.remedy()))
+          .map(finding ->
+              new Check(
+                  name,
+                  false,
+                  null,
+                  null,
+                  finding.code().word(),
+                  finding.cause(),
+                  finding.remedy()))
           .orElseGet(() -> new Check(name, true, null, null, null, null, null));
     }
   }

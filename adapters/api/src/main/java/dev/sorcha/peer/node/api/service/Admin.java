@@ -87,10 +87,9 @@ public final class Admin {
   public DeadLetter deadLetter(TxId id) {
     return deadLetters(new DeadLetterMatch(List.of(id), ""), new RowQuery(0, 1)).rows().stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorCode.NO_SUCH_DEAD_LETTER, "this node has no dead letter " + id.hex()));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorCode.NO_SUCH_DEAD_LETTER, "this node has no dead letter " + id.hex()));
   }
 
   /** Moves dead letters back to the outbox, and returns their number. */
@@ -132,12 +131,11 @@ public final class Admin {
     CompletableFuture<Report.Waiting> response =
         backend.ask(replyTo -> new Input.DrainAsked(timeout, replyTo));
     CompletableFuture<Report.Waiting> drained =
-        response.whenComplete(
-            (left, _) -> {
-              if (left != null) {
-                stop.drained(left);
-              }
-            });
+        response.whenComplete((left, _) -> {
+          if (left != null) {
+            stop.drained(left);
+          }
+        });
     while (true) {
       try {
         return drained.get(DRAIN_PROGRESS_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
@@ -213,10 +211,8 @@ public final class Admin {
     return result.bans().stream()
         .filter(ban -> result.done() && ban.isByOperator() && ban.peer().equals(peer))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorCode.TOO_MANY_BANS, "the limit of bans is reached: lift one"));
+        .orElseThrow(() ->
+            new ApiException(ErrorCode.TOO_MANY_BANS, "the limit of bans is reached: lift one"));
   }
 
   /** Lifts the ban of a peer. */

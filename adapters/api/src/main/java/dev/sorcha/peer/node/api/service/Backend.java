@@ -90,10 +90,9 @@ public final class Backend {
 
   /** Makes a write of the store fail like a request to an overloaded core. */
   static <T> CompletableFuture<T> write(CompletableFuture<T> write) {
-    return write.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(
-                new IllegalStateException(Errors.messageOf(unwrap(failure)), failure)));
+    return write.exceptionallyCompose(failure ->
+        CompletableFuture.failedFuture(
+            new IllegalStateException(Errors.messageOf(unwrap(failure)), failure)));
   }
 
   private static Throwable unwrap(Throwable failure) {

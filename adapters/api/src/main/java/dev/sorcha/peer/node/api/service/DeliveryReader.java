@@ -290,13 +290,11 @@ public final class DeliveryReader {
   /** Returns a body in parts, if it is on this node's disk. */
   public Optional<Parts> storedParts(TxId id) {
     return manifest(id)
-        .map(
-            stored ->
-                new Parts(
-                    stored.sizeBytes(),
-                    stored.digests().size(),
-                    index ->
-                        chunk(id, index).orElseThrow(() -> ApiException.notFound(id)).toBytes()))
+        .map(stored ->
+            new Parts(
+                stored.sizeBytes(),
+                stored.digests().size(),
+                index -> chunk(id, index).orElseThrow(() -> ApiException.notFound(id)).toBytes()))
         .or(() -> copies.parts(id));
   }
 

@@ -89,11 +89,10 @@ public final class Publications {
             requireTopic(topic), batchOf(messages, application, requestId), wait.isWanted(), chain);
     // Asking at once keeps a strict wait ahead of the acknowledgements of peers.
     CompletableFuture<Report.Copies> copies =
-        result.thenCompose(
-            it ->
-                wait.isWanted() && it instanceof PublishResult.Published published
-                    ? submitter.copies(published.envelope(), wait)
-                    : new CompletableFuture<>());
+        result.thenCompose(it ->
+            wait.isWanted() && it instanceof PublishResult.Published published
+                ? submitter.copies(published.envelope(), wait)
+                : new CompletableFuture<>());
     return new Pending(
         result,
         () ->

@@ -64,11 +64,10 @@ public final class Rejections {
     Verdicts.requireReason(reason);
     Delivered row =
         rowAt(subscriber, position)
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorCode.NOT_FOUND,
-                        "'%s' has nothing at position %d".formatted(name, position)));
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorCode.NOT_FOUND,
+                    "'%s' has nothing at position %d".formatted(name, position)));
     add(name, row, reason);
   }
 
@@ -98,13 +97,12 @@ public final class Rejections {
         .filter(kept -> kept.position() == position)
         .map(RejectedItems::rowOf)
         .findFirst()
-        .or(
-            () ->
-                subscriber.readsTopics()
-                    ? messages.rowAt(MessageSelection.parse(subscriber.topics()), position)
-                    : reader.list(before, position, 1).stream()
-                        .filter(row -> row.sequence() == position)
-                        .findFirst());
+        .or(() ->
+            subscriber.readsTopics()
+                ? messages.rowAt(MessageSelection.parse(subscriber.topics()), position)
+                : reader.list(before, position, 1).stream()
+                    .filter(row -> row.sequence() == position)
+                    .findFirst());
   }
 
   /** An item whose bytes are gone is kept without them, so that it is on record. */

@@ -59,26 +59,22 @@ final class RetryQueue {
 
   /** Stops waiting for the items at these positions, or for any if there is none. */
   void forget(List<Long> positions) {
-    change(
-        () ->
-            sent =
-                sent.filter(
-                    it -> !positions.isEmpty() && !positions.contains(it.rejection().position())));
+    change(() ->
+        sent =
+            sent.filter(
+                it -> !positions.isEmpty() && !positions.contains(it.rejection().position())));
   }
 
   /** Takes the item from its worker for a while, if it is among these. Returns their number. */
   int release(List<Long> sequences, Duration delay) {
     Optional<Rejection> released = outstandingOf(sequences);
-    released.ifPresent(
-        it ->
-            change(
-                () ->
-                    sent =
-                        sent.map(
-                            out ->
-                                out.rejection().equals(it)
-                                    ? new Sent(it, Optional.empty(), System.nanoTime(), delay)
-                                    : out)));
+    released.ifPresent(it ->
+        change(() ->
+            sent =
+                sent.map(out ->
+                    out.rejection().equals(it)
+                        ? new Sent(it, Optional.empty(), System.nanoTime(), delay)
+                        : out)));
     return released.isPresent() ? 1 : 0;
   }
 
@@ -143,10 +139,9 @@ final class RetryQueue {
   private boolean isPassed(Rejection rejection) {
     return Backend.read(() -> backend.store().subscribers().all()).stream()
         .filter(subscriber -> subscriber.name().equals(name))
-        .anyMatch(
-            subscriber ->
-                rejection.position() <= subscriber.acknowledged()
-                    || subscriber.handled().contains(rejection.position()));
+        .anyMatch(subscriber ->
+            rejection.position() <= subscriber.acknowledged()
+                || subscriber.handled().contains(rejection.position()));
   }
 
   private void change(Runnable change) {

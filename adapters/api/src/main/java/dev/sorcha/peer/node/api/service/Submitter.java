@@ -66,13 +66,11 @@ public final class Submitter {
         Backend.write(backend.store().staging().stage(stage, 0, Chunk.allOf(transaction)));
     return staged
         .thenCompose(_ -> submitStaged(transaction.id(), transaction.size(), stage, application))
-        .exceptionallyCompose(
-            failure ->
-                staged.isCompletedExceptionally() && isDiskLow()
-                    ? CompletableFuture.completedFuture(
-                        new Report.Refused(
-                            transaction.id(), Report.Refusal.DISK_LOW, DISK_LOW_DETAIL))
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            staged.isCompletedExceptionally() && isDiskLow()
+                ? CompletableFuture.completedFuture(
+                    new Report.Refused(transaction.id(), Report.Refusal.DISK_LOW, DISK_LOW_DETAIL))
+                : CompletableFuture.failedFuture(failure))
         .whenComplete((_, _) -> backend.store().staging().dropStage(stage));
   }
 
@@ -149,16 +147,15 @@ public final class Submitter {
       trace(transaction.id(), source);
       transactions.add(transaction);
     }
-    return backend.ask(
-        replyTo ->
-            new Input.SubmittedBatch(
-                transactions,
-                source.application(),
-                wait.copies(),
-                wait.strict(),
-                wait.atMost(),
-                waitsForRoom,
-                replyTo));
+    return backend.ask(replyTo ->
+        new Input.SubmittedBatch(
+            transactions,
+            source.application(),
+            wait.copies(),
+            wait.strict(),
+            wait.atMost(),
+            waitsForRoom,
+            replyTo));
   }
 
   /** Waits for the response to a batch. */
@@ -174,11 +171,10 @@ public final class Submitter {
             Backend.TIMEOUT.plus(wait.atMost()).toNanos(),
             TimeUnit.NANOSECONDS);
     var _ =
-        pending.whenComplete(
-            (_, _) -> {
-              timeout.cancel(false);
-              action.run();
-            });
+        pending.whenComplete((_, _) -> {
+          timeout.cancel(false);
+          action.run();
+        });
   }
 
   /**

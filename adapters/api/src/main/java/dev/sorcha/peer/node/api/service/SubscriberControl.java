@@ -51,14 +51,13 @@ public final class SubscriberControl {
   /** Returns all subscribers by name. */
   public List<Status> list() {
     return subscriptions.list().stream()
-        .map(
-            view -> {
-              Subscriber subscriber = view.subscriber();
-              Optional<HandlerFailure> failure = failureOf(subscriber);
-              boolean isWaiting = view.behind() > 0 || view.retrying() > 0;
-              return new Status(
-                  view, isWaiting ? next(subscriber, failure) : Optional.empty(), failure);
-            })
+        .map(view -> {
+          Subscriber subscriber = view.subscriber();
+          Optional<HandlerFailure> failure = failureOf(subscriber);
+          boolean isWaiting = view.behind() > 0 || view.retrying() > 0;
+          return new Status(
+              view, isWaiting ? next(subscriber, failure) : Optional.empty(), failure);
+        })
         .toList();
   }
 
@@ -103,10 +102,8 @@ public final class SubscriberControl {
         subscriptions.retriesOf(subscriber.name()).outstanding().map(RejectedItems::rowOf);
     // An exclusive subscriber cannot pass a later item without the earlier ones.
     return failure
-        .filter(
-            it ->
-                subscriptions.isShared(subscriber.name())
-                    || it.sequence() <= subscriber.acknowledged())
+        .filter(it ->
+            subscriptions.isShared(subscriber.name()) || it.sequence() <= subscriber.acknowledged())
         .flatMap(it -> rejections.rowAt(subscriber, it.sequence()))
         .or(() -> retry.filter(_ -> failure.isEmpty()))
         .or(() -> oldestOpen(subscriber));
@@ -152,9 +149,8 @@ public final class SubscriberControl {
     Optional<HandlerFailure> failure = failureOf(subscriber);
     Delivered row =
         next(subscriber, failure)
-            .orElseThrow(
-                () ->
-                    new ApiException(ErrorCode.NOT_FOUND, "nothing is waiting for '" + name + "'"));
+            .orElseThrow(() ->
+                new ApiException(ErrorCode.NOT_FOUND, "nothing is waiting for '" + name + "'"));
     if (row.sequence() != expected.orElse(row.sequence())) {
       throw new ApiException(
           ErrorCode.NOT_FOUND,

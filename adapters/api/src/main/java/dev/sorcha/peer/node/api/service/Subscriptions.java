@@ -300,11 +300,10 @@ public final class Subscriptions {
     Subscriber kept =
         backend
             .await(opening)
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorCode.TOO_MANY_SUBSCRIBERS,
-                        "the limit of subscribers is reached; remove one"));
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorCode.TOO_MANY_SUBSCRIBERS,
+                    "the limit of subscribers is reached; remove one"));
     if (!kept.topics().equals(source.topics())) {
       throw new ApiException(
           ErrorCode.BAD_SUBSCRIBER,
@@ -552,24 +551,23 @@ public final class Subscriptions {
     lock.lock();
     try {
       return kept.stream()
-          .map(
-              row -> {
-                Optional<Live> of = Optional.ofNullable(live.get(row.name()));
-                Optional<SubscriberFeed> stream = of.flatMap(open -> open.stream);
-                SharedSubscription.Load load =
-                    of.flatMap(open -> open.shared)
-                        .map(SharedSubscription::load)
-                        .orElse(SharedSubscription.Load.NONE);
-                return new View(
-                    row,
-                    stream.isPresent() || load.workers() > 0,
-                    stream.map(SubscriberFeed::unacknowledged).orElse(load.inFlight()),
-                    load.workers(),
-                    behind.getOrDefault(row.name(), 0L),
-                    progress.getOrDefault(row.name(), Facts.Backlog.none(row.name())),
-                    rejected.getOrDefault(row.name(), 0),
-                    retrying.getOrDefault(row.name(), 0));
-              })
+          .map(row -> {
+            Optional<Live> of = Optional.ofNullable(live.get(row.name()));
+            Optional<SubscriberFeed> stream = of.flatMap(open -> open.stream);
+            SharedSubscription.Load load =
+                of.flatMap(open -> open.shared)
+                    .map(SharedSubscription::load)
+                    .orElse(SharedSubscription.Load.NONE);
+            return new View(
+                row,
+                stream.isPresent() || load.workers() > 0,
+                stream.map(SubscriberFeed::unacknowledged).orElse(load.inFlight()),
+                load.workers(),
+                behind.getOrDefault(row.name(), 0L),
+                progress.getOrDefault(row.name(), Facts.Backlog.none(row.name())),
+                rejected.getOrDefault(row.name(), 0),
+                retrying.getOrDefault(row.name(), 0));
+          })
           .toList();
     } finally {
       lock.unlock();

@@ -155,8 +155,7 @@ final class TokensTest {
     assertThatIOException()
         .isThrownBy(this::load)
         .withMessageContaining(message)
-        .satisfies(
-            wrong ->
-                assertThat(wrong.getMessage()).doesNotContain(SECRET).doesNotContain("secret"));
+        .satisfies(wrong ->
+            assertThat(wrong.getMessage()).doesNotContain(SECRET).doesNotContain("secret"));
   }
 }

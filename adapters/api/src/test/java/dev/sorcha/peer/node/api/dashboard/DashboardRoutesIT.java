@@ -82,11 +82,10 @@ final class DashboardRoutesIT {
     assertThat(page.statusCode()).isEqualTo(200);
     assertThat(page.headers().firstValue("Content-Encoding")).contains("gzip");
     assertThat(page.headers().firstValue("Content-Security-Policy"))
-        .hasValueSatisfying(
-            policy ->
-                assertThat(policy)
-                    .contains("default-src 'none'", "script-src 'self'", "frame-ancestors 'none'")
-                    .doesNotContain("unsafe"));
+        .hasValueSatisfying(policy ->
+            assertThat(policy)
+                .contains("default-src 'none'", "script-src 'self'", "frame-ancestors 'none'")
+                .doesNotContain("unsafe"));
     assertThat(page.headers().firstValue("X-Frame-Options")).contains("DENY");
     assertThat(page.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
     assertThat(page.headers().firstValue("Referrer-Policy")).contains("no-referrer");
@@ -150,12 +149,11 @@ final class DashboardRoutesIT {
 
     assertThat(first.statusCode()).isEqualTo(200);
     assertThat(first.headers().firstValue("Set-Cookie"))
-        .hasValueSatisfying(
-            cookie ->
-                assertThat(cookie)
-                    .startsWith("sorcha-peer-" + api.port() + "=")
-                    .contains("HttpOnly", "SameSite=Strict", "Path=/")
-                    .doesNotContain(JSON.readTree(first.body()).path("key").asString()));
+        .hasValueSatisfying(cookie ->
+            assertThat(cookie)
+                .startsWith("sorcha-peer-" + api.port() + "=")
+                .contains("HttpOnly", "SameSite=Strict", "Path=/")
+                .doesNotContain(JSON.readTree(first.body()).path("key").asString()));
     assertProblem(second, 401, "BAD_SIGN_IN");
   }
 

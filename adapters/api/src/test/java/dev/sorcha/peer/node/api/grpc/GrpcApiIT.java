@@ -332,11 +332,10 @@ final class GrpcApiIT {
 
     assertThatExceptionOfType(StatusRuntimeException.class)
         .isThrownBy(() -> client.get(any))
-        .satisfies(
-            failure -> {
-              assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INTERNAL);
-              assertThat(failure.getStatus().getDescription()).doesNotContain("secret");
-            });
+        .satisfies(failure -> {
+          assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INTERNAL);
+          assertThat(failure.getStatus().getDescription()).doesNotContain("secret");
+        });
   }
 
   @ParameterizedTest
@@ -485,14 +484,13 @@ final class GrpcApiIT {
   @Test
   void namesAPortInUse() {
     assertThatExceptionOfType(BindException.class)
-        .isThrownBy(
-            () ->
-                GrpcApi.open(
-                    node.services(),
-                    node.tokens(token),
-                    ApiTestNode.loopback(api.port()),
-                    new BodyMemory(MAX),
-                    () -> true))
+        .isThrownBy(() ->
+            GrpcApi.open(
+                node.services(),
+                node.tokens(token),
+                ApiTestNode.loopback(api.port()),
+                new BodyMemory(MAX),
+                () -> true))
         .withMessageContaining("127.0.0.1:" + api.port())
         .withMessageContaining("--api-grpc-port");
   }
@@ -549,10 +547,9 @@ final class GrpcApiIT {
   private static void assertFails(ThrowingCallable call, Status.Code code, String beginning) {
     assertThatExceptionOfType(StatusRuntimeException.class)
         .isThrownBy(call)
-        .satisfies(
-            failure -> {
-              assertThat(failure.getStatus().getCode()).isEqualTo(code);
-              assertThat(failure.getStatus().getDescription()).startsWith(beginning);
-            });
+        .satisfies(failure -> {
+          assertThat(failure.getStatus().getCode()).isEqualTo(code);
+          assertThat(failure.getStatus().getDescription()).startsWith(beginning);
+        });
   }
 }

@@ -153,14 +153,13 @@ final class GrpcStreamsIT {
           .atMost(Duration.ofSeconds(30))
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(10))
-          .untilAsserted(
-              () -> {
-                Answers<SubmitBatchResponse> answers = new Answers<>();
-                ClientCalls.asyncBidiStreamingCall(
-                        authorized.newCall(method, CallOptions.DEFAULT), answers)
-                    .onNext(new byte[] {0x0b});
-                assertThat(answers.end().getDescription()).startsWith("BAD_REQUEST: ");
-              });
+          .untilAsserted(() -> {
+            Answers<SubmitBatchResponse> answers = new Answers<>();
+            ClientCalls.asyncBidiStreamingCall(
+                    authorized.newCall(method, CallOptions.DEFAULT), answers)
+                .onNext(new byte[] {0x0b});
+            assertThat(answers.end().getDescription()).startsWith("BAD_REQUEST: ");
+          });
     }
   }
 
@@ -222,9 +221,8 @@ final class GrpcStreamsIT {
     stream.onNext(batch(List.of("one")));
 
     assertThat(answers.next().getResultsList())
-        .map(
-            it ->
-                it.getRequest() + " " + it.getAccepted().getSequence() + it.getRefused().getCode())
+        .map(it ->
+            it.getRequest() + " " + it.getAccepted().getSequence() + it.getRefused().getCode())
         .containsExactly("1 1", "2 0EMPTY", "3 2");
     assertThat(answers.next().getResultsList()).isEmpty();
     SubmitStreamResponse again = answers.next().getResults(0);

@@ -62,13 +62,10 @@ final class ApiPageTest {
 
     assertThat(examples)
         .hasSizeGreaterThan(20)
-        .allSatisfy(
-            example ->
-                assertThat(routes)
-                    .anyMatch(
-                        route ->
-                            route.method().equals(example.method())
-                                && route.serves(example.path())));
+        .allSatisfy(example ->
+            assertThat(routes)
+                .anyMatch(route ->
+                    route.method().equals(example.method()) && route.serves(example.path())));
   }
 
   private static Route example(String options, String path) {
@@ -93,11 +90,10 @@ final class ApiPageTest {
 
     assertThat(listed).containsExactlyInAnyOrderElementsOf(calls);
     assertThat(rows)
-        .allSatisfy(
-            row ->
-                assertThat(codes(row.getFirst()))
-                    .extracting(call -> CallRights.CALLS.get(call))
-                    .containsOnly(Right.of(row.get(1)).orElseThrow()));
+        .allSatisfy(row ->
+            assertThat(codes(row.getFirst()))
+                .extracting(call -> CallRights.CALLS.get(call))
+                .containsOnly(Right.of(row.get(1)).orElseThrow()));
     assertThat(find(CALL, section("gRPC")).map(found -> found.group(1))).isSubsetOf(calls);
   }
 
@@ -111,12 +107,11 @@ final class ApiPageTest {
         .containsExactlyInAnyOrderElementsOf(
             Arrays.stream(ErrorCode.values()).map(ErrorCode::name).toList());
     assertThat(rows)
-        .allSatisfy(
-            row -> {
-              ErrorCode code = ErrorCode.valueOf(codes(row.getFirst()).getFirst());
-              assertThat(row.get(1)).startsWith(Integer.toString(code.httpStatus()));
-              assertThat(row.get(2)).isIn("", "`" + GrpcErrors.status(code, "").getCode() + "`");
-            });
+        .allSatisfy(row -> {
+          ErrorCode code = ErrorCode.valueOf(codes(row.getFirst()).getFirst());
+          assertThat(row.get(1)).startsWith(Integer.toString(code.httpStatus()));
+          assertThat(row.get(2)).isIn("", "`" + GrpcErrors.status(code, "").getCode() + "`");
+        });
   }
 
   /** The cells of the tables of a section, without their heads. */

@@ -113,11 +113,10 @@ final class EventRoutesIT {
     assertThat(stream("/api/v1/events/stream?after=0", "1", 1)).containsExactly("two");
     Thread later =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  // The stream may open before or after this event; both are valid.
-                  node.monitor.addEvent("three", "state", "info", Map.of("text", "line\nbreak"));
-                });
+            .start(() -> {
+              // The stream may open before or after this event; both are valid.
+              node.monitor.addEvent("three", "state", "info", Map.of("text", "line\nbreak"));
+            });
     assertThat(stream("/api/v1/events/stream?after=2", "", 1)).containsExactly("three");
     later.join();
   }

@@ -414,13 +414,12 @@ final class HttpApiIT {
   @Test
   void namesAPortInUse() {
     assertThatExceptionOfType(BindException.class)
-        .isThrownBy(
-            () ->
-                HttpApi.open(
-                    node.services(),
-                    node.tokens(token),
-                    ApiTestNode.loopback(api.port()),
-                    new BodyMemory(MAX)))
+        .isThrownBy(() ->
+            HttpApi.open(
+                node.services(),
+                node.tokens(token),
+                ApiTestNode.loopback(api.port()),
+                new BodyMemory(MAX)))
         .withMessageContaining("127.0.0.1:" + api.port())
         .withMessageContaining("--api-port");
   }

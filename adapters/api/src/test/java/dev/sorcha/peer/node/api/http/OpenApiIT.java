@@ -353,12 +353,11 @@ final class OpenApiIT {
     }
     schema
         .path("required")
-        .forEach(
-            name -> {
-              if (!value.has(name.asString())) {
-                faults.add(at + "." + name.asString() + ": missing");
-              }
-            });
+        .forEach(name -> {
+          if (!value.has(name.asString())) {
+            faults.add(at + "." + name.asString() + ": missing");
+          }
+        });
     if (value.isObject() && (schema.has("properties") || schema.has("additionalProperties"))) {
       for (String name : value.propertyNames()) {
         JsonNode other = schema.path("additionalProperties");

@@ -118,10 +118,9 @@ final class PeerRoutesIT {
         .extracting(row -> row.path("name").asString() + " " + row.path("certified"))
         .containsExactly("lab true", "<b> false");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(get("/api/v1/events").body())
-                    .contains("\"peerName\":\"lab\"", "\"claimedName\":\"<b>\""));
+        .untilAsserted(() ->
+            assertThat(get("/api/v1/events").body())
+                .contains("\"peerName\":\"lab\"", "\"claimedName\":\"<b>\""));
   }
 
   @Test

@@ -323,12 +323,8 @@ final class TopicsIT {
     awaitMessages("", 2);
     stream("/messages/stream?topics=stock.*&subscriber=shop&since=0").close();
     await()
-        .until(
-            () ->
-                get("/subscribers")
-                    .at("/subscribers/0/next/topic")
-                    .asString("")
-                    .equals("stock.eu"));
+        .until(() ->
+            get("/subscribers").at("/subscribers/0/next/topic").asString("").equals("stock.eu"));
 
     String id = post("/subscribers/shop/skip", "{}").path("hash").asString();
     node.pruneBefore(2);

@@ -123,10 +123,8 @@ final class TraceparentIT {
     assertThat(rows.next().getHash()).isEqualTo(ID);
 
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(node.monitor.observed())
-                    .containsExactly("handed over " + ID + " billing"));
+        .untilAsserted(() ->
+            assertThat(node.monitor.observed()).containsExactly("handed over " + ID + " billing"));
   }
 
   /** An observer that completes with the first answer. */

@@ -107,10 +107,9 @@ public final class StatementStore {
       return Optional.empty();
     }
     return known(signed)
-        .or(
-            () ->
-                SignedText.verified(networkKey, signed)
-                    .flatMap(text -> StatementText.parse(network, text, signed)));
+        .or(() ->
+            SignedText.verified(networkKey, signed)
+                .flatMap(text -> StatementText.parse(network, text, signed)));
   }
 
   private synchronized Optional<Statement> known(String signed) {
@@ -214,11 +213,10 @@ public final class StatementStore {
               .formatted(signed.length(), MAX_CHARACTERS));
     }
     return verified(signed)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "network: the statement '%s' is not valid (expected: the key of network '%s')"
-                        .formatted(claim.subject(), network)));
+        .orElseThrow(() ->
+            new IOException(
+                "network: the statement '%s' is not valid (expected: the key of network '%s')"
+                    .formatted(claim.subject(), network)));
   }
 
   /**
@@ -281,13 +279,12 @@ public final class StatementStore {
 
   private void retryWrite() {
     boolean isDamaged = !damage.isEmpty();
-    damage.forEach(
-        (damaged, count) ->
-            LoggerFactory.getLogger(StatementStore.class)
-                .warn(
-                    "{} has {} damaged lines; other members will send them again: check the disk",
-                    damaged,
-                    count));
+    damage.forEach((damaged, count) ->
+        LoggerFactory.getLogger(StatementStore.class)
+            .warn(
+                "{} has {} damaged lines; other members will send them again: check the disk",
+                damaged,
+                count));
     damage.clear();
     if (isDamaged || writeProblem.isPresent()) {
       try {

@@ -54,17 +54,16 @@ final class CarriedChannel extends SocketlessChannel {
       Future<CarrierRace.Won> begun = dial.race(eventLoop(), config().getConnectTimeoutMillis());
       race = begun;
       var _ =
-          begun.addListener(
-              _ -> {
-                if (begun.isSuccess()) {
-                  attach(begun.getNow());
-                  promise.trySuccess();
-                  pipeline().fireChannelActive();
-                } else {
-                  promise.tryFailure(begun.cause());
-                  close(voidPromise());
-                }
-              });
+          begun.addListener(_ -> {
+            if (begun.isSuccess()) {
+              attach(begun.getNow());
+              promise.trySuccess();
+              pipeline().fireChannelActive();
+            } else {
+              promise.tryFailure(begun.cause());
+              close(voidPromise());
+            }
+          });
     }
 
     void resumeWriting() {

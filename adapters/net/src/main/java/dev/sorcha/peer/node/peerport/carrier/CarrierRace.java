@@ -45,11 +45,10 @@ final class CarrierRace {
     CarrierRace race = new CarrierRace(carriers, target, loop);
     Future<?> timeout = loop.schedule(race::onTimeout, timeoutMillis, TimeUnit.MILLISECONDS);
     var _ =
-        race.outcome.addListener(
-            _ -> {
-              timeout.cancel(false);
-              race.started.forEach(attempt -> attempt.cancel(false));
-            });
+        race.outcome.addListener(_ -> {
+          timeout.cancel(false);
+          race.started.forEach(attempt -> attempt.cancel(false));
+        });
     race.start(0, Math.min(HEAD_START_MILLIS, timeoutMillis / carriers.size()));
     return race.outcome;
   }
@@ -64,16 +63,15 @@ final class CarrierRace {
     Runnable next = () -> start(index + 1, headStartMillis);
     Future<?> headStart = loop.schedule(next, headStartMillis, TimeUnit.MILLISECONDS);
     var _ =
-        attempt.addListener(
-            _ -> {
-              headStart.cancel(false);
-              if (!attempt.isSuccess()) {
-                next.run();
-                failIfAllFailed();
-              } else if (!outcome.trySuccess(new Won(carrier, attempt.getNow()))) {
-                var _ = attempt.getNow().close();
-              }
-            });
+        attempt.addListener(_ -> {
+          headStart.cancel(false);
+          if (!attempt.isSuccess()) {
+            next.run();
+            failIfAllFailed();
+          } else if (!outcome.trySuccess(new Won(carrier, attempt.getNow()))) {
+            var _ = attempt.getNow().close();
+          }
+        });
     carrier.open(target, loop, attempt);
   }
 

@@ -42,15 +42,14 @@ final class DirectCarrier implements Carrier {
     var _ =
         socket
             .connect(addresses.getFirst())
-            .addListener(
-                connected -> {
-                  if (connected.isSuccess()) {
-                    opened.trySuccess(socket);
-                  } else if (addresses.size() > 1 && !opened.isDone()) {
-                    connect(addresses.subList(1, addresses.size()), loop, opened);
-                  } else {
-                    opened.tryFailure(connected.cause());
-                  }
-                });
+            .addListener(connected -> {
+              if (connected.isSuccess()) {
+                opened.trySuccess(socket);
+              } else if (addresses.size() > 1 && !opened.isDone()) {
+                connect(addresses.subList(1, addresses.size()), loop, opened);
+              } else {
+                opened.tryFailure(connected.cause());
+              }
+            });
   }
 }

@@ -13,24 +13,22 @@ final class Promises {
   /** Continues after a step, unless it fails or nobody waits for the outcome any more. */
   static <T> void then(Future<T> step, Promise<?> outcome, Consumer<T> next) {
     var _ =
-        step.addListener(
-            _ -> {
-              if (!step.isSuccess()) {
-                outcome.tryFailure(step.cause());
-              } else if (!outcome.isDone()) {
-                next.accept(step.getNow());
-              }
-            });
+        step.addListener(_ -> {
+          if (!step.isSuccess()) {
+            outcome.tryFailure(step.cause());
+          } else if (!outcome.isDone()) {
+            next.accept(step.getNow());
+          }
+        });
   }
 
   /** Closes the channel if the promise fails or is cancelled. */
   static void closeUnlessDelivered(Channel channel, Promise<Channel> opened) {
     var _ =
-        opened.addListener(
-            _ -> {
-              if (!opened.isSuccess()) {
-                var _ = channel.close();
-              }
-            });
+        opened.addListener(_ -> {
+          if (!opened.isSuccess()) {
+            var _ = channel.close();
+          }
+        });
   }
 }

@@ -54,14 +54,13 @@ public final class ProxyCarrier implements Carrier {
     Promises.closeUnlessDelivered(socket, opened);
     Promise<Channel> tunnel = loop.newPromise();
     var _ =
-        tunnel.addListener(
-            _ -> {
-              if (tunnel.isSuccess()) {
-                opened.trySuccess(tunnel.getNow());
-              } else {
-                opened.tryFailure(ProxyErrors.explain(proxy, tunnel.cause()));
-              }
-            });
+        tunnel.addListener(_ -> {
+          if (tunnel.isSuccess()) {
+            opened.trySuccess(tunnel.getNow());
+          } else {
+            opened.tryFailure(ProxyErrors.explain(proxy, tunnel.cause()));
+          }
+        });
     try {
       ProxyHandler handler = proxy.install(socket.pipeline());
       socket.pipeline().addLast(new SetupErrors(tunnel));

@@ -229,11 +229,10 @@ public final class LinkCodec {
                   OriginalMessages.response(claimed, Optional.of(transaction))));
       case Frame.NotFound(var ids) ->
           ids.stream()
-              .map(
-                  id ->
-                      legacy(
-                          MessageType.TRANSACTION_RESPONSE,
-                          OriginalMessages.response(id, Optional.empty())))
+              .map(id ->
+                  legacy(
+                      MessageType.TRANSACTION_RESPONSE,
+                      OriginalMessages.response(id, Optional.empty())))
               .toList();
     };
   }

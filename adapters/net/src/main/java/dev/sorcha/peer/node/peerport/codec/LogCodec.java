@@ -84,13 +84,12 @@ final class LogCodec {
     }
     details
         .firstContact()
-        .ifPresent(
-            first ->
-                message.setFirstContact(
-                    FirstContact.newBuilder()
-                        .setStart(first.start())
-                        .setJoinedAt(first.joinedAt())
-                        .setCompleteAge(first.completeAge().toMillis())));
+        .ifPresent(first ->
+            message.setFirstContact(
+                FirstContact.newBuilder()
+                    .setStart(first.start())
+                    .setJoinedAt(first.joinedAt())
+                    .setCompleteAge(first.completeAge().toMillis())));
     return message.build();
   }
 

@@ -175,10 +175,9 @@ final class SummaryCodec {
         message.getHealth(),
         message.getFindingsList().stream()
             .limit(NodeSummary.MAX_FINDINGS)
-            .map(
-                one ->
-                    new NodeSummary.Problem(
-                        one.getCode(), one.getSeverity(), one.getTitle(), one.getDetail()))
+            .map(one ->
+                new NodeSummary.Problem(
+                    one.getCode(), one.getSeverity(), one.getTitle(), one.getDetail()))
             .toList(),
         message.getStuckSubscribersList(),
         new NodeSummary.Figures(

@@ -95,9 +95,8 @@ public final class Reassembly {
   /** What the peer need not send again. */
   public List<Interrupted> interrupted() {
     return snapshot().entrySet().stream()
-        .map(
-            it ->
-                Interrupted.newBuilder().setKey(it.getKey()).setBytes(it.getValue().size()).build())
+        .map(it ->
+            Interrupted.newBuilder().setKey(it.getKey()).setBytes(it.getValue().size()).build())
         .toList();
   }
 

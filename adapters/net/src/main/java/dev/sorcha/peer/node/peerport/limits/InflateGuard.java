@@ -47,10 +47,9 @@ public final class InflateGuard extends ServerStreamTracer.Factory {
   public void disconnect(SocketAddress from) {
     Optional.ofNullable(open.get(from))
         .map(connection -> connection.pipeline().firstContext())
-        .ifPresent(
-            below -> {
-              var _ = below.close();
-            });
+        .ifPresent(below -> {
+          var _ = below.close();
+        });
   }
 
   @Override

@@ -94,15 +94,14 @@ public final class ReadMeters {
     private void report(ChannelHandlerContext from) {
       if (peer.isEmpty()) {
         peer = peerOf(from.pipeline());
-        peer.ifPresent(
-            id ->
-                meters.compute(
-                    id,
-                    (_, known) -> {
-                      Set<Meter> all = known == null ? ConcurrentHashMap.newKeySet() : known;
-                      all.add(this);
-                      return all;
-                    }));
+        peer.ifPresent(id ->
+            meters.compute(
+                id,
+                (_, known) -> {
+                  Set<Meter> all = known == null ? ConcurrentHashMap.newKeySet() : known;
+                  all.add(this);
+                  return all;
+                }));
       }
       if (peer.isPresent()) {
         inbox.put(new Input.BytesRead(peer.get(), unreported));
@@ -130,14 +129,13 @@ public final class ReadMeters {
       if (unreported > 0) {
         report(from);
       }
-      peer.ifPresent(
-          id ->
-              meters.computeIfPresent(
-                  id,
-                  (_, known) -> {
-                    known.remove(this);
-                    return known.isEmpty() ? null : known;
-                  }));
+      peer.ifPresent(id ->
+          meters.computeIfPresent(
+              id,
+              (_, known) -> {
+                known.remove(this);
+                return known.isEmpty() ? null : known;
+              }));
       from.fireChannelInactive();
     }
 

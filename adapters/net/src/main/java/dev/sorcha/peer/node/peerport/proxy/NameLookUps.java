@@ -47,15 +47,14 @@ public final class NameLookUps extends AddressResolverGroup<InetSocketAddress> {
   static <T> void lookUp(String name, Callable<T> look, Promise<T> promise) {
     Thread.ofVirtual()
         .name("look-up " + name)
-        .start(
-            () -> {
-              try {
-                promise.trySuccess(look.call());
-              } catch (UnknownHostException unknown) {
-                promise.tryFailure(unknown);
-              } catch (Exception refused) {
-                promise.tryFailure(refused);
-              }
-            });
+        .start(() -> {
+          try {
+            promise.trySuccess(look.call());
+          } catch (UnknownHostException unknown) {
+            promise.tryFailure(unknown);
+          } catch (Exception refused) {
+            promise.tryFailure(refused);
+          }
+        });
   }
 }

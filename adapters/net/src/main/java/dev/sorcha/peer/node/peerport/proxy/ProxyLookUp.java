@@ -20,14 +20,13 @@ final class ProxyLookUp extends ChannelOutboundHandlerAdapter {
     Future<InetSocketAddress> found =
         NameLookUps.SYSTEM.getResolver(context.executor()).resolve(proxy);
     var _ =
-        found.addListener(
-            looked -> {
-              if (looked.isSuccess()) {
-                connect(context, found.getNow(), local, promise);
-              } else {
-                fail(proxy, looked.cause(), promise);
-              }
-            });
+        found.addListener(looked -> {
+          if (looked.isSuccess()) {
+            connect(context, found.getNow(), local, promise);
+          } else {
+            fail(proxy, looked.cause(), promise);
+          }
+        });
   }
 
   private static void connect(
@@ -38,14 +37,13 @@ final class ProxyLookUp extends ChannelOutboundHandlerAdapter {
     var _ =
         context
             .connect(proxy, local)
-            .addListener(
-                connected -> {
-                  if (connected.isSuccess()) {
-                    promise.trySuccess();
-                  } else {
-                    fail(proxy, connected.cause(), promise);
-                  }
-                });
+            .addListener(connected -> {
+              if (connected.isSuccess()) {
+                promise.trySuccess();
+              } else {
+                fail(proxy, connected.cause(), promise);
+              }
+            });
   }
 
   private static void fail(SocketAddress proxy, Throwable why, ChannelPromise promise) {

@@ -124,15 +124,14 @@ public record WebProxy(
             ? kind.map(it -> it.port).orElse(0)
             : Integer.parseInt(parts.group("port"));
     return kind.filter(known -> port >= 1 && port <= 65_535)
-        .map(
-            known ->
-                new WebProxy(
-                    known,
-                    host,
-                    port,
-                    decoded(orEmpty(parts.group("user"), "")),
-                    decoded(orEmpty(parts.group("password"), "")),
-                    except));
+        .map(known ->
+            new WebProxy(
+                known,
+                host,
+                port,
+                decoded(orEmpty(parts.group("user"), "")),
+                decoded(orEmpty(parts.group("password"), "")),
+                except));
   }
 
   private static String orEmpty(@Nullable String text, String otherwise) {

@@ -144,13 +144,12 @@ public final class TunnelChannel extends SocketlessChannel {
     while (!pending.isEmpty() && window > Tunnel.Data.cost(0)) {
       ByteBuffer bytes =
           ByteBuffer.allocate(Math.min(Tunnel.Data.MAX_BYTES, window - Tunnel.Data.cost(0)));
-      pending.forEachFlushedMessage(
-          message -> {
-            ByteBuf from = (ByteBuf) message;
-            int size = Math.min(from.readableBytes(), bytes.remaining());
-            bytes.put(from.nioBuffer(from.readerIndex(), size));
-            return bytes.hasRemaining();
-          });
+      pending.forEachFlushedMessage(message -> {
+        ByteBuf from = (ByteBuf) message;
+        int size = Math.min(from.readableBytes(), bytes.remaining());
+        bytes.put(from.nioBuffer(from.readerIndex(), size));
+        return bytes.hasRemaining();
+      });
       int size = bytes.position();
       if (size > 0) {
         window -= Tunnel.Data.cost(size);

@@ -48,11 +48,9 @@ public final class TunnelEnds {
     CompletableFuture<Boolean> linked = new CompletableFuture<>();
     var _ =
         to(target, Tunnel.Purpose.PROBE)
-            .open(
-                frame ->
-                    linked.complete(
-                        frame instanceof Tunnel.Close(_, var reason)
-                            && reason == Tunnel.Reason.DONE));
+            .open(frame ->
+                linked.complete(
+                    frame instanceof Tunnel.Close(_, var reason) && reason == Tunnel.Reason.DONE));
     return linked;
   }
 

@@ -59,12 +59,11 @@ public final class Statements implements FuzzTarget {
     String signed = TO_TEXT.encodeToString(input) + "." + TO_TEXT.encodeToString(signature.sign());
     removals
         .verified(signed)
-        .ifPresent(
-            removal -> {
-              assertThat(removal.signed()).isEqualTo(signed).hasSizeLessThanOrEqualTo(2_000);
-              removal
-                  .successor()
-                  .ifPresent(next -> assertThat(removal.reason()).containsIgnoringCase(next.hex()));
-            });
+        .ifPresent(removal -> {
+          assertThat(removal.signed()).isEqualTo(signed).hasSizeLessThanOrEqualTo(2_000);
+          removal
+              .successor()
+              .ifPresent(next -> assertThat(removal.reason()).containsIgnoringCase(next.hex()));
+        });
   }
 }

@@ -27,11 +27,10 @@ public final class ByteRanges implements FuzzTarget {
   public void check(byte[] input) {
     String header = new String(input, StandardCharsets.ISO_8859_1);
     ByteRange.ofRange(header)
-        .ifPresent(
-            range -> {
-              assertThat(range.place()).isBetween(0, Frame.Large.MAX_BODY_CHUNKS - 1);
-              assertThat(range.length()).isBetween(1, Chunk.SIZE);
-            });
+        .ifPresent(range -> {
+          assertThat(range.place()).isBetween(0, Frame.Large.MAX_BODY_CHUNKS - 1);
+          assertThat(range.length()).isBetween(1, Chunk.SIZE);
+        });
     // The length of the content is another part of the request: the one that fits, and an empty
     // one.
     for (int length : new int[] {lengthIn(header), 0}) {

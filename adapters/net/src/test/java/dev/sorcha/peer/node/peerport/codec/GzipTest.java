@@ -45,16 +45,14 @@ final class GzipTest {
     assertThatThrownBy(() -> Gzip.decoded(members.toByteArray(), "gzip", 100))
         .isInstanceOf(MalformedMessageException.class)
         .hasMessageContaining("more than 16 empty members");
-    assertThatThrownBy(
-            () ->
-                GzipStream.FOR_MESSAGES
-                    .lookupDecompressor("gzip")
-                    .decompress(new ByteArrayInputStream(members.toByteArray()))
-                    .readAllBytes())
+    assertThatThrownBy(() ->
+            GzipStream.FOR_MESSAGES
+                .lookupDecompressor("gzip")
+                .decompress(new ByteArrayInputStream(members.toByteArray()))
+                .readAllBytes())
         .isInstanceOf(ZipException.class);
-    assertThatThrownBy(
-            () ->
-                new GZIPInputStream(new ByteArrayInputStream(members.toByteArray())).readAllBytes())
+    assertThatThrownBy(() ->
+            new GZIPInputStream(new ByteArrayInputStream(members.toByteArray())).readAllBytes())
         .as("control")
         .isInstanceOf(StackOverflowError.class);
   }

@@ -162,24 +162,22 @@ public final class FolderCheck {
     }
     others
         .unusableIn(dataDir)
-        .forEach(
-            (file, reason) -> {
-              if (!reported.contains(file)) {
-                add(new Problem(file, "is unusable: " + reason, "copy it from a backup"));
-              }
-            });
+        .forEach((file, reason) -> {
+          if (!reported.contains(file)) {
+            add(new Problem(file, "is unusable: " + reason, "copy it from a backup"));
+          }
+        });
     others
         .damagedIn(dataDir)
-        .forEach(
-            (file, problem) -> {
-              if (!reported.contains(file)) {
-                add(
-                    new Problem(
-                        file,
-                        problem,
-                        "check the disk, and start the node: other members send what is missing"));
-              }
-            });
+        .forEach((file, problem) -> {
+          if (!reported.contains(file)) {
+            add(
+                new Problem(
+                    file,
+                    problem,
+                    "check the disk, and start the node: other members send what is missing"));
+          }
+        });
     if (Files.exists(dataDir.resolve(FileNames.UNFINISHED_RESTORE))) {
       add(new Problem(dataDir, "holds an unfinished restore", "empty it, and restore again"));
     }

@@ -96,13 +96,12 @@ final class LogCheck {
       }
     }
     ends()
-        .forEach(
-            (first, end) -> {
-              if (!files.containsKey(first)) {
-                reportUnidentified(
-                    folder.resolve(LogFiles.segmentName(first)), "is missing", first, end);
-              }
-            });
+        .forEach((first, end) -> {
+          if (!files.containsKey(first)) {
+            reportUnidentified(
+                folder.resolve(LogFiles.segmentName(first)), "is missing", first, end);
+          }
+        });
     return transactions;
   }
 

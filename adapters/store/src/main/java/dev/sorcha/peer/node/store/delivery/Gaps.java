@@ -149,9 +149,8 @@ public final class Gaps {
     long now = nanos.getAsLong();
     return new KnownGaps(
         all.stream()
-            .map(
-                it ->
-                    new KnownGaps.Entry(it.gap(), it.sinceMillis(), it.waitUntilNanos() - now > 0))
+            .map(it ->
+                new KnownGaps.Entry(it.gap(), it.sinceMillis(), it.waitUntilNanos() - now > 0))
             .toList(),
         repairs.get());
   }

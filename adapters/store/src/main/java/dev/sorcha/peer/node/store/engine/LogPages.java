@@ -206,9 +206,8 @@ public final class LogPages {
     @Override
     public Optional<Arrival> arrivalAt(long position) {
       return unchecked(() -> records.headAt(position))
-          .map(
-              head ->
-                  new Arrival(head.at(), firstSeen(head), head.from().filter(_ -> head.isLate())));
+          .map(head ->
+              new Arrival(head.at(), firstSeen(head), head.from().filter(_ -> head.isLate())));
     }
 
     /** A body that a peer or a file has brought back is as old as its first record. */

@@ -31,12 +31,11 @@ public final class RejectionStore {
    * @param percent the share of the limits that its subscriber may use
    */
   public CompletableFuture<Boolean> add(Rejection rejection, List<byte[]> chunks, int percent) {
-    return writer.edit(
-        on -> {
-          boolean isKept = RejectionRows.add(on, rejection, percent);
-          RejectionRows.addChunks(on, rejection.item().id(), 0, isKept ? chunks : List.of());
-          return isKept;
-        });
+    return writer.edit(on -> {
+      boolean isKept = RejectionRows.add(on, rejection, percent);
+      RejectionRows.addChunks(on, rejection.item().id(), 0, isKept ? chunks : List.of());
+      return isKept;
+    });
   }
 
   /**
@@ -61,11 +60,10 @@ public final class RejectionStore {
 
   /** Adds further chunks of a rejected transaction, from the one with this number. */
   public CompletableFuture<?> addChunks(TxId id, int first, List<byte[]> chunks) {
-    return writer.edit(
-        on -> {
-          RejectionRows.addChunks(on, id, first, chunks);
-          return id;
-        });
+    return writer.edit(on -> {
+      RejectionRows.addChunks(on, id, first, chunks);
+      return id;
+    });
   }
 
   /** The size of a transaction of which a complete copy is kept; otherwise 0. */

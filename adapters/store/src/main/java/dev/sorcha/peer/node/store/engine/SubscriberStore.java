@@ -95,11 +95,10 @@ public final class SubscriberStore {
   public CompletableFuture<Boolean> suspend(String name, Gap gap) {
     return writer
         .edit(on -> SubscriberRows.suspendAt(on, name, gap))
-        .thenApply(
-            suspended -> {
-              suspended.ifPresent(sink);
-              return suspended.isPresent();
-            });
+        .thenApply(suspended -> {
+          suspended.ifPresent(sink);
+          return suspended.isPresent();
+        });
   }
 
   /** Resumes a suspended subscriber without its pruned transactions; empty if it does not exist. */
@@ -160,11 +159,10 @@ public final class SubscriberStore {
                 new Input.Judged(id, size, subscriber, accepted, reason, any && !isAdvisory));
     return writer
         .edit(on -> VerdictRows.write(on, id, known.sequence(), verdict, isAdvisory))
-        .thenApply(
-            rejected -> {
-              rejected.ifPresent(report);
-              return rejected;
-            });
+        .thenApply(rejected -> {
+          rejected.ifPresent(report);
+          return rejected;
+        });
   }
 
   /** The validation results of a transaction, by subscriber. */

@@ -69,28 +69,26 @@ public final class Damage {
 
   /** Adds a record whose bytes the node must have; returns whether that is news. */
   public boolean add(SegmentEntry entry) {
-    return locked(
-        () -> {
-          boolean isNew = !damaged.has(entry.position());
-          if (isNew) {
-            found.addAndGet(damaged.add(entry.position()) ? 1 : 0);
-            listener.onDamaged(entry);
-          }
-          return isNew;
-        });
+    return locked(() -> {
+      boolean isNew = !damaged.has(entry.position());
+      if (isNew) {
+        found.addAndGet(damaged.add(entry.position()) ? 1 : 0);
+        listener.onDamaged(entry);
+      }
+      return isNew;
+    });
   }
 
   /** Removes a record that is intact or pruned; returns whether it counted as damaged. */
   public boolean clear(long position) {
-    return locked(
-        () -> {
-          boolean wasDamaged = damaged.remove(position);
-          if (wasDamaged) {
-            listener.onCleared(position);
-            var _ = isClear();
-          }
-          return wasDamaged;
-        });
+    return locked(() -> {
+      boolean wasDamaged = damaged.remove(position);
+      if (wasDamaged) {
+        listener.onCleared(position);
+        var _ = isClear();
+      }
+      return wasDamaged;
+    });
   }
 
   public boolean has(long position) {
@@ -128,12 +126,11 @@ public final class Damage {
 
   /** Removes and returns the suspects. */
   public PositionSet takeSuspects() {
-    return locked(
-        () -> {
-          PositionSet taken = suspects;
-          suspects = new PositionSet();
-          return taken;
-        });
+    return locked(() -> {
+      PositionSet taken = suspects;
+      suspects = new PositionSet();
+      return taken;
+    });
   }
 
   /** Whether there are suspects or unidentified positions to take. */
@@ -144,25 +141,22 @@ public final class Damage {
   /** Adds positions whose records are lost together with their IDs, so that none can be fetched. */
   public void addUnidentified(long after, long through) {
     var _ =
-        locked(
-            () -> {
-              if (unidentified.size() < MAX_UNIDENTIFIED) {
-                return unidentified.add(new Horizon.Range(after, through));
-              }
-              Horizon.Range last = unidentified.removeLast();
-              return unidentified.add(
-                  new Horizon.Range(
-                      Math.min(after, last.after()), Math.max(through, last.through())));
-            });
+        locked(() -> {
+          if (unidentified.size() < MAX_UNIDENTIFIED) {
+            return unidentified.add(new Horizon.Range(after, through));
+          }
+          Horizon.Range last = unidentified.removeLast();
+          return unidentified.add(
+              new Horizon.Range(Math.min(after, last.after()), Math.max(through, last.through())));
+        });
   }
 
   /** Removes and returns the ranges of {@link #addUnidentified}. */
   public List<Horizon.Range> takeUnidentified() {
-    return locked(
-        () -> {
-          List<Horizon.Range> taken = List.copyOf(unidentified);
-          unidentified.clear();
-          return taken;
-        });
+    return locked(() -> {
+      List<Horizon.Range> taken = List.copyOf(unidentified);
+      unidentified.clear();
+      return taken;
+    });
   }
 }

@@ -132,18 +132,16 @@ public final class LogReads implements AutoCloseable {
 
   /** Looks up a transaction. */
   public Optional<Known> known(TxId id) throws IOException {
-    return locked(
-        () -> {
-          LogCursor at = find(id);
-          if (at == null) {
-            return Optional.empty();
-          }
-          SegmentEntry entry = at.entry();
-          Optional<LogRecord> returned =
-              entry.is(LogRecord.RETURNED) ? at.head() : Optional.empty();
-          long sequence = returned.map(LogRecord::sequence).orElse(entry.position());
-          return Optional.of(new Known(sequence, entry.sizeBytes(), horizon.hasBody(entry)));
-        });
+    return locked(() -> {
+      LogCursor at = find(id);
+      if (at == null) {
+        return Optional.empty();
+      }
+      SegmentEntry entry = at.entry();
+      Optional<LogRecord> returned = entry.is(LogRecord.RETURNED) ? at.head() : Optional.empty();
+      long sequence = returned.map(LogRecord::sequence).orElse(entry.position());
+      return Optional.of(new Known(sequence, entry.sizeBytes(), horizon.hasBody(entry)));
+    });
   }
 
   /** Reads a transaction; empty if it is missing, pruned or damaged. */
@@ -160,29 +158,28 @@ public final class LogReads implements AutoCloseable {
 
   /** Does the same until the records have a number of bytes, and returns how many IDs that took. */
   public int read(List<TxId> ids, long enoughBytes, List<LogRecord> records) throws IOException {
-    return locked(
-        () -> {
-          LogCursor at = null;
-          int taken = 0;
-          for (long bytes = 0; taken < ids.size() && bytes < enoughBytes; taken++) {
-            TxId id = ids.get(taken);
-            if (at == null
-                || !at.next()
-                || !at.entry().id().equals(id)
-                || !horizon.hasBody(at.entry())) {
-              at = find(id);
-            }
-            if (at != null && horizon.hasBody(at.entry())) {
-              bytes += at.entry().recordBytes();
-              Optional<LogRecord> record = at.read();
-              record.ifPresent(records::add);
-              if (record.isEmpty()) {
-                onDamage(at);
-              }
-            }
+    return locked(() -> {
+      LogCursor at = null;
+      int taken = 0;
+      for (long bytes = 0; taken < ids.size() && bytes < enoughBytes; taken++) {
+        TxId id = ids.get(taken);
+        if (at == null
+            || !at.next()
+            || !at.entry().id().equals(id)
+            || !horizon.hasBody(at.entry())) {
+          at = find(id);
+        }
+        if (at != null && horizon.hasBody(at.entry())) {
+          bytes += at.entry().recordBytes();
+          Optional<LogRecord> record = at.read();
+          record.ifPresent(records::add);
+          if (record.isEmpty()) {
+            onDamage(at);
           }
-          return taken;
-        });
+        }
+      }
+      return taken;
+    });
   }
 
   /** The record that should have the bytes of a transaction. Store thread only. */
@@ -206,11 +203,10 @@ public final class LogReads implements AutoCloseable {
   /** Reports bytes that could not be read, unless they were pruned in the meantime. */
   public void onDamage(TxId id) throws IOException {
     var _ =
-        locked(
-            () -> {
-              stored(id).ifPresent(this::onDamage);
-              return id;
-            });
+        locked(() -> {
+          stored(id).ifPresent(this::onDamage);
+          return id;
+        });
   }
 
   private void onDamage(LogCursor at) {
@@ -244,101 +240,95 @@ public final class LogReads implements AutoCloseable {
    */
   public List<Delivery> deliveriesAfter(long cursor, long prunedThrough, int max)
       throws IOException {
-    return locked(
-        () -> {
-          List<Delivery> found = new ArrayList<>();
-          for (LogCursor at = after(cursor); found.size() < max && at.next(); ) {
-            SegmentEntry entry = at.entry();
-            boolean counts =
-                entry.position() <= prunedThrough ? horizon.hasId(entry) : horizon.hasBody(entry);
-            if (counts && !entry.is(LogRecord.RETURNED)) {
-              deliverable(at).ifPresent(head -> found.add(head.delivery()));
-            }
-          }
-          return found;
-        });
+    return locked(() -> {
+      List<Delivery> found = new ArrayList<>();
+      for (LogCursor at = after(cursor); found.size() < max && at.next(); ) {
+        SegmentEntry entry = at.entry();
+        boolean counts =
+            entry.position() <= prunedThrough ? horizon.hasId(entry) : horizon.hasBody(entry);
+        if (counts && !entry.is(LogRecord.RETURNED)) {
+          deliverable(at).ifPresent(head -> found.add(head.delivery()));
+        }
+      }
+      return found;
+    });
   }
 
   /** The next records whose IDs are stored, including pruned, damaged and returned ones. */
   public List<HistoryPage.Entry> listedAfter(long cursor, int limit) throws IOException {
-    return locked(
-        () -> {
-          List<HistoryPage.Entry> found = new ArrayList<>();
-          for (LogCursor at = after(cursor); found.size() < limit && at.next(); ) {
-            SegmentEntry entry = at.entry();
-            if (horizon.hasId(entry)) {
-              found.add(
-                  new HistoryPage.Entry(
-                      entry.position(),
-                      new Announcement(entry.id(), entry.sizeBytes()),
-                      horizon.hasBody(entry)));
-            }
-          }
-          return found;
-        });
+    return locked(() -> {
+      List<HistoryPage.Entry> found = new ArrayList<>();
+      for (LogCursor at = after(cursor); found.size() < limit && at.next(); ) {
+        SegmentEntry entry = at.entry();
+        if (horizon.hasId(entry)) {
+          found.add(
+              new HistoryPage.Entry(
+                  entry.position(),
+                  new Announcement(entry.id(), entry.sizeBytes()),
+                  horizon.hasBody(entry)));
+        }
+      }
+      return found;
+    });
   }
 
   /** The stored IDs between two positions that meet a condition. */
   public List<TxId> idsBetween(long after, long through, Predicate<TxId> isWanted)
       throws IOException {
-    return locked(
-        () -> {
-          List<TxId> found = new ArrayList<>();
-          for (LogCursor at = after(after); at.next() && at.entry().position() <= through; ) {
-            if (horizon.hasId(at.entry()) && isWanted.test(at.entry().id())) {
-              found.add(at.entry().id());
-            }
-          }
-          return found;
-        });
+    return locked(() -> {
+      List<TxId> found = new ArrayList<>();
+      for (LogCursor at = after(after); at.next() && at.entry().position() <= through; ) {
+        if (horizon.hasId(at.entry()) && isWanted.test(at.entry().id())) {
+          found.add(at.entry().id());
+        }
+      }
+      return found;
+    });
   }
 
   /** The head of the record at a position; empty if there is none, or it is damaged. */
   public Optional<LogRecord> headAt(long position) throws IOException {
-    return locked(
-        () -> {
-          Map.Entry<Long, LogPart> part = parts.floorEntry(position);
-          if (part != null && part.getValue() instanceof Segment segment) {
-            int number = segment.countThrough(position);
-            List<SegmentEntry> entry = segment.entries(Math.max(0, number - 1), number);
-            return entry.isEmpty() ? Optional.empty() : segment.head(entry.getFirst());
-          }
-          LogCursor at = after(position - 1);
-          return at.next() ? at.head() : Optional.empty();
-        });
+    return locked(() -> {
+      Map.Entry<Long, LogPart> part = parts.floorEntry(position);
+      if (part != null && part.getValue() instanceof Segment segment) {
+        int number = segment.countThrough(position);
+        List<SegmentEntry> entry = segment.entries(Math.max(0, number - 1), number);
+        return entry.isEmpty() ? Optional.empty() : segment.head(entry.getFirst());
+      }
+      LogCursor at = after(position - 1);
+      return at.next() ? at.head() : Optional.empty();
+    });
   }
 
   /** The position of the newest record in a segment; 0 if there is none. */
   public long lastRecord() throws IOException {
-    return locked(
-        () -> {
-          for (LogPart part : parts.descendingMap().values()) {
-            if (part instanceof Segment segment && segment.count() > 0) {
-              return segment.last();
-            }
-          }
-          return 0L;
-        });
+    return locked(() -> {
+      for (LogPart part : parts.descendingMap().values()) {
+        if (part instanceof Segment segment && segment.count() > 0) {
+          return segment.last();
+        }
+      }
+      return 0L;
+    });
   }
 
   /** Counts the deliveries after a cursor whose IDs are stored. It scans at most one segment. */
   public long countAfter(long cursor) throws IOException {
     long after = Math.max(cursor, horizon.marks().ids());
-    return locked(
-        () -> {
-          long count = 0;
-          for (Map.Entry<Long, LogPart> part : parts.entrySet()) {
-            if (part.getKey() > after && part.getValue() instanceof Segment whole) {
-              count += whole.sums().ids();
-            } else {
-              LogCursor at = new LogCursor(part.getValue(), Math.max(after, part.getKey() - 1));
-              while (at.next()) {
-                count += at.entry().is(LogRecord.RETURNED) ? 0 : 1;
-              }
-            }
+    return locked(() -> {
+      long count = 0;
+      for (Map.Entry<Long, LogPart> part : parts.entrySet()) {
+        if (part.getKey() > after && part.getValue() instanceof Segment whole) {
+          count += whole.sums().ids();
+        } else {
+          LogCursor at = new LogCursor(part.getValue(), Math.max(after, part.getKey() - 1));
+          while (at.next()) {
+            count += at.entry().is(LogRecord.RETURNED) ? 0 : 1;
           }
-          return count;
-        });
+        }
+      }
+      return count;
+    });
   }
 
   /**
@@ -387,19 +377,18 @@ public final class LogReads implements AutoCloseable {
 
   /** The newest IDs that meet a condition, with their sizes, oldest first. */
   public List<Announcement> newest(int max, Predicate<SegmentEntry> isWanted) throws IOException {
-    return locked(
-        () -> {
-          Span span = span(max);
-          NewestIds newest = new NewestIds((int) Math.min(span.ids(), max));
-          for (LogCursor at = after(span.after()); at.next(); ) {
-            if (!at.entry().is(LogRecord.RETURNED)
-                && horizon.hasId(at.entry())
-                && isWanted.test(at.entry())) {
-              newest.append(at.entry());
-            }
-          }
-          return newest;
-        });
+    return locked(() -> {
+      Span span = span(max);
+      NewestIds newest = new NewestIds((int) Math.min(span.ids(), max));
+      for (LogCursor at = after(span.after()); at.next(); ) {
+        if (!at.entry().is(LogRecord.RETURNED)
+            && horizon.hasId(at.entry())
+            && isWanted.test(at.entry())) {
+          newest.append(at.entry());
+        }
+      }
+      return newest;
+    });
   }
 
   /** The newest sequence of a delivery; 0 if there is none. Store thread only. */

@@ -163,11 +163,10 @@ public final class Segment implements LogPart {
 
   @Override
   public List<SegmentEntry> after(long position) throws IOException {
-    return query(
-        entries -> {
-          int from = entries.countThrough(position);
-          return entries.range(from, Math.min(entries.count(), from + BLOCK));
-        });
+    return query(entries -> {
+      int from = entries.countThrough(position);
+      return entries.range(from, Math.min(entries.count(), from + BLOCK));
+    });
   }
 
   @Override

@@ -95,11 +95,10 @@ public final class QueueFile implements AutoCloseable {
 
   /** Runs statements in one transaction; see {@link #query} for errors. */
   public void commit(boolean flushes, Sql.Work work) throws StoreException {
-    query(
-        on -> {
-          Sql.commit(on, flushes, work);
-          return true;
-        });
+    query(on -> {
+      Sql.commit(on, flushes, work);
+      return true;
+    });
   }
 
   /**

@@ -178,12 +178,11 @@ public final class RecordRepair {
       for (Segment segment : touched) {
         segment.force();
       }
-      written.forEach(
-          (position, what) -> {
-            if (damage.clear(position)) {
-              restored.add(what);
-            }
-          });
+      written.forEach((position, what) -> {
+        if (damage.clear(position)) {
+          restored.add(what);
+        }
+      });
     } finally {
       abort();
     }

@@ -105,13 +105,12 @@ public record Database(Path file, Schema schema, long maxPages) implements Conne
    */
   @Override
   public Connection reopenWriter() throws StoreException {
-    return openForWriting(
-        on -> {
-          requireIntact(on, file, "restart the node: it then saves all intact transactions");
-          if (Sql.number(on, "PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
-            throw new StoreException(file + " is held by another program; stop that program");
-          }
-        });
+    return openForWriting(on -> {
+      requireIntact(on, file, "restart the node: it then saves all intact transactions");
+      if (Sql.number(on, "PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
+        throw new StoreException(file + " is held by another program; stop that program");
+      }
+    });
   }
 
   private interface Preparation {
@@ -119,13 +118,12 @@ public record Database(Path file, Schema schema, long maxPages) implements Conne
   }
 
   private Connection openForWriting(Preparation preparation) throws StoreException {
-    return open(
-        on -> {
-          preparation.on(on);
-          if (schema.equals(Schema.QUEUE)) {
-            apply(on, CHECKPOINT_CACHE);
-          }
-        });
+    return open(on -> {
+      preparation.on(on);
+      if (schema.equals(Schema.QUEUE)) {
+        apply(on, CHECKPOINT_CACHE);
+      }
+    });
   }
 
   private Connection open(Preparation preparation) throws StoreException {

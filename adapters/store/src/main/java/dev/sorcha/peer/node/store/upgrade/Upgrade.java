@@ -236,12 +236,11 @@ public final class Upgrade {
   /** Copies the transactions on a thread of its own, if there are any. */
   public void start(Path folder, Horizon horizon) {
     long begin = first;
-    part.ifPresent(
-        from ->
-            Thread.ofPlatform()
-                .daemon()
-                .name("store-upgrade")
-                .start(() -> copy(from, begin, folder, horizon)));
+    part.ifPresent(from ->
+        Thread.ofPlatform()
+            .daemon()
+            .name("store-upgrade")
+            .start(() -> copy(from, begin, folder, horizon)));
   }
 
   private void copy(LegacyDatabase from, long begin, Path folder, Horizon horizon) {
@@ -306,13 +305,12 @@ public final class Upgrade {
     }
     LegacyDatabase rest = part.get();
     boolean isOver = next.next() > rest.last();
-    reads.change(
-        parts -> {
-          parts.put(next.segment().first(), next.segment());
-          if (!isOver) {
-            parts.put(next.next(), rest);
-          }
-        });
+    reads.change(parts -> {
+      parts.put(next.segment().first(), next.segment());
+      if (!isOver) {
+        parts.put(next.next(), rest);
+      }
+    });
     next.damaged().forEach(damage::suspect);
     if (isOver) {
       finish();

@@ -190,11 +190,10 @@ final class BackupTest {
                 files.filter(
                     file -> Files.isRegularFile(file) && !file.toString().endsWith("lock")))
             .isNotEmpty()
-            .allSatisfy(
-                file ->
-                    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                        .as(file.toString())
-                        .isEqualTo("rw-------"));
+            .allSatisfy(file ->
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .as(file.toString())
+                    .isEqualTo("rw-------"));
       }
     }
   }

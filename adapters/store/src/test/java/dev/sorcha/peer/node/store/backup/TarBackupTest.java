@@ -64,17 +64,15 @@ final class TarBackupTest {
 
   private void refuses(byte[] stream, String... words) {
     assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(
-            () ->
-                Restore.fromArchive(
-                    new ByteArrayInputStream(stream),
-                    "the stream",
-                    disks.resolve("one/node"),
-                    disks.resolve("two/ledger"),
-                    _ -> {}))
-        .satisfies(
-            refused ->
-                assertThat(refused.getMessage()).contains(words).doesNotContainPattern("\\p{Cc}"));
+        .isThrownBy(() ->
+            Restore.fromArchive(
+                new ByteArrayInputStream(stream),
+                "the stream",
+                disks.resolve("one/node"),
+                disks.resolve("two/ledger"),
+                _ -> {}))
+        .satisfies(refused ->
+            assertThat(refused.getMessage()).contains(words).doesNotContainPattern("\\p{Cc}"));
     assertThat(disks).isEmptyDirectory();
   }
 

@@ -28,11 +28,10 @@ final class SubscribersTest {
     try (OpenStore open = OpenStore.in(folder)) {
       assertThat(open.store.subscribers().all())
           .singleElement()
-          .satisfies(
-              kept -> {
-                assertThat(kept.name()).isEqualTo("billing");
-                assertThat(kept.acknowledged()).isEqualTo(9);
-              });
+          .satisfies(kept -> {
+            assertThat(kept.name()).isEqualTo("billing");
+            assertThat(kept.acknowledged()).isEqualTo(9);
+          });
       assertThat(answer(open.store.subscribers().open("billing", 0)))
           .map(Subscriber::acknowledged)
           .contains(9L);

@@ -35,13 +35,12 @@ final class AcceptUntilKilled {
                 directory.path(),
                 folder.resolve(TransactionStore.QUEUE_FILE),
                 StoreConfig.DEFAULT,
-                OpenStore.eachAnswer(
-                    said -> {
-                      if (said instanceof Input.Accepted accepted) {
-                        out.println(accepted.sequence() + " " + accepted.id());
-                      }
-                      permits.release();
-                    }),
+                OpenStore.eachAnswer(said -> {
+                  if (said instanceof Input.Accepted accepted) {
+                    out.println(accepted.sequence() + " " + accepted.id());
+                  }
+                  permits.release();
+                }),
                 fresh -> {})) {
       for (long i = 0; ; i++) {
         permits.acquire();

@@ -117,9 +117,8 @@ final class DisplacedFolderTest {
     int[] number = {0};
     await()
         .atMost(SOON)
-        .until(
-            () ->
-                open.answerTo(new Change.Accept(transaction("later " + number[0]++)))
-                    instanceof Input.SaveFailed);
+        .until(() ->
+            open.answerTo(new Change.Accept(transaction("later " + number[0]++)))
+                instanceof Input.SaveFailed);
   }
 }

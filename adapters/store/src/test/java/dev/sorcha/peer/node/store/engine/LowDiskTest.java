@@ -75,11 +75,10 @@ final class LowDiskTest {
 
     await()
         .atMost(SOON)
-        .until(
-            () -> {
-              passes(1);
-              return !store.status().diskLow();
-            });
+        .until(() -> {
+          passes(1);
+          return !store.status().diskLow();
+        });
     passes(10);
     // The shortfall and the margin, in whole segments.
     long pruned = (store.firstSequence() - 1) * BODY_BYTES;

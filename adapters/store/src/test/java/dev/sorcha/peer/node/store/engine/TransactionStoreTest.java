@@ -247,13 +247,12 @@ final class TransactionStoreTest {
           .isEqualTo("1 " + ONE.id().hex() + " 1 3 1700000000123");
       assertThat(open.storedState().outbox())
           .singleElement()
-          .satisfies(
-              row -> {
-                assertThat(row.attempts()).isEqualTo(3);
-                assertThat(row.firstAttempt()).contains(first);
-                assertThat(row.nextAttempt()).contains(next);
-                assertThat(row.lastReason()).isEqualTo("nobody came");
-              });
+          .satisfies(row -> {
+            assertThat(row.attempts()).isEqualTo(3);
+            assertThat(row.firstAttempt()).contains(first);
+            assertThat(row.nextAttempt()).contains(next);
+            assertThat(row.lastReason()).isEqualTo("nobody came");
+          });
     }
   }
 
@@ -326,14 +325,13 @@ final class TransactionStoreTest {
 
       CompletableFuture<Boolean> waiting = new CompletableFuture<>();
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try {
-                  waiting.complete(open.store.awaitAfter(1, Duration.ofMinutes(1)));
-                } catch (InterruptedException e) {
-                  waiting.completeExceptionally(e);
-                }
-              });
+          .start(() -> {
+            try {
+              waiting.complete(open.store.awaitAfter(1, Duration.ofMinutes(1)));
+            } catch (InterruptedException e) {
+              waiting.completeExceptionally(e);
+            }
+          });
       open.keep(TWO, ALICE);
       assertThat(waiting.get()).isTrue();
       assertThat(open.store.deliveriesAfter(1, 1).getFirst().id()).isEqualTo(TWO.id());

@@ -163,10 +163,8 @@ final class TransactionLogTest {
       assertThat(log.reads().read(ids)).extracting(LogRecord::sequence).isEqualTo(stored);
       Collections.shuffle(ids, new Random(1));
       assertThat(log.reads().read(ids))
-          .allSatisfy(
-              record ->
-                  assertThat(record.content())
-                      .isEqualTo(transaction((int) record.sequence()).bytes()))
+          .allSatisfy(record ->
+              assertThat(record.content()).isEqualTo(transaction((int) record.sequence()).bytes()))
           .extracting(LogRecord::sequence)
           .containsExactlyInAnyOrderElementsOf(stored);
     }
@@ -321,11 +319,10 @@ final class TransactionLogTest {
     compaction.step(marks);
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
-        .until(
-            () -> {
-              compaction.step(marks);
-              return !compaction.isRunning();
-            });
+        .until(() -> {
+          compaction.step(marks);
+          return !compaction.isRunning();
+        });
   }
 
   @Test

@@ -117,13 +117,12 @@ final class OutboxRowsTest {
       assertThat(stored.dead()).isEmpty();
       assertThat(stored.outbox())
           .singleElement()
-          .satisfies(
-              row -> {
-                assertThat(row.sequence()).isEqualTo(1);
-                assertThat(row.attempts()).isZero();
-                assertThat(row.retried()).isEqualTo(2);
-                assertThat(row.acceptedAt()).isEqualTo(AT);
-              });
+          .satisfies(row -> {
+            assertThat(row.sequence()).isEqualTo(1);
+            assertThat(row.attempts()).isZero();
+            assertThat(row.retried()).isEqualTo(2);
+            assertThat(row.acceptedAt()).isEqualTo(AT);
+          });
       assertThat(open.store.find(ONE.id())).contains(ONE);
       open.store.save(new Change.Release(ONE.id()));
       open.settle();

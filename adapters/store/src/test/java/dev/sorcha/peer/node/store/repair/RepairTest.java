@@ -144,10 +144,9 @@ final class RepairTest {
     try (OpenStore open = OpenStore.in(folder, CONFIG)) {
       flip(segment(11), 2 * RECORD + 500);
 
-      soon(
-          () ->
-              open.repairNews.contains(
-                  new Input.RepairWanted(List.of(new Announcement(body(13).id(), BYTES)))));
+      soon(() ->
+          open.repairNews.contains(
+              new Input.RepairWanted(List.of(new Announcement(body(13).id(), BYTES)))));
 
       soon(() -> open.repairNews.contains(new Input.DamageChanged(1, 0, 1)));
       assertThat(gaps(open)).containsExactly(new Gap(12, 13, Gap.Cause.DAMAGED));

@@ -64,11 +64,10 @@ final class RetentionTest {
   private void awaitPruned(OpenStore open, Transaction transaction) {
     await()
         .atMost(SOON)
-        .until(
-            () -> {
-              passes(open, Duration.ofMinutes(1));
-              return !has(open, transaction);
-            });
+        .until(() -> {
+          passes(open, Duration.ofMinutes(1));
+          return !has(open, transaction);
+        });
   }
 
   private static boolean has(OpenStore open, Transaction transaction) throws StoreException {
@@ -151,11 +150,10 @@ final class RetentionTest {
       open.settle();
       await()
           .atMost(SOON)
-          .untilAsserted(
-              () ->
-                  assertThat(open.store.deliveriesAfter(0, 100))
-                      .filteredOn(it -> it.from().isEmpty())
-                      .hasSize(5));
+          .untilAsserted(() ->
+              assertThat(open.store.deliveriesAfter(0, 100))
+                  .filteredOn(it -> it.from().isEmpty())
+                  .hasSize(5));
       assertThat(open.store.deliveriesAfter(0, 100))
           .filteredOn(it -> it.from().isPresent())
           .hasSizeBetween(2, 3);

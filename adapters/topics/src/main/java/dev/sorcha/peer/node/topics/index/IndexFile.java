@@ -79,11 +79,10 @@ public final class IndexFile implements AutoCloseable {
   }
 
   void commit(Sql.Work work) throws StoreException {
-    query(
-        on -> {
-          Sql.commit(on, false, work);
-          return true;
-        });
+    query(on -> {
+      Sql.commit(on, false, work);
+      return true;
+    });
   }
 
   /** Whether a statement has failed in a way that only {@link #delete} cures. */
@@ -107,34 +106,32 @@ public final class IndexFile implements AutoCloseable {
 
   /** Reads the state of the last commit; empty for a new file. */
   public Optional<Saved> load() throws StoreException {
-    return query(
-        on -> {
-          List<Gap> notices =
-              Sql.list(
-                  on,
-                  "SELECT * FROM notices ORDER BY position",
-                  row ->
-                      new Gap(
-                          row.getLong(1) - 1, row.getLong(1), Gap.Cause.valueOf(row.getString(2))));
-          Map<StreamKey, OriginStream> streams = new LinkedHashMap<>();
-          Sql.each(
+    return query(on -> {
+      List<Gap> notices =
+          Sql.list(
               on,
-              "SELECT * FROM streams ORDER BY rowid",
+              "SELECT * FROM notices ORDER BY position",
               row ->
-                  streams.put(
-                      new StreamKey(
-                          new PeerId(row.getString(1)),
-                          MessageSelection.topicOf(row.getString(2)),
-                          !MessageSelection.isOfStrangers(row.getString(2))),
-                      decode(row.getBytes(3))));
-          return Sql.first(
-              on,
-              "SELECT * FROM progress",
-              row ->
-                  new Saved(
-                      new IndexProgress(row.getLong(1), row.getLong(2), row.getLong(3), notices),
-                      streams));
-        });
+                  new Gap(row.getLong(1) - 1, row.getLong(1), Gap.Cause.valueOf(row.getString(2))));
+      Map<StreamKey, OriginStream> streams = new LinkedHashMap<>();
+      Sql.each(
+          on,
+          "SELECT * FROM streams ORDER BY rowid",
+          row ->
+              streams.put(
+                  new StreamKey(
+                      new PeerId(row.getString(1)),
+                      MessageSelection.topicOf(row.getString(2)),
+                      !MessageSelection.isOfStrangers(row.getString(2))),
+                  decode(row.getBytes(3))));
+      return Sql.first(
+          on,
+          "SELECT * FROM progress",
+          row ->
+              new Saved(
+                  new IndexProgress(row.getLong(1), row.getLong(2), row.getLong(3), notices),
+                  streams));
+    });
   }
 
   static void write(Connection on, IndexProgress progress, Map<StreamKey, Optional<byte[]>> streams)

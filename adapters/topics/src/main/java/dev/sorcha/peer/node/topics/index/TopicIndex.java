@@ -84,36 +84,33 @@ public final class TopicIndex {
 
   /** Forgets all entries. Positions are not used again. */
   public void clear() throws IOException {
-    change(
-        () -> {
-          unsaved.clear();
-          unsavedIdentities.clear();
-          savedLast = 0;
-        });
+    change(() -> {
+      unsaved.clear();
+      unsavedIdentities.clear();
+      savedLast = 0;
+    });
     file.delete();
   }
 
   /** Adds the entry for the positions after {@link #last}. */
   public void add(IndexEntry entry) {
-    change(
-        () -> {
-          unsaved.put(entry.last(), entry);
-          unsavedIdentities.add(entry.identity());
-          grown.signalAll();
-          last = entry.last();
-        });
+    change(() -> {
+      unsaved.put(entry.last(), entry);
+      unsavedIdentities.add(entry.identity());
+      grown.signalAll();
+      last = entry.last();
+    });
   }
 
   /** Uses the next position to tell all readers that the log lacks transactions. */
   public void addNotice(Gap.Cause cause) {
-    change(
-        () -> {
-          notices =
-              Stream.concat(notices.stream(), Stream.of(new Gap(last, last + 1, cause)))
-                  .skip(notices.size() < MAX_NOTICES ? 0 : 1)
-                  .toList();
-          last = notices.getLast().through();
-        });
+    change(() -> {
+      notices =
+          Stream.concat(notices.stream(), Stream.of(new Gap(last, last + 1, cause)))
+              .skip(notices.size() < MAX_NOTICES ? 0 : 1)
+              .toList();
+      last = notices.getLast().through();
+    });
   }
 
   public boolean contains(TxId identity) throws StoreException {
@@ -134,29 +131,26 @@ public final class TopicIndex {
 
   /** Writes a snapshot. If that fails, the same one must be saved before any other. */
   public void save(Snapshot snapshot) throws StoreException {
-    file.commit(
-        on -> {
-          IndexRows.insert(on, snapshot.entries());
-          IndexFile.write(on, snapshot.progress(), snapshot.streams());
-        });
+    file.commit(on -> {
+      IndexRows.insert(on, snapshot.entries());
+      IndexFile.write(on, snapshot.progress(), snapshot.streams());
+    });
     for (IndexEntry entry : snapshot.entries()) {
-      change(
-          () -> {
-            unsaved.remove(entry.last());
-            unsavedIdentities.remove(entry.identity());
-            savedLast = entry.last();
-          });
+      change(() -> {
+        unsaved.remove(entry.last());
+        unsavedIdentities.remove(entry.identity());
+        savedLast = entry.last();
+      });
     }
   }
 
   /** Deletes entries whose envelopes lie before a sequence. Returns whether more may be left. */
   public boolean prune(long firstSequence) throws StoreException {
     List<IndexEntry> pruned = new ArrayList<>();
-    file.commit(
-        on -> {
-          pruned.addAll(IndexRows.prune(on, firstSequence, MAX_PRUNED_AT_ONCE));
-          pruned.forEach(entry -> maxPruned = Math.max(maxPruned, entry.last()));
-        });
+    file.commit(on -> {
+      pruned.addAll(IndexRows.prune(on, firstSequence, MAX_PRUNED_AT_ONCE));
+      pruned.forEach(entry -> maxPruned = Math.max(maxPruned, entry.last()));
+    });
     return pruned.size() == MAX_PRUNED_AT_ONCE;
   }
 
@@ -188,24 +182,21 @@ public final class TopicIndex {
   /** Reads some of the entries that end after a cursor. */
   public Page read(MessageSelection selection, long cursor) throws StoreException {
     Optional<Page> recent =
-        locked(
-            () ->
-                cursor < savedLast
-                    ? Optional.<Page>empty()
-                    : Optional.of(
-                        pageOf(unsaved.tailMap(cursor, false).values(), selection, last)));
+        locked(() ->
+            cursor < savedLast
+                ? Optional.<Page>empty()
+                : Optional.of(pageOf(unsaved.tailMap(cursor, false).values(), selection, last)));
     if (recent.isPresent()) {
       return recent.get();
     }
     long through = savedLast;
-    return file.query(
-        on -> {
-          String clauses = "WHERE last > ? AND last <= ? ORDER BY last LIMIT " + (PAGE_ENTRIES + 1);
-          Page page = pageOf(IndexRows.select(on, clauses, cursor, through), selection, through);
-          return page.entries().isEmpty()
-              ? new Page(List.of(), Math.max(cursor, beforeNext(on, selection, cursor, through)))
-              : page;
-        });
+    return file.query(on -> {
+      String clauses = "WHERE last > ? AND last <= ? ORDER BY last LIMIT " + (PAGE_ENTRIES + 1);
+      Page page = pageOf(IndexRows.select(on, clauses, cursor, through), selection, through);
+      return page.entries().isEmpty()
+          ? new Page(List.of(), Math.max(cursor, beforeNext(on, selection, cursor, through)))
+          : page;
+    });
   }
 
   private static Page pageOf(Collection<IndexEntry> entries, MessageSelection selection, long end) {
@@ -245,87 +236,83 @@ public final class TopicIndex {
   }
 
   public TopicBacklog backlog(MessageSelection selection, long cursor) throws StoreException {
-    return file.query(
-        on -> {
-          TopicBacklog backlog = TopicBacklog.NONE;
-          for (IndexRows.Listing listing : IndexRows.listings(on, selection)) {
-            backlog = backlog.plus(IndexRows.backlog(on, listing, cursor));
-          }
-          for (IndexEntry entry : notInFile(on)) {
-            if (selection.matches(entry.listing())) {
-              long after = Math.clamp(entry.last() - cursor, 0, entry.count());
-              backlog =
-                  backlog.plus(
-                      new TopicBacklog(
-                          after, entry.count(), after > 0 ? entry.needsFrom() : Long.MAX_VALUE));
-            }
-          }
-          return backlog;
-        });
+    return file.query(on -> {
+      TopicBacklog backlog = TopicBacklog.NONE;
+      for (IndexRows.Listing listing : IndexRows.listings(on, selection)) {
+        backlog = backlog.plus(IndexRows.backlog(on, listing, cursor));
+      }
+      for (IndexEntry entry : notInFile(on)) {
+        if (selection.matches(entry.listing())) {
+          long after = Math.clamp(entry.last() - cursor, 0, entry.count());
+          backlog =
+              backlog.plus(
+                  new TopicBacklog(
+                      after, entry.count(), after > 0 ? entry.needsFrom() : Long.MAX_VALUE));
+        }
+      }
+      return backlog;
+    });
   }
 
   /** The cursor before the first message that reached this node at a time or later. */
   public long cursorAt(long millis) throws StoreException {
     long end = last;
-    return file.query(
-        on -> {
-          List<IndexEntry> recent = notInFile(on);
-          long found =
-              recent.stream()
-                  .filter(entry -> entry.receivedAt() >= millis)
-                  .mapToLong(entry -> entry.first() - 1)
-                  .findFirst()
-                  .orElse(end);
-          for (long low = 0, high = end; low < high; ) {
-            long middle = low + (high - low) / 2;
-            List<IndexEntry> next =
-                IndexRows.select(on, "WHERE last > ? ORDER BY last LIMIT 1", middle);
-            if (!next.isEmpty() && next.getFirst().receivedAt() < millis) {
-              low = next.getFirst().last();
-            } else {
-              found = next.isEmpty() ? found : next.getFirst().first() - 1;
-              high = middle;
-            }
-          }
-          return found;
-        });
+    return file.query(on -> {
+      List<IndexEntry> recent = notInFile(on);
+      long found =
+          recent.stream()
+              .filter(entry -> entry.receivedAt() >= millis)
+              .mapToLong(entry -> entry.first() - 1)
+              .findFirst()
+              .orElse(end);
+      for (long low = 0, high = end; low < high; ) {
+        long middle = low + (high - low) / 2;
+        List<IndexEntry> next =
+            IndexRows.select(on, "WHERE last > ? ORDER BY last LIMIT 1", middle);
+        if (!next.isEmpty() && next.getFirst().receivedAt() < millis) {
+          low = next.getFirst().last();
+        } else {
+          found = next.isEmpty() ? found : next.getFirst().first() - 1;
+          high = middle;
+        }
+      }
+      return found;
+    });
   }
 
   /** The cursor before the newest selected messages. */
   public long cursorBeforeLast(MessageSelection selection, int count) throws StoreException {
     long end = last;
-    return file.query(
-        on -> {
-          List<IndexEntry> newest = new ArrayList<>(notInFile(on));
-          newest.removeIf(entry -> !selection.matches(entry.listing()));
-          List<IndexRows.Listing> listings = new ArrayList<>(IndexRows.listings(on, selection));
-          listings.sort(Comparator.comparingLong(IndexRows.Listing::last).reversed());
-          for (IndexRows.Listing listing : listings.subList(0, Math.min(count, listings.size()))) {
-            String clauses = "WHERE listing = ? ORDER BY last DESC LIMIT ?";
-            newest.addAll(IndexRows.select(on, clauses, listing.name(), count));
-            newest.sort(Comparator.comparingLong(IndexEntry::last).reversed());
-            newest.subList(Math.min(count, newest.size()), newest.size()).clear();
-          }
-          newest.sort(Comparator.comparingLong(IndexEntry::last).reversed());
-          long cursor = end;
-          int left = count;
-          for (int i = 0; i < newest.size() && left > 0; i++) {
-            int taken = Math.min(left, newest.get(i).count());
-            cursor = newest.get(i).last() - taken;
-            left -= taken;
-          }
-          return cursor;
-        });
+    return file.query(on -> {
+      List<IndexEntry> newest = new ArrayList<>(notInFile(on));
+      newest.removeIf(entry -> !selection.matches(entry.listing()));
+      List<IndexRows.Listing> listings = new ArrayList<>(IndexRows.listings(on, selection));
+      listings.sort(Comparator.comparingLong(IndexRows.Listing::last).reversed());
+      for (IndexRows.Listing listing : listings.subList(0, Math.min(count, listings.size()))) {
+        String clauses = "WHERE listing = ? ORDER BY last DESC LIMIT ?";
+        newest.addAll(IndexRows.select(on, clauses, listing.name(), count));
+        newest.sort(Comparator.comparingLong(IndexEntry::last).reversed());
+        newest.subList(Math.min(count, newest.size()), newest.size()).clear();
+      }
+      newest.sort(Comparator.comparingLong(IndexEntry::last).reversed());
+      long cursor = end;
+      int left = count;
+      for (int i = 0; i < newest.size() && left > 0; i++) {
+        int taken = Math.min(left, newest.get(i).count());
+        cursor = newest.get(i).last() - taken;
+        left -= taken;
+      }
+      return cursor;
+    });
   }
 
   /** What this node keeps of each origin in each topic; at the limit, the most recent ones. */
   public List<TopicSummary> summaries(int max) throws StoreException {
-    return file.query(
-        on ->
-            TopicSummary.merge(
-                Stream.concat(
-                    IndexRows.summaries(on, max).stream(),
-                    notInFile(on).stream().map(TopicSummary::of))));
+    return file.query(on ->
+        TopicSummary.merge(
+            Stream.concat(
+                IndexRows.summaries(on, max).stream(),
+                notInFile(on).stream().map(TopicSummary::of))));
   }
 
   /** Passes on the entries of this member, newest first, for as long as the reader wants more. */

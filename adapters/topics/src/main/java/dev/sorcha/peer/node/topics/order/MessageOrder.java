@@ -232,11 +232,10 @@ public final class MessageOrder {
     }
     return queue.epochs.values().stream()
         .flatMap(TreeSet::stream)
-        .filter(
-            held -> {
-              Duration timeout = followsUnknownPast(key, held) ? PREDATING_TIMEOUT : GAP_TIMEOUT;
-              return held.since().isOver(timeout, now) && queue.progressAt.isOver(timeout, now);
-            })
+        .filter(held -> {
+          Duration timeout = followsUnknownPast(key, held) ? PREDATING_TIMEOUT : GAP_TIMEOUT;
+          return held.since().isOver(timeout, now) && queue.progressAt.isOver(timeout, now);
+        })
         .limit(streams.get(key).isEmpty() ? 1 : Long.MAX_VALUE)
         .toList();
   }

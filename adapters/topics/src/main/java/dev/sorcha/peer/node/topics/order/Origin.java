@@ -35,9 +35,8 @@ public record Origin(PeerId id, String name, Standing standing, boolean isTruste
   public static Origin of(PeerId key, Optional<Roster> roster, boolean isClosed) {
     return roster
         .flatMap(members -> members.member(key))
-        .map(
-            member ->
-                new Origin(member.id(), member.name(), standingOf(member), !member.readOnly()))
+        .map(member ->
+            new Origin(member.id(), member.name(), standingOf(member), !member.readOnly()))
         .orElseGet(() -> new Origin(key, "", Standing.UNKNOWN, !isClosed));
   }
 
