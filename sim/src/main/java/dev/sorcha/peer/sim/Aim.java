@@ -1,5 +1,7 @@
 package dev.sorcha.peer.sim;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -51,10 +53,10 @@ record Aim(String title, List<Figure> figures, List<String> options) {
       return name + " " + value + wanted;
     }
 
+    /** Rounds down, so that a coverage of 0.9996 is not shown as complete. */
     private static String number(double value) {
-      return value == Math.rint(value)
-          ? String.format(Locale.ROOT, "%,.0f", value)
-          : String.format(Locale.ROOT, "%,.3f", value).replaceAll("0+$", "");
+      BigDecimal rounded = BigDecimal.valueOf(value).setScale(3, RoundingMode.DOWN);
+      return String.format(Locale.ROOT, "%,.3f", rounded).replaceAll("\\.?0{1,3}$", "");
     }
   }
 
@@ -83,11 +85,10 @@ record Aim(String title, List<Figure> figures, List<String> options) {
   String pageRow(Map<String, Double> report) {
     List<String> shown =
         figures.stream()
-            .filter(
-                figure ->
-                    !(figure.name().equals("coverage")
-                        && figure.bound() == 1
-                        && figure.isReached(report)))
+            .filter(figure ->
+                !(figure.name().equals("coverage")
+                    && figure.bound() == 1
+                    && figure.isReached(report)))
             .map(figure -> figure.shown(report) + (figure.isReached(report) ? "" : " **missed**"))
             .toList();
     return "| %s | %s | `%s` |"

@@ -63,6 +63,34 @@ class AllCommandTest {
   }
 
   @Test
+  void writesPageWithTheTextOfTheFileAndWithoutItsComments() throws IOException {
+    String file =
+        scenarios(
+            "# a comment",
+            "> # Results",
+            "",
+            "two nodes | coverage | --scenario spread --nodes 2 --warmup 0");
+    Path page = folder.resolve("results.md");
+
+    assertThat(run("all", file, "--page", page.toString())).isZero();
+    assertThat(Files.readAllLines(page))
+        .containsExactly(
+            "# Results",
+            "",
+            "| scenario | result (target) | options |",
+            "|---|---|---|",
+            "| two nodes | coverage 1 | `--scenario spread --nodes 2 --warmup 0` |");
+  }
+
+  @Test
+  void figuresAreRoundedDownAndKeepTheZerosOfTheirWholePart() {
+    Aim aim = Aim.parse("rounding | coverage; last; gaps | --nodes 2");
+
+    assertThat(aim.row(Map.of("coverage", 0.9996, "last", 1000.0, "gaps", 0.0), 0))
+        .contains("coverage 0.999; last 1,000; gaps 0 |");
+  }
+
+  @Test
   void failedRunReachesNoFigure() {
     Aim aim = Aim.parse("nothing | coverage = 1 | --nodes none");
 
