@@ -96,7 +96,7 @@ final class PeerNamesIT {
     CommandRun ping = run("ping depot");
 
     assertThat(ping.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(ping.out()).startsWith("no reply from depot 1111110000: it is gone");
+    assertThat(ping.out()).startsWith("no reply from depot 1111110000: it has left the network");
   }
 
   @ParameterizedTest

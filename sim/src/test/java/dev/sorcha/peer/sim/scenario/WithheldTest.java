@@ -19,7 +19,7 @@ final class WithheldTest {
    * only about half of all seeds. A change of the core's random draws may therefore need another
    * seed; the second test shows that it has a surrounded node.
    */
-  private static final Script WITHHELD = new Withheld(120, 6, 90, 3, Duration.ofMinutes(5));
+  private static final Script WITHHELD = new Withheld(120, 4, 90, 3, Duration.ofMinutes(5));
 
   @Test
   void auditConnectionsFindWithheldTransactions() {

@@ -47,7 +47,7 @@ final class Messaging {
     ACCEPTS_WITHOUT_STORING,
     /** A node takes every message for its own. */
     NAMES_THE_WRONG_ORIGIN,
-    /** Each envelope begins an epoch that follows nothing. */
+    /** Each envelope begins an epoch that follows nothing, and claims to be the oldest so far. */
     FORGETS_THE_ORDER,
     /** Envelopes lack their request IDs, so a restart loses the retry window. */
     FORGETS_REQUEST_IDS
@@ -88,6 +88,7 @@ final class Messaging {
   private final Map<Node, EnvelopeSigner> signers = new HashMap<>();
   private final Map<Node, Open> open = new LinkedHashMap<>();
   private final Map<TxId, Tracked> envelopes = new LinkedHashMap<>();
+  private final Map<TxId, Tracked> forgeries = new LinkedHashMap<>();
   private final List<TopicApplication> readers = new ArrayList<>();
 
   Messaging(World world, Bug bug) {
@@ -173,7 +174,8 @@ final class Messaging {
     EnvelopeHeader header = envelope.header();
     List<MessageBatch> batches = envelope.batches();
     if (bug == Bug.FORGETS_THE_ORDER) {
-      header = new EnvelopeHeader(header.topic(), all.size(), 1, 0, 0, header.time(), 0);
+      long time = Integer.MAX_VALUE - all.size();
+      header = new EnvelopeHeader(header.topic(), all.size(), 1, 0, 0, time, 0);
     } else if (bug == Bug.FORGETS_REQUEST_IDS) {
       batches = batches.stream().map(it -> new MessageBatch("", "", it.messages())).toList();
     }
@@ -248,13 +250,12 @@ final class Messaging {
     bytes[Folders.text(bytes).indexOf("#0")] = '!';
     bytes[bytes.length - 1] ^= (byte) world.random.nextInt(256);
     Transaction forged = Transaction.owning(bytes);
-    Tracked tracked = envelopes.computeIfAbsent(forged.id(), _ -> world.ledger.track(forged));
+    Tracked tracked = forgeries.computeIfAbsent(forged.id(), _ -> world.ledger.track(forged));
     world.ledger.submitted(run.node, tracked);
     var _ =
         run.submitter
             .submit(forged, "")
             .thenAccept(it -> world.ledger.answered(run.node, tracked, it));
-    envelopes.remove(forged.id());
   }
 
   /** One step of a drawn life. */
