@@ -34,7 +34,7 @@
 
     <!-- DependantIT compares these with the parent of the other modules. -->
     <version.bouncycastle>1.87</version.bouncycastle>
-    <version.error-prone>2.50.0</version.error-prone>
+    <version.error-prone>2.53.0</version.error-prone>
     <version.grpc>1.85.1</version.grpc>
     <version.gson>2.15.0</version.gson>
     <version.jackson>3.3.0</version.jackson>
