@@ -88,6 +88,17 @@ final class LauncherTest {
   }
 
   @Test
+  void cacheThatIsOlderThanAJarIsNotUsed() throws Exception {
+    build();
+    Path cache = Files.createDirectory(home.resolve("target/caches")).resolve("command.aot");
+    Files.setLastModifiedTime(Files.createFile(cache), FileTime.fromMillis(0));
+
+    assertThat(start(List.of(home + "/sorcha-peer", "status")))
+        .doesNotContain("AOTCache")
+        .endsWith(" dev.sorcha.peer.node.Main status\n0");
+  }
+
+  @Test
   void buildAfterAnEditSkipsChecksAndTrainingAndDropsTheCaches() throws Exception {
     build();
     Files.createFile(home.resolve("target/trained"));
