@@ -215,14 +215,13 @@ final class Messaging {
     }
   }
 
-  /** T4 ends at a rollback, and at a restart after the envelope was pruned. */
+  /** T4 ends at a rollback, and at a restart after the envelope was pruned, even if it returns. */
   private static boolean mayRepeat(Open request, NodeRun run) {
     NodeHistory history = run.node.history;
     return request.message().series.rollbacks() == history.rollbacks
         && (request.run() == run
-            || request.message().envelopes.stream()
-                .map(history.latest::get)
-                .noneMatch(it -> it != null && it.sequence < run.store.firstSequence()));
+            || history.bySequence.headMap(run.store.firstSequence()).values().stream()
+                .noneMatch(it -> request.message().envelopes.contains(it.tracked.id())));
   }
 
   private void request(NodeRun run, Sent message) {
