@@ -99,6 +99,8 @@
     <version.archunit>1.5.1</version.archunit>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.error-prone>2.53.0</version.error-prone>
+    <!-- The version that applications inherit from gRPC and Gson. -->
+    <version.error-prone-annotations>2.50.0</version.error-prone-annotations>
     <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.85.1</version.grpc>
     <version.commons-compress>1.28.0</version.commons-compress>
@@ -230,7 +232,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${version.error-prone}</version>
+        <version>${version.error-prone-annotations}</version>
       </dependency>
 
       <!-- Our own modules. -->

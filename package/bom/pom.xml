@@ -34,7 +34,7 @@
 
     <!-- DependantIT compares these with the parent of the other modules. -->
     <version.bouncycastle>1.87</version.bouncycastle>
-    <version.error-prone>2.53.0</version.error-prone>
+    <version.error-prone-annotations>2.50.0</version.error-prone-annotations>
     <version.grpc>1.85.1</version.grpc>
     <version.gson>2.15.0</version.gson>
     <version.jackson>3.3.0</version.jackson>
@@ -191,7 +191,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${version.error-prone}</version>
+        <version>${version.error-prone-annotations}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
