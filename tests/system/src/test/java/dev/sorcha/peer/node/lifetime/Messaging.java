@@ -174,7 +174,7 @@ final class Messaging {
     EnvelopeHeader header = envelope.header();
     List<MessageBatch> batches = envelope.batches();
     if (bug == Bug.FORGETS_THE_ORDER) {
-      long time = Integer.MAX_VALUE - all.size();
+      int time = Integer.MAX_VALUE - all.size();
       header = new EnvelopeHeader(header.topic(), all.size(), 1, 0, 0, time, 0);
     } else if (bug == Bug.FORGETS_REQUEST_IDS) {
       batches = batches.stream().map(it -> new MessageBatch("", "", it.messages())).toList();
