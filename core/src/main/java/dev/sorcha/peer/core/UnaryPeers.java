@@ -74,8 +74,7 @@ final class UnaryPeers {
     }
     Capabilities untold = new Capabilities(false, true, 0);
     PeerInfo silent = new PeerInfo(peer, "", 0, List.of(answered.transport()), untold);
-    directory.onClaim(
-        directory.claimOf(peer).orElse(silent), address.host(), Optional.of(address), now, out);
+    directory.onDialAnswered(directory.claimOf(peer).orElse(silent), address, now, out);
     dialling.rememberTransport(peer);
     LinkOutcome outcome = links.addUnary(peer, address, answered.transport());
     if (outcome == LinkOutcome.UP || outcome == LinkOutcome.REROUTED) {
@@ -91,7 +90,7 @@ final class UnaryPeers {
     }
   }
 
-  // UnaryPeers of peers.
+  // Calls from peers.
 
   void onRegister(
       Caller from, Request.Register register, ReplyTo<Response> replyTo, Instant now, Effects out) {
@@ -164,7 +163,7 @@ final class UnaryPeers {
     return !(links.route(peer) instanceof Router.Route.None);
   }
 
-  // UnaryPeers to peers.
+  // Calls to peers.
 
   /** A peer answered a call, with success or refusal. */
   void onAnswered(PeerId from, Response response, Instant now, Effects out) {
@@ -184,6 +183,9 @@ final class UnaryPeers {
       case Request.ListPeers list -> directory.onNoPeers(to, now, out);
       case Request.Ping ping -> {
         directory.onPingFailed(to, failure, now, out);
+        if (links.route(to) instanceof Router.Route.Unary) {
+          directory.checks().onUnaryCheckFailed(to, failure, now);
+        }
         liveness.answerAskers(to, false, out);
         addressing.onPingFailed(to, failure, out);
         dialling.reconsider();

@@ -530,6 +530,21 @@ final class PeerCoreTest {
   }
 
   @Test
+  void idleNodeRemovesDeadUnaryPeerWithinMinutesOfItsRoutineCheck() {
+    PeerId u = node.unaryPeerUp(1);
+    node.written();
+    node.passes(Duration.ofMinutes(20));
+
+    for (int minute = 0; minute < 10; minute++) {
+      node.fired(new Timer.RefreshDue());
+      callsTo(u, node.written()).forEach(call -> node.fails(u, call, Failure.Kind.NOT_LISTENING));
+      node.passes(Duration.ofMinutes(1));
+    }
+
+    assertThat(node.status().peers()).isEmpty();
+  }
+
+  @Test
   void returningUnaryPeerGetsMissedTransactionsNewestFirst() {
     PeerId a = node.peerUp(2);
     PeerId u = node.unaryPeerUp(1);

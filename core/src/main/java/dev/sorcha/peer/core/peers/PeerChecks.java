@@ -25,8 +25,8 @@ import java.util.random.RandomGenerator;
  *    └──────────────────────┴────── answers ────────────────────────┴────────────────────┘
  * </pre>
  *
- * <p>{@code Liveness} watches linked peers instead. While so many peers are silent that the network
- * itself may be cut, failing peers stay in the table.
+ * <p>{@code Liveness} watches peers with a stream instead. While so many peers are silent that the
+ * network itself may be cut, failing peers stay in the table.
  */
 public final class PeerChecks {
 
@@ -236,6 +236,14 @@ public final class PeerChecks {
     boolean taken = checks.soon(peer);
     startChecks(now, out);
     return taken;
+  }
+
+  /** Brings the next check of a peer forward, because only failed calls end a unary route. */
+  public void onUnaryCheckFailed(PeerId peer, Failure failure, Instant now) {
+    table
+        .find(peer)
+        .filter(_ -> !isAnswer(failure))
+        .ifPresent(row -> row.checkAt = now.plus(Jitter.around(config.peerTimeout(), random)));
   }
 
   boolean isChecking(PeerId peer) {

@@ -220,6 +220,15 @@ public final class PeerDirectory {
     onContact(claim.id(), now);
   }
 
+  /**
+   * A peer answered a dial with unary calls or REST. Unlike a stream, such a route does not show
+   * that the peer stays alive, so the routine checks continue.
+   */
+  public void onDialAnswered(PeerInfo claim, PeerAddress at, Instant now, Effects out) {
+    onClaim(claim, at.host(), Optional.of(at), now, out);
+    table.find(claim.id()).ifPresent(row -> row.linkDialled = false);
+  }
+
   /** The peer sent something. */
   public void onContact(PeerId peer, Instant now) {
     signs.onHeard(peer);

@@ -43,7 +43,7 @@ final class PeerRecord {
   /** When the peer last answered at its own address. */
   Optional<Instant> reachedAt = Optional.empty();
 
-  /** Whether this node dialled the link to the peer. */
+  /** Whether this node dialled its stream to the peer. */
   boolean linkDialled;
 
   /** Whether the row is in the TRIED half of the table. */
