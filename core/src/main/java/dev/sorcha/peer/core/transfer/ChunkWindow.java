@@ -3,8 +3,9 @@ package dev.sorcha.peer.core.transfer;
 import java.time.Duration;
 
 /**
- * How many chunks one source may owe. On a long line the window doubles with every round trip,
- * until chunks queue up. On a thin line it shrinks, so that few chunks are tied to a slow source.
+ * How many chunks one peer may owe. On a long line the window doubles with every round trip, until
+ * chunks queue up. On a thin line it shrinks, so that few chunks are tied to a slow source. On a
+ * short, fast line it stays small, because other transactions wait behind the chunks.
  */
 final class ChunkWindow {
 
@@ -14,15 +15,21 @@ final class ChunkWindow {
   /** The first window fills a line that answers faster than this. */
   private static final Duration NEAR = Duration.ofMillis(20);
 
+  /** On such a line, chunks that wait behind each other still take less than this. A guess. */
+  private static final Duration FAR = NEAR.multipliedBy(10);
+
   /** A chunk that takes longer has waited in a queue: the longest supported round trip is 2 s. */
   private static final Duration QUEUED = Duration.ofSeconds(3);
 
+  private final int first;
   private final int max;
   private int size;
+  private boolean isNear;
 
   ChunkWindow(TransferConfig config) {
     this.max = config.ahead();
-    this.size = config.inFlight();
+    this.first = config.inFlight();
+    this.size = first;
   }
 
   int size() {
@@ -31,9 +38,12 @@ final class ChunkWindow {
 
   /** A chunk arrived this long after its request. */
   void onServed(Duration took) {
-    if (took.compareTo(QUEUED) > 0) {
+    isNear = took.compareTo(isNear ? FAR : NEAR) <= 0;
+    if (isNear) {
+      size = first;
+    } else if (took.compareTo(QUEUED) > 0) {
       size = Math.max(Math.min(MIN, size), size - 1);
-    } else if (took.compareTo(NEAR) > 0) {
+    } else {
       size = Math.min(max, size + 1);
     }
   }

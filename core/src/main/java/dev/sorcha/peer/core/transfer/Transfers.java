@@ -112,9 +112,8 @@ public final class Transfers {
         || (transfer.sources.size() >= config.sourcesKept() && !makeRoom(transfer))) {
       return true;
     }
-    transfer.sources.put(
-        from, new Source(from, what.sizeBytes(), wantsCustody, new ChunkWindow(config), now));
-    announcers.onSource(from);
+    ChunkWindow window = announcers.onSource(from);
+    transfer.sources.put(from, new Source(from, what.sizeBytes(), wantsCustody, window, now));
     requests.look();
     arm(out);
     return true;

@@ -484,6 +484,23 @@ final class TransfersTest {
   }
 
   @Test
+  void windowStaysSmallOnAShortLineAlthoughChunksWaitBehindEachOther() {
+    begins(A);
+    List<Integer> windows = new ArrayList<>();
+    for (int round = 0; round < 3; round++) {
+      List<Integer> owed = asked(A);
+      windows.add(owed.size());
+      for (int chunkIndex : owed) {
+        now = now.plusMillis(8);
+        sends(A, chunkIndex, Pieces.of(body, chunkIndex));
+      }
+      saved();
+    }
+
+    assertThat(windows).containsExactly(4, 4, 4);
+  }
+
+  @Test
   void leavesATricklingPeerForAFastOne() {
     sending.add(A);
     begins(A);
