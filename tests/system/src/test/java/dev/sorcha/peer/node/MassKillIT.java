@@ -33,22 +33,23 @@ final class MassKillIT {
 
   @Test
   void nodesRemoveEightKilledPeersOfTwenty() throws Exception {
-    killTwoOfFive(12, 8);
+    killTwoOfFive(12, 8, Duration.ofSeconds(4));
   }
 
   @Test
   @Tag("long")
   void nodesRemoveFortyKilledPeersOfAHundred() throws Exception {
-    killTwoOfFive(60, 40);
+    // Each check costs a handshake, and two processors cannot make 9,000 of them every few seconds.
+    killTwoOfFive(60, 40, Duration.ofMinutes(1));
   }
 
-  private void killTwoOfFive(int staying, int dying) throws Exception {
-    PeerNode first = begin("first", List.of());
+  private void killTwoOfFive(int staying, int dying, Duration refresh) throws Exception {
+    PeerNode first = begin("first", List.of(), refresh);
     List<BootstrapNode> bootstrap =
         List.of(new BootstrapNode(first.peerAddress(), Optional.of(first.id())));
-    try (Crowd crowd = Crowd.start(dying, root, first)) {
+    try (Crowd crowd = Crowd.start(dying, root, first, refresh)) {
       for (int i = 1; i < staying; i++) {
-        begin("rest-" + i, bootstrap);
+        begin("rest-" + i, bootstrap, refresh);
       }
       for (PeerNode node : rest) {
         await()
@@ -83,8 +84,10 @@ final class MassKillIT {
     }
   }
 
-  private PeerNode begin(String name, List<BootstrapNode> bootstrap) throws StartException {
-    PeerNode node = PeerNode.start(Crowd.settings(root, name, bootstrap), StartupLog.SILENT);
+  private PeerNode begin(String name, List<BootstrapNode> bootstrap, Duration refresh)
+      throws StartException {
+    PeerNode node =
+        PeerNode.start(Crowd.settings(root, name, bootstrap, refresh), StartupLog.SILENT);
     rest.add(node);
     return node;
   }
