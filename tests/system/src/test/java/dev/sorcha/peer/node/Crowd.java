@@ -24,24 +24,22 @@ final class Crowd implements AutoCloseable {
     this.process = process;
   }
 
-  /** Settings of a node that checks its peers every few seconds. */
-  static NodeSettings settings(Path folder, String name, List<BootstrapNode> bootstrap) {
-    return settings(folder, name, bootstrap, Duration.ofSeconds(4));
+  /** Membership settings with checks after seconds instead of an hour. */
+  static MembershipConfig impatient() {
+    return MembershipConfig.DEFAULT
+        .withRefreshInterval(Duration.ofSeconds(4))
+        .withPeerTimeout(Duration.ofSeconds(1));
   }
 
-  /** Settings of a node that checks its peers at this interval, and failing ones after a second. */
-  static NodeSettings settings(
-      Path folder, String name, List<BootstrapNode> bootstrap, Duration refresh) {
+  /** Settings of one node. */
+  static NodeSettings settings(Path folder, String name, List<BootstrapNode> bootstrap) {
     return NodeSettings.defaults(name, folder.resolve(name))
         .with(changes -> {
           changes.listenHost = "127.0.0.1";
           changes.anyPorts();
           changes.localListeners = false;
           changes.bootstrap = bootstrap;
-          changes.membership =
-              MembershipConfig.DEFAULT
-                  .withRefreshInterval(refresh)
-                  .withPeerTimeout(Duration.ofSeconds(1));
+          changes.membership = impatient();
         });
   }
 
@@ -49,8 +47,7 @@ final class Crowd implements AutoCloseable {
    * Starts this number of nodes, which join the network of the bootstrap node. Returns when all
    * run.
    */
-  static Crowd start(int nodes, Path folder, PeerNode bootstrap, Duration refresh)
-      throws IOException {
+  static Crowd start(int nodes, Path folder, PeerNode bootstrap) throws IOException {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -64,8 +61,7 @@ final class Crowd implements AutoCloseable {
                 Crowd.class.getName(),
                 Integer.toString(nodes),
                 folder.toString(),
-                bootstrap.id() + "@" + bootstrap.peerAddress(),
-                refresh.toString())
+                bootstrap.id() + "@" + bootstrap.peerAddress())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     Crowd crowd = new Crowd(process);
@@ -101,10 +97,9 @@ final class Crowd implements AutoCloseable {
   public static void main(String[] arguments) throws Exception {
     Path folder = Path.of(arguments[1]);
     List<BootstrapNode> bootstrap = List.of(BootstrapNode.parse(arguments[2]));
-    Duration refresh = Duration.parse(arguments[3]);
     PeerNode last = null;
     for (int i = 0; i < Integer.parseInt(arguments[0]); i++) {
-      last = PeerNode.start(settings(folder, "crowd-" + i, bootstrap, refresh), StartupLog.SILENT);
+      last = PeerNode.start(settings(folder, "crowd-" + i, bootstrap), StartupLog.SILENT);
       System.out.println(last.id());
     }
     if (last != null) {

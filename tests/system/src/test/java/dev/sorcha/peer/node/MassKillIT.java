@@ -33,23 +33,22 @@ final class MassKillIT {
 
   @Test
   void nodesRemoveEightKilledPeersOfTwenty() throws Exception {
-    killTwoOfFive(12, 8, Duration.ofSeconds(4));
+    killTwoOfFive(12, 8);
   }
 
   @Test
   @Tag("long")
   void nodesRemoveFortyKilledPeersOfAHundred() throws Exception {
-    // Each check costs a handshake, and two processors cannot make 9,000 of them every few seconds.
-    killTwoOfFive(60, 40, Duration.ofMinutes(1));
+    killTwoOfFive(60, 40);
   }
 
-  private void killTwoOfFive(int staying, int dying, Duration refresh) throws Exception {
-    PeerNode first = begin("first", List.of(), refresh);
+  private void killTwoOfFive(int staying, int dying) throws Exception {
+    PeerNode first = begin("first", List.of());
     List<BootstrapNode> bootstrap =
         List.of(new BootstrapNode(first.peerAddress(), Optional.of(first.id())));
-    try (Crowd crowd = Crowd.start(dying, root, first, refresh)) {
+    try (Crowd crowd = Crowd.start(dying, root, first)) {
       for (int i = 1; i < staying; i++) {
-        begin("rest-" + i, bootstrap, refresh);
+        begin("rest-" + i, bootstrap);
       }
       for (PeerNode node : rest) {
         await()
@@ -84,10 +83,8 @@ final class MassKillIT {
     }
   }
 
-  private PeerNode begin(String name, List<BootstrapNode> bootstrap, Duration refresh)
-      throws StartException {
-    PeerNode node =
-        PeerNode.start(Crowd.settings(root, name, bootstrap, refresh), StartupLog.SILENT);
+  private PeerNode begin(String name, List<BootstrapNode> bootstrap) throws StartException {
+    PeerNode node = PeerNode.start(Crowd.settings(root, name, bootstrap), StartupLog.SILENT);
     rest.add(node);
     return node;
   }
