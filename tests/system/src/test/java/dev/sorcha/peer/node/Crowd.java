@@ -24,22 +24,27 @@ final class Crowd implements AutoCloseable {
     this.process = process;
   }
 
-  /** Membership settings with checks after seconds instead of an hour. */
-  static MembershipConfig impatient() {
-    return MembershipConfig.DEFAULT
-        .withRefreshInterval(Duration.ofSeconds(4))
-        .withPeerTimeout(Duration.ofSeconds(1));
+  /**
+   * Returns a refresh interval with which a network of this size makes at most 100 checks per
+   * second. Each is a TLS handshake, and two processors manage about 190.
+   */
+  static Duration refreshInterval(int nodes) {
+    return Duration.ofMillis(10L * nodes * nodes);
   }
 
-  /** Settings of one node. */
-  static NodeSettings settings(Path folder, String name, List<BootstrapNode> bootstrap) {
+  /** Settings of one node, which repeats a failed check after a second. */
+  static NodeSettings settings(
+      Path folder, String name, List<BootstrapNode> bootstrap, Duration refreshInterval) {
     return NodeSettings.defaults(name, folder.resolve(name))
         .with(changes -> {
           changes.listenHost = "127.0.0.1";
           changes.anyPorts();
           changes.localListeners = false;
           changes.bootstrap = bootstrap;
-          changes.membership = impatient();
+          changes.membership =
+              MembershipConfig.DEFAULT
+                  .withRefreshInterval(refreshInterval)
+                  .withPeerTimeout(Duration.ofSeconds(1));
         });
   }
 
@@ -47,7 +52,8 @@ final class Crowd implements AutoCloseable {
    * Starts this number of nodes, which join the network of the bootstrap node. Returns when all
    * run.
    */
-  static Crowd start(int nodes, Path folder, PeerNode bootstrap) throws IOException {
+  static Crowd start(int nodes, Path folder, PeerNode bootstrap, Duration refreshInterval)
+      throws IOException {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -61,7 +67,8 @@ final class Crowd implements AutoCloseable {
                 Crowd.class.getName(),
                 Integer.toString(nodes),
                 folder.toString(),
-                bootstrap.id() + "@" + bootstrap.peerAddress())
+                bootstrap.id() + "@" + bootstrap.peerAddress(),
+                refreshInterval.toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     Crowd crowd = new Crowd(process);
@@ -97,9 +104,12 @@ final class Crowd implements AutoCloseable {
   public static void main(String[] arguments) throws Exception {
     Path folder = Path.of(arguments[1]);
     List<BootstrapNode> bootstrap = List.of(BootstrapNode.parse(arguments[2]));
+    Duration refreshInterval = Duration.parse(arguments[3]);
     PeerNode last = null;
     for (int i = 0; i < Integer.parseInt(arguments[0]); i++) {
-      last = PeerNode.start(settings(folder, "crowd-" + i, bootstrap), StartupLog.SILENT);
+      last =
+          PeerNode.start(
+              settings(folder, "crowd-" + i, bootstrap, refreshInterval), StartupLog.SILENT);
       System.out.println(last.id());
     }
     if (last != null) {

@@ -43,12 +43,13 @@ final class MassKillIT {
   }
 
   private void killTwoOfFive(int staying, int dying) throws Exception {
-    PeerNode first = begin("first", List.of());
+    Duration refresh = Crowd.refreshInterval(staying + dying);
+    PeerNode first = begin("first", List.of(), refresh);
     List<BootstrapNode> bootstrap =
         List.of(new BootstrapNode(first.peerAddress(), Optional.of(first.id())));
-    try (Crowd crowd = Crowd.start(dying, root, first)) {
+    try (Crowd crowd = Crowd.start(dying, root, first, refresh)) {
       for (int i = 1; i < staying; i++) {
-        begin("rest-" + i, bootstrap);
+        begin("rest-" + i, bootstrap, refresh);
       }
       for (PeerNode node : rest) {
         await()
@@ -83,8 +84,10 @@ final class MassKillIT {
     }
   }
 
-  private PeerNode begin(String name, List<BootstrapNode> bootstrap) throws StartException {
-    PeerNode node = PeerNode.start(Crowd.settings(root, name, bootstrap), StartupLog.SILENT);
+  private PeerNode begin(String name, List<BootstrapNode> bootstrap, Duration refresh)
+      throws StartException {
+    PeerNode node =
+        PeerNode.start(Crowd.settings(root, name, bootstrap, refresh), StartupLog.SILENT);
     rest.add(node);
     return node;
   }

@@ -35,7 +35,11 @@ final class OwnTableIT {
 
       long began = System.nanoTime();
       NodeSettings settings =
-          Crowd.settings(root, "node", List.of(BootstrapNode.parse(address)))
+          Crowd.settings(
+                  root,
+                  "node",
+                  List.of(BootstrapNode.parse(address)),
+                  MembershipConfig.DEFAULT.refreshInterval())
               .with(changes -> changes.membership = MembershipConfig.DEFAULT);
       try (PeerNode after = PeerNode.start(settings, StartupLog.SILENT)) {
         Nodes.awaitReachable(1, after);
