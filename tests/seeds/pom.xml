@@ -13,7 +13,7 @@
   <!-- Unlike the test support, it does not depend on the core, so the core's tests can use it. -->
   <artifactId>sorcha-peer-test-seeds</artifactId>
   <name>Sorcha Peer: seeds of random tests</name>
-  <description>Chooses the seeds of random tests, and runs them with new seeds for a given time.</description>
+  <description>Chooses seeds and ports for tests, and runs random tests with new seeds for a given time.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -1,8 +1,5 @@
 package dev.sorcha.peer.sinks;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,10 +37,4 @@ interface Destination extends AutoCloseable {
 
   @Override
   void close();
-
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
 }

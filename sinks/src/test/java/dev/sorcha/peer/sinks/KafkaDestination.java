@@ -2,6 +2,7 @@ package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.sorcha.peer.ports.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,14 +37,14 @@ final class KafkaDestination implements Destination {
   }
 
   static KafkaDestination start(Path folder) throws Exception {
-    String address = "127.0.0.1:" + Destination.freePort();
+    String address = "127.0.0.1:" + Ports.unused();
     Program broker =
         Program.java(
             folder.resolveSibling("kafka-broker.log"),
             KafkaDestination.class.getName(),
             folder.toString(),
             address,
-            "127.0.0.1:" + Destination.freePort());
+            "127.0.0.1:" + Ports.unused());
     return new KafkaDestination(address, broker);
   }
 

@@ -3,6 +3,7 @@ package dev.sorcha.peer.sinks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.ports.Ports;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
@@ -50,7 +51,7 @@ final class NatsDestination implements Destination {
   }
 
   static NatsDestination start(Path folder) throws Exception {
-    int port = Destination.freePort();
+    int port = Ports.unused();
     List<String> command =
         List.of(
             "nats-server",

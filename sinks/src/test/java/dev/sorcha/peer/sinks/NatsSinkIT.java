@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.ports.Ports;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
@@ -47,7 +48,7 @@ final class NatsSinkIT {
   }
 
   private String startServer(String... options) throws Exception {
-    int port = Destination.freePort();
+    int port = Ports.unused();
     List<String> command =
         new ArrayList<>(List.of("nats-server", "--addr=127.0.0.1", "--port=" + port));
     command.addAll(List.of(options));
@@ -57,8 +58,7 @@ final class NatsSinkIT {
 
   /** Returns the address of one of three servers. */
   private String startCluster() throws Exception {
-    List<Integer> ports =
-        List.of(Destination.freePort(), Destination.freePort(), Destination.freePort());
+    List<Integer> ports = List.of(Ports.unused(), Ports.unused(), Ports.unused());
     String routes =
         ports.stream().map(port -> "nats://127.0.0.1:" + port).collect(Collectors.joining(","));
     String url = "";

@@ -7,7 +7,6 @@ import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.OpenSsl;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +24,8 @@ public final class FrontServer implements AutoCloseable {
   private final Path log;
 
   private FrontServer(Path log, int port, List<String> command) throws IOException {
+    // Another listener would pass for this server, which tries to bind for a while.
+    assertThat(isListening(port)).as("port %d is taken", port).isFalse();
     this.log = log;
     this.process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -146,13 +147,6 @@ public final class FrontServer implements AutoCloseable {
       text = text.replace(change.getKey(), change.getValue());
     }
     return text;
-  }
-
-  /** Returns a loopback port on which nothing listens. */
-  public static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
-    }
   }
 
   private static boolean isListening(int port) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.ports.Ports;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
@@ -47,13 +48,13 @@ final class JoinProcessIT {
     Path first = root.resolve("first");
     Networks.create(first, "acme", "first", List.of(), false, "", Duration.ofDays(1));
     String invitation;
-    String port;
-    try (NodeProcess authority = NodeProcess.run(first, "--config", config)) {
+    String port = Integer.toString(Ports.unused());
+    try (NodeProcess authority = NodeProcess.run(first, "--config", config, "--port", port)) {
       String response =
           authority.post(
               "/api/v1/network/invitations", BodyPublishers.ofString("{\"name\":\"lab\"}"));
       invitation = JsonMapper.shared().readTree(response).required("invitation").asString();
-      port = authority.peerAddress().replaceFirst(".*:", "");
+
       assertThat(authority.stop()).isZero();
     }
 

@@ -16,6 +16,7 @@ import dev.sorcha.peer.node.network.enrollment.Networks;
 import dev.sorcha.peer.node.peerport.TestOptions;
 import dev.sorcha.peer.node.peerport.proxy.NoProxy;
 import dev.sorcha.peer.node.peerport.proxy.WebProxy;
+import dev.sorcha.peer.ports.Ports;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -49,7 +50,7 @@ final class ProxiesIT {
   @BeforeEach
   void begin() throws IOException {
     nodes = new Nodes(root);
-    front = FrontServer.freePort();
+    front = Ports.unused();
   }
 
   @AfterEach
@@ -106,7 +107,7 @@ final class ProxiesIT {
   @CsvSource({"GRPC_STREAM, stream out", "REST, rest"})
   void linkCrossesTinyproxyAndNginx(Protocol transport, String path) throws Exception {
     PeerNode hub = nodes.start("hub");
-    int port = FrontServer.freePort();
+    int port = Ports.unused();
     WebProxy proxy =
         new WebProxy(WebProxy.Kind.HTTP, "127.0.0.1", port, "office", "PASSWORD", NoProxy.NONE);
     try (FrontServer _ = FrontServer.nginx(root, front, hub.peerAddress().port());
@@ -127,7 +128,7 @@ final class ProxiesIT {
   @Test
   void linkCrossesAProxyThatInspectsTls() throws Exception {
     PeerNode hub = nodes.start("hub");
-    int port = FrontServer.freePort();
+    int port = Ports.unused();
     WebProxy proxy = TestOptions.proxyAt(port);
     try (FrontServer _ =
             FrontServer.nginx(root, front, hub.peerAddress().port(), FrontServer.SQUID_ADDRESS);

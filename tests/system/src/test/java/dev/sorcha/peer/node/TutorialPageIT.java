@@ -2,10 +2,9 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.ports.Ports;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,15 +69,10 @@ final class TutorialPageIT {
   }
 
   private static String withFreePorts(String page) throws IOException {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket one = new ServerSocket(0, 1, loopback);
-        ServerSocket two = new ServerSocket(0, 1, loopback);
-        ServerSocket three = new ServerSocket(0, 1, loopback)) {
-      List<ServerSocket> free = List.of(one, two, three);
-      return Pattern.compile("\\b510([123])\\b")
-          .matcher(page)
-          .replaceAll(port -> "" + free.get(Integer.parseInt(port.group(1)) - 1).getLocalPort());
-    }
+    List<Integer> free = List.of(Ports.unused(), Ports.unused(), Ports.unused());
+    return Pattern.compile("\\b510([123])\\b")
+        .matcher(page)
+        .replaceAll(port -> "" + free.get(Integer.parseInt(port.group(1)) - 1));
   }
 
   private String run(List<Step> steps) throws IOException, InterruptedException {

@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.peerport.carrier.Connector;
 import dev.sorcha.peer.node.peerport.carrier.ProxyCarrier;
 import dev.sorcha.peer.node.peerport.proxy.NoProxy;
 import dev.sorcha.peer.node.peerport.proxy.WebProxy;
+import dev.sorcha.peer.ports.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -155,10 +156,7 @@ final class ProxyFailuresIT {
 
   @Test
   void namesAProxyThatDoesNotListen() throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = Ports.unused();
     Failure failure = failureThrough(TestOptions.proxyAt(port));
     assertThat(failure.kind()).isEqualTo(Failure.Kind.PROXY);
     assertThat(failure.detail()).contains("the proxy does not answer", ":" + port);

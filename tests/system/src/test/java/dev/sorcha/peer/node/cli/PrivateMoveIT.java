@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.NodeProcess;
 import dev.sorcha.peer.node.cli.json.CliJson;
+import dev.sorcha.peer.ports.Ports;
 import dev.sorcha.peer.support.ReleasedData;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,6 +52,9 @@ final class PrivateMoveIT {
             """);
     List<String> all = new ArrayList<>(List.of("--config", quiet.toString()));
     all.addAll(List.of(options));
+    if (!all.contains("--port")) {
+      all.addAll(List.of("--port", Integer.toString(Ports.unused())));
+    }
     NodeProcess node = NodeProcess.run(root.resolve(name), all.toArray(String[]::new));
     running.put(name, node);
     assertThat(node.isReady()).as(node.output()).isTrue();

@@ -6,9 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.node.NodeProcess;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.keys.NodeIdentity;
+import dev.sorcha.peer.ports.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
@@ -62,12 +61,6 @@ final class RsaMembersIT {
     assertThat(node.isReady()).as(node.output()).isTrue();
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
-    }
-  }
-
   private CommandRun command(String node, String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--data-dir", root.resolve(node).toString()));
@@ -91,7 +84,7 @@ final class RsaMembersIT {
   void membersJoinAndChangeToEcKeys() throws Exception {
     done("one", "network", "create", "acme");
     // The node restarts to change its key, and must keep its address.
-    run("one", "--port", Integer.toString(freePort()));
+    run("one", "--port", Integer.toString(Ports.unused()));
     run("two", "--join", done("one", "network", "invite", "--name", "lab-2").strip());
     assertThat(done("two", "cert", "show")).contains("RSA of 2048 bits", "lab-2 of acme");
     awaitExchange("between RSA keys");

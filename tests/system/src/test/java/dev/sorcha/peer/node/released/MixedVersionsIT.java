@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.FrontServer;
 import dev.sorcha.peer.node.released.Program.Node;
+import dev.sorcha.peer.ports.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -67,7 +68,7 @@ final class MixedVersionsIT {
 
   @Test
   void releasedMemberWorksBesideAHubWithAWebSocketAddress() throws Exception {
-    int front = FrontServer.freePort();
+    int front = Ports.unused();
     String url = "wss://localhost:" + front + "/peer";
     try (Program released = Program.released("1f40920", folder);
         Program current = Program.current(folder)) {

@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -113,7 +114,11 @@ public final class Program implements AutoCloseable {
 
     /** Waits until the node has been ready this many times; it starts again with a new key. */
     public Node awaitReady(int times) {
-      await().atMost(TIMEOUT).until(() -> !run.process().isAlive() || readyLines() >= times);
+      try {
+        await().atMost(TIMEOUT).until(() -> !run.process().isAlive() || readyLines() >= times);
+      } catch (ConditionTimeoutException late) {
+        throw new AssertionError("not ready: " + run, late);
+      }
       assertThat(run.process().isAlive()).withFailMessage(() -> "ended: " + run).isTrue();
       return this;
     }

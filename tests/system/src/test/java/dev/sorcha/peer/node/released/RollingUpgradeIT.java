@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.released.Program.Node;
+import dev.sorcha.peer.ports.Ports;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +43,9 @@ final class RollingUpgradeIT {
         Program current = Program.current(folder)) {
       released.output("network create acme --data-dir first");
       Files.copy(folder.resolve("first/network/ca.key"), folder.resolve("offline.key"));
-      nodes.put("first", released.startNode("first", "").awaitReady(1));
+      start("first", released, "").awaitReady(1);
       for (String name : List.of("lab", "shop")) {
-        nodes.put(name, released.startNode(name, "--join " + invite(node("first"), name)));
+        start(name, released, "--join " + invite(node("first"), name));
       }
       nodes.values().forEach(node -> node.awaitReady(1));
       api.awaitMesh(all());
@@ -72,10 +74,9 @@ final class RollingUpgradeIT {
         Program current = Program.current(folder);
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       released.output("network create acme --data-dir first");
-      nodes.put("first", released.startNode("first", "").awaitReady(1));
+      start("first", released, "").awaitReady(1);
       for (String name : names.subList(1, 3)) {
-        nodes.put(
-            name, released.startNode(name, "--join " + invite(node("first"), name)).awaitReady(1));
+        start(name, released, "--join " + invite(node("first"), name)).awaitReady(1);
       }
       api.awaitMesh(all());
       AtomicBoolean isLoaded = new AtomicBoolean(true);
@@ -117,6 +118,12 @@ final class RollingUpgradeIT {
       }
     }
     return accepted;
+  }
+
+  /** Starts a node at a port that stays free while the node restarts. */
+  private Node start(String name, Program program, String options) throws IOException {
+    nodes.put(name, program.startNode(name, Ports.unused(), options));
+    return node(name);
   }
 
   /** Restarts a node as the current version, and checks that its transactions reach all nodes. */
