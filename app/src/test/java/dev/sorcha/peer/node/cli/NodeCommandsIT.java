@@ -148,6 +148,18 @@ final class NodeCommandsIT {
   }
 
   @Test
+  void absentPeerShowsItsLastFailureAndNoTimeOfReaching() {
+    node.peers.add("aa0001", "gone", "\"firstSeen\":1,\"lastSeen\":1,\"lastFailure\":\"refused\"");
+
+    assertThat(run("peers", "--wide").lines())
+        .filteredOn(line -> line.startsWith("aa0001"))
+        .singleElement()
+        .asString()
+        .endsWith("refused")
+        .doesNotContain("never");
+  }
+
+  @Test
   void absentPeerIsBannedByItsPrefix() {
     node.peers.add("aa0001", "gone", "");
 

@@ -422,9 +422,24 @@ public record NodeStatus(
    * @param since when it disappeared
    * @param tries failed attempts since then
    * @param nextTry when this node tries again; empty if the peer has no address
+   * @param firstSeen when this node learned of the peer
+   * @param lastFailure why the last attempt failed; empty if none was made since the start
    */
   public record Absent(
-      PeerInfo info, Presence presence, Instant since, int tries, Optional<Instant> nextTry) {}
+      PeerInfo info,
+      Presence presence,
+      Instant since,
+      int tries,
+      Optional<Instant> nextTry,
+      Instant firstSeen,
+      String lastFailure) {
+
+    /** An absence of which nothing more is known. */
+    public Absent(
+        PeerInfo info, Presence presence, Instant since, int tries, Optional<Instant> nextTry) {
+      this(info, presence, since, tries, nextTry, since, "");
+    }
+  }
 
   /**
    * Signs of life of one peer.

@@ -120,7 +120,7 @@ final class Absences {
 
   /** The absence of a peer, without the time of its next try. */
   Optional<Absent> find(PeerId peer) {
-    return Optional.ofNullable(absences.get(peer)).map(absence -> shown(absence, new Tries(0)));
+    return Optional.ofNullable(absences.get(peer)).map(absence -> shown(absence, Optional.empty()));
   }
 
   /**
@@ -128,14 +128,10 @@ final class Absences {
    *
    * @param next time of the next try
    */
-  record Tries(int failed, Optional<Instant> next) {
-    Tries(int failed) {
-      this(failed, Optional.empty());
-    }
-  }
+  record Tries(Instant firstSeen, int failed, String lastFailure, Instant next) {}
 
   /** All absences, the newest first. */
-  List<Absent> view(Function<PeerId, Tries> tries) {
+  List<Absent> view(Function<PeerId, Optional<Tries>> tries) {
     Collection<Absence> all = absences.values();
     List<Absent> shown = new ArrayList<>();
     all.forEach(absence -> shown.add(shown(absence, tries.apply(absence.info().id()))));
@@ -143,12 +139,14 @@ final class Absences {
     return shown;
   }
 
-  private static Absent shown(Absence absence, Tries tries) {
+  private static Absent shown(Absence absence, Optional<Tries> tries) {
     return new Absent(
         absence.info(),
         absence.left() ? Presence.LEFT : Presence.GONE,
         absence.since(),
-        tries.failed(),
-        tries.next());
+        tries.map(Tries::failed).orElse(0),
+        tries.map(Tries::next),
+        tries.map(Tries::firstSeen).orElse(absence.since()),
+        tries.map(Tries::lastFailure).orElse(""));
   }
 }

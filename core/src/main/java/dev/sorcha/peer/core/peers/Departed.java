@@ -47,6 +47,9 @@ final class Departed {
     /** Whether the peer had said goodbye. */
     final boolean hasLeft;
 
+    /** Why the last attempt failed; not kept on disk. */
+    String lastFailure = "";
+
     int attempts;
     Instant triedAt;
     Instant nextTry;
@@ -62,6 +65,7 @@ final class Departed {
     /** An entry for a row that leaves the table. */
     Entry(PeerRecord row, boolean wasLost, boolean hasLeft, Instant now) {
       this(row.info, row.source, row.firstSeen, row.lastSeen, row.bootstrap, wasLost, hasLeft, now);
+      lastFailure = row.lastFailure;
     }
 
     Entry(

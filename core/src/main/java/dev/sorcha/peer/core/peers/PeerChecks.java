@@ -317,6 +317,7 @@ public final class PeerChecks {
       return;
     }
     Optional<Checks.Over> over = checks.over(peer, now);
+    departed.find(peer).ifPresent(entry -> entry.lastFailure = failure.toString());
     departed.onFailed(peer, now, random);
     Optional<PeerRecord> row = table.find(peer);
     Optional<Instant> sentAt = over.map(it -> now.minus(it.took()));

@@ -654,13 +654,15 @@ public final class PeerDirectory {
         twins.since(now));
   }
 
-  private Absences.Tries triesOf(PeerId peer) {
+  private Optional<Absences.Tries> triesOf(PeerId peer) {
     return table
         .find(peer)
-        .map(row -> new Absences.Tries(row.failures, Optional.of(row.checkAt)))
+        .map(row -> new Absences.Tries(row.firstSeen, row.failures, row.lastFailure, row.checkAt))
         .or(() ->
-            departed.find(peer).map(it -> new Absences.Tries(it.attempts, Optional.of(it.nextTry))))
-        .orElse(new Absences.Tries(0));
+            departed
+                .find(peer)
+                .map(it ->
+                    new Absences.Tries(it.firstSeen, it.attempts, it.lastFailure, it.nextTry)));
   }
 
   /** The state of discovery. */

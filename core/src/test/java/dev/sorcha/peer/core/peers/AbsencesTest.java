@@ -72,6 +72,22 @@ final class AbsencesTest {
   }
 
   @Test
+  void departedPeerKeepsItsFirstSightingAndShowsItsLastFailure() {
+    Instant firstSeen = bench.rowOf(peer(1)).firstSeen();
+    bench.passes(Duration.ofMinutes(1));
+    crashes(1);
+    assertThat(absent().getFirst().firstSeen()).isEqualTo(firstSeen);
+    assertThat(absent().getFirst().lastFailure()).isNotEmpty();
+
+    PeersFixture next = bench.restartedAt(bench.now.plusSeconds(60), MembershipConfig.DEFAULT);
+    next.others = Optional.of(Conduct.ANSWERS);
+    next.conducts.put(peer(1), Conduct.NOT_LISTENING);
+    assertThat(next.directory.network(next.now).absent().getFirst().lastFailure()).isEmpty();
+    next.passes(Duration.ofMinutes(10));
+    assertThat(next.directory.network(next.now).absent().getFirst().lastFailure()).isNotEmpty();
+  }
+
+  @Test
   void peerThatSaidGoodbyeHasLeft() {
     bench.directory.onGoodbye(peer(1));
     crashes(1);

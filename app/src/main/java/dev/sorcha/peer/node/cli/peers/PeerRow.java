@@ -162,10 +162,16 @@ record PeerRow(Document<PeerJson.Peer> document) {
         document.getOrDefault(PeerJson.Peer::distributes, true) ? "full" : "read-only",
         orDash(text(peer().source())),
         relative(peer().firstSeen(), now),
-        relative(peer().reachedAt(), now),
+        reached(now),
         Objects.toString(peer().score(), "-"),
         orDash(ways()),
         orDash(Formats.sanitize(peer().lastFailure(), MAX_REASON)));
+  }
+
+  /** The node forgets when it reached a peer that has left its table. */
+  private String reached(Instant now) {
+    boolean isAbsent = List.of("gone", "left").contains(peer().state());
+    return isAbsent ? "-" : relative(peer().reachedAt(), now);
   }
 
   /** {@code failing 2 of 3, next check 11:42}, {@code gone 3 min ago, next check in 40 s}. */

@@ -84,7 +84,9 @@ final class PeerRoutesIT {
             NodeStatus.Presence.GONE,
             Instant.ofEpochMilli(3_000),
             4,
-            Optional.empty()));
+            Optional.empty(),
+            Instant.ofEpochMilli(1_000),
+            "Connection refused"));
 
     JsonNode page = json(get("/api/v1/peers"));
     JsonNode status = json(get("/api/v1/status"));
@@ -92,7 +94,10 @@ final class PeerRoutesIT {
     assertThat(page.path("peers").get(0).toString())
         .contains("\"presence\":\"silent\",\"since\":2000,\"latencyAt\":1500");
     assertThat(page.path("absent").get(0).toString())
-        .contains("\"presence\":\"gone\",\"since\":3000");
+        .contains(
+            "\"presence\":\"gone\",\"since\":3000",
+            "\"firstSeen\":1000",
+            "\"lastFailure\":\"Connection refused\"");
     assertThat(status.path("answering").asInt(-1)).isZero();
     assertThat(status.path("network").path("gone").asInt()).isEqualTo(1);
     assertThat(status.path("network").path("left").asInt(-1)).isZero();
