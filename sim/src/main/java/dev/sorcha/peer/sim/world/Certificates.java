@@ -38,11 +38,6 @@ public final class Certificates {
     return ends[node.index()] - agenda.nowNanos();
   }
 
-  /** Whether two nodes accept each other's certificates. */
-  boolean areValid(SimNode one, SimNode other) {
-    return leftNanos(one) > 0 && leftNanos(other) > 0;
-  }
-
   /** Shows the certificate of a node to a peer. */
   void show(SimNode of, SimNode to) {
     to.receive(new Input.Vouched(of.id(), Roles.DEFAULT, Duration.ofNanos(leftNanos(of))));

@@ -87,8 +87,7 @@ final class Dials {
           wire.delayNanos(to, from),
           () -> {
             if (from.isAlive(life)) {
-              network.showCertificate(to, from);
-              from.receive(new Input.DialAnswered(address, transport, to.id()));
+              succeed(from, to, new Input.DialAnswered(address, transport, to.id()));
             }
           });
     } else if (to.open() == Participant.Open.TO_CALLS) {
@@ -115,9 +114,21 @@ final class Dials {
     } else {
       end.up = true;
       SimNode to = link.acceptor.node;
-      network.showCertificate(to, end.node);
-      end.node.receive(
+      succeed(
+          end.node,
+          to,
           new Input.LinkUp(end.id, to.id(), to.host(), Direction.OUTBOUND, Optional.of(address)));
+    }
+  }
+
+  /** Ends a dial as the peer port does: a certificate that has expired meanwhile comes last. */
+  private void succeed(SimNode from, SimNode to, Input connected) {
+    if (network.isValid(to)) {
+      network.showCertificate(to, from);
+      from.receive(connected);
+    } else {
+      from.receive(connected);
+      network.showCertificate(to, from);
     }
   }
 

@@ -212,7 +212,12 @@ public final class Network {
 
   /** Whether these nodes accept each other's certificates, if there are any. */
   boolean areValid(SimNode one, SimNode other) {
-    return certificates.map(shown -> shown.areValid(one, other)).orElse(true);
+    return isValid(one) && isValid(other);
+  }
+
+  /** Whether others accept the certificate of this node, if there are any. */
+  boolean isValid(SimNode node) {
+    return certificates.map(shown -> shown.leftNanos(node) > 0).orElse(true);
   }
 
   /** Shows the certificate of a node to a peer, if there are any. */

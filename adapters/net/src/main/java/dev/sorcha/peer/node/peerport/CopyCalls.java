@@ -132,7 +132,7 @@ final class CopyCalls {
   private void onAnswered(Effect.AskCopies ask, Connection connection, ConfirmResponse response) {
     if (!connection.hasAnswered) {
       connection.hasAnswered = true;
-      authorizer.onDialled(ask.member(), connection.tls);
+      authorizer.onAnsweredInTunnel(ask.member(), connection.tls);
     }
     inbox.put(new Input.CopiesTold(ask.call(), ask.member(), TunnelCodec.states(response)));
   }

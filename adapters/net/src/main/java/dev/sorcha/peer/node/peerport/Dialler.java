@@ -254,8 +254,9 @@ final class Dialler {
       if (state.compareAndSet(dialling, new State.Linked(link))) {
         links.add(link);
         carriers.onReached(peer.get());
-        refusals.onDialled(peer.get(), tls);
-        inbox.put(
+        refusals.onDialled(
+            peer.get(),
+            tls,
             new Input.LinkUp(
                 link.id(), peer.get(), host(), Direction.OUTBOUND, Optional.of(address)));
       }

@@ -125,10 +125,28 @@ final class PeerAuthorizer {
     }
   }
 
-  /** This node has dialled a peer and accepts it: tells the core what its certificate permits. */
-  void onDialled(PeerId peer, PeerTls.Dial tls) {
+  /** A peer has answered in a tunnel: tells the core what its certificate permits. */
+  void onAnsweredInTunnel(PeerId peer, PeerTls.Dial tls) {
     if (tls.trust().admission(network()) instanceof Admitted(var member)) {
       member.ifPresent(one -> vouch(peer, one));
+    }
+  }
+
+  /**
+   * Tells the core of a successful dial, and what the peer's certificate permits. If the peer has
+   * become unacceptable since the handshake, the core learns that last, so that it ends the new
+   * connection too.
+   */
+  void onDialled(PeerId peer, PeerTls.Dial tls, Input connected) {
+    switch (tls.trust().admission(network())) {
+      case Admitted(var member) -> {
+        member.ifPresent(one -> vouch(peer, one));
+        inbox.put(connected);
+      }
+      case Refused _ -> {
+        inbox.put(connected);
+        inbox.put(new Input.Vouched(peer, Roles.DEFAULT, Duration.ZERO));
+      }
     }
   }
 
@@ -141,7 +159,9 @@ final class PeerAuthorizer {
       }
     }
     Duration left = Duration.between(clock.instant(), member.until());
-    inbox.put(new Input.Vouched(peer, new Roles(!member.readOnly(), !member.readOnly()), left));
+    // The core must watch a certificate that expires at this moment, instead of forgetting it.
+    Duration watched = left.isPositive() ? left : Duration.ofNanos(1);
+    inbox.put(new Input.Vouched(peer, new Roles(!member.readOnly(), !member.readOnly()), watched));
   }
 
   /** Whether a peer has shown a certificate of a trusted authority. */

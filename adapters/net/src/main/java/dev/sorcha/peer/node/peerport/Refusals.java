@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.peerport;
 
 import dev.sorcha.peer.core.boundary.Exclusion;
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.ExcludedException;
@@ -58,9 +59,9 @@ final class Refusals {
             .map(why -> new Found(true, why, description, NetworkHeader.removalIn(trailers)));
   }
 
-  /** A dial succeeded. */
-  void onDialled(PeerId peer, PeerTls.Dial tls) {
-    authorizer.onDialled(peer, tls);
+  /** A dial succeeded with this result for the core. */
+  void onDialled(PeerId peer, PeerTls.Dial tls, Input connected) {
+    authorizer.onDialled(peer, tls, connected);
   }
 
   /** A dial failed. */

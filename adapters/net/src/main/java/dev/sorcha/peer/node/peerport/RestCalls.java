@@ -198,8 +198,8 @@ final class RestCalls {
       messages.ownHost().onPong(peer.get(), pongFrom(content));
       connection.carriers().onReached(peer.get());
       pool(new Target(peer.get(), address)).adopt(connection);
-      authorizer.onDialled(peer.get(), connection.tls());
-      inbox.put(new Input.DialAnswered(address, Protocol.REST, peer.get()));
+      authorizer.onDialled(
+          peer.get(), connection.tls(), new Input.DialAnswered(address, Protocol.REST, peer.get()));
     }
 
     private void failed(boolean secured, Throwable why) {

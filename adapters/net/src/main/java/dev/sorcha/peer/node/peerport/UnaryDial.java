@@ -84,8 +84,8 @@ final class UnaryDial implements ClientResponseObserver<PingRequest, PingRespons
     if (peer.isPresent()) {
       carriers.onReached(peer.get());
       calls.adopt(peer.get(), address, channel);
-      refusals.onDialled(peer.get(), tls);
-      inbox.put(new Input.DialAnswered(address, Protocol.GRPC, peer.get()));
+      refusals.onDialled(
+          peer.get(), tls, new Input.DialAnswered(address, Protocol.GRPC, peer.get()));
     } else {
       channel.shutdown();
     }
