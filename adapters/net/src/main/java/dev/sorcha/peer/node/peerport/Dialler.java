@@ -135,8 +135,7 @@ final class Dialler {
         case GRPC_STREAM ->
             new Attempt(address, opened, onFailed, () -> start(carriers, expected, rung, onFailed))
                 .begin();
-        case GRPC ->
-            new UnaryDial(address, opened, inbox, calls, messages, refusals, onFailed).begin();
+        case GRPC -> new UnaryDial(address, opened, calls, messages, refusals, onFailed).begin();
         case REST -> throw new AssertionError("REST has a dialler of its own");
       }
     } catch (SSLException unusable) {

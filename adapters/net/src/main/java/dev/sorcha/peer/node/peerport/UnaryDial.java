@@ -6,7 +6,6 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.peerport.carrier.Connector;
 import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
 import dev.sorcha.peer.node.tls.PeerTls;
@@ -33,7 +32,6 @@ final class UnaryDial implements ClientResponseObserver<PingRequest, PingRespons
   private final ManagedChannel channel;
   private final PeerTls.Dial tls;
   private final Connector.Dial carriers;
-  private final CoreInbox inbox;
   private final UnaryCalls calls;
   private final OriginalMessages messages;
   private final Refusals refusals;
@@ -45,7 +43,6 @@ final class UnaryDial implements ClientResponseObserver<PingRequest, PingRespons
   UnaryDial(
       PeerAddress address,
       Channels.Opened opened,
-      CoreInbox inbox,
       UnaryCalls calls,
       OriginalMessages messages,
       Refusals refusals,
@@ -56,7 +53,6 @@ final class UnaryDial implements ClientResponseObserver<PingRequest, PingRespons
     this.channel = opened.channel();
     this.tls = opened.tls();
     this.carriers = opened.carriers();
-    this.inbox = inbox;
     this.calls = calls;
     this.messages = messages;
   }
