@@ -11,7 +11,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.NetworkAdmin;
-import dev.sorcha.peer.node.facts.Guest;
+import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.facts.MemberRow;
 import dev.sorcha.peer.node.lifecycle.StopSignal;
@@ -93,7 +93,8 @@ final class LocalNetworkAdmin implements NetworkAdmin {
         self.map(Member::network).orElse(setup.rules().network()),
         setup.rules().mode().name().toLowerCase(Locale.ROOT),
         self,
-        status.map(one -> new Office(one.authority(), nameOf(one.authority()), one.addresses())),
+        status.map(
+            one -> new AuthorityInfo(one.authority(), nameOf(one.authority()), one.addresses())),
         status.filter(MemberStatus::issues).isPresent(),
         setup.rules().removals().map(Removals::all).map(List::size).orElse(0),
         status.map(MemberStatus::renewalProblem).orElse(""),
@@ -118,7 +119,7 @@ final class LocalNetworkAdmin implements NetworkAdmin {
   }
 
   @Override
-  public List<Guest> invitations() {
+  public List<InvitationStatus> invitations() {
     return keeper
         .member()
         .map(member -> roster(member).invitations(clock.instant()))
@@ -153,10 +154,10 @@ final class LocalNetworkAdmin implements NetworkAdmin {
   }
 
   @Override
-  public List<Guest> withdraw(String which, String by) throws NotPossibleException {
-    List<Guest> withdrawn =
+  public List<InvitationStatus> withdraw(String which, String by) throws NotPossibleException {
+    List<InvitationStatus> withdrawn =
         attempt(member -> member.issuer().withdraw(which, by)).stream()
-            .map(invitation -> RosterView.guest(invitation, clock.instant()))
+            .map(invitation -> RosterView.statusOf(invitation, clock.instant()))
             .toList();
     withdrawn.forEach(guest -> log("withdraw", guest.name() + " " + guest.id(), by));
     return withdrawn;

@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.node.api.service.NetworkAdmin.NotPossibleException;
-import dev.sorcha.peer.node.facts.Guest;
+import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Instant;
@@ -89,11 +89,11 @@ record RosterView(String network, Roster roster) {
     return ids.isEmpty() ? who : ids.getFirst();
   }
 
-  List<Guest> invitations(Instant now) {
-    return roster.invitations().stream().map(invitation -> guest(invitation, now)).toList();
+  List<InvitationStatus> invitations(Instant now) {
+    return roster.invitations().stream().map(invitation -> statusOf(invitation, now)).toList();
   }
 
-  static Guest guest(Roster.Invitation invitation, Instant now) {
+  static InvitationStatus statusOf(Roster.Invitation invitation, Instant now) {
     Claim.Invitation terms = invitation.terms();
     // Programs that know nothing of withdrawals see a withdrawn invitation as expired.
     Instant until =
@@ -102,7 +102,7 @@ record RosterView(String network, Roster roster) {
             .map(Claim.Withdrawal::at)
             .filter(terms.until()::isAfter)
             .orElse(terms.until());
-    return new Guest(
+    return new InvitationStatus(
         terms.secretHash().substring(0, INVITATION_ID_LENGTH),
         terms.name(),
         terms.readOnly(),
@@ -115,13 +115,15 @@ record RosterView(String network, Roster roster) {
         terms.leaf());
   }
 
-  private static Guest.State state(Roster.Invitation invitation, Instant now) {
+  private static InvitationStatus.State state(Roster.Invitation invitation, Instant now) {
     if (invitation.isOpen(now)) {
-      return Guest.State.OPEN;
+      return InvitationStatus.State.OPEN;
     }
     if (invitation.usedBy().size() >= invitation.terms().uses()) {
-      return Guest.State.USED;
+      return InvitationStatus.State.USED;
     }
-    return invitation.withdrawal().isPresent() ? Guest.State.WITHDRAWN : Guest.State.EXPIRED;
+    return invitation.withdrawal().isPresent()
+        ? InvitationStatus.State.WITHDRAWN
+        : InvitationStatus.State.EXPIRED;
   }
 }

@@ -10,7 +10,7 @@ import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.members.StatementSet;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Guest;
+import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Instant;
 import java.util.List;
@@ -88,7 +88,7 @@ final class RosterViewTest {
     invite("3", "late", 1, 5);
     state(new Claim.Withdrawal(invite("4", "lost", 1, 60), NOW.plusSeconds(1), "ada"));
 
-    List<Guest> invitations = view().invitations(NOW.plusSeconds(10));
+    List<InvitationStatus> invitations = view().invitations(NOW.plusSeconds(10));
 
     assertThat(invitations)
         .map(guest -> guest.state().word())

@@ -120,7 +120,7 @@ final class FileSink implements Sink {
   }
 
   @Override
-  public int most() {
+  public int maxBatchSize() {
     return Written.MAX;
   }
 

@@ -147,7 +147,7 @@ final class Forwarder {
       deliveries.subscribe(inbox);
       long position = 0;
       while (!stopping) {
-        List<Delivery> next = inbox.take(position < singlyThrough ? 1 : sink.most());
+        List<Delivery> next = inbox.take(position < singlyThrough ? 1 : sink.maxBatchSize());
         if (!next.isEmpty()) {
           hasReceived = true;
           position = next.getLast().sequence();

@@ -117,7 +117,7 @@ final class KafkaSink implements Sink {
   }
 
   @Override
-  public int most() {
+  public int maxBatchSize() {
     return Written.MAX;
   }
 

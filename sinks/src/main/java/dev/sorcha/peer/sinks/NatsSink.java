@@ -149,7 +149,7 @@ final class NatsSink implements Sink {
   }
 
   @Override
-  public int most() {
+  public int maxBatchSize() {
     return Written.MAX;
   }
 

@@ -25,7 +25,7 @@ interface Sink extends AutoCloseable {
   }
 
   /** Returns the largest number of transactions in a {@link #write}. */
-  int most();
+  int maxBatchSize();
 
   /** Returns what the destination itself knows of its newest transactions; empty if nothing. */
   default Optional<Written> written() {

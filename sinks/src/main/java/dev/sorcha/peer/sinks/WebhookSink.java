@@ -66,7 +66,7 @@ final class WebhookSink implements Sink {
   }
 
   @Override
-  public int most() {
+  public int maxBatchSize() {
     return 1;
   }
 

@@ -74,7 +74,7 @@ final class ForwarderTest {
     Sink sink =
         new Sink() {
           @Override
-          public int most() {
+          public int maxBatchSize() {
             return Written.MAX;
           }
 

@@ -113,7 +113,7 @@ public final class PeerChecks {
     absences.forget(row.info.id());
     partition.signs().onOutcome(row.info.id(), false, now);
     if (wasSilent) {
-      tryTheSilent(now, out);
+      probeSilentPeers(now, out);
     }
     table
         .reached(row)
@@ -302,7 +302,7 @@ public final class PeerChecks {
       return;
     }
     departed.forget(peer);
-    boolean first = tryTheSilent(now, out);
+    boolean first = probeSilentPeers(now, out);
     if (entry.wasLost || first) {
       reachable.markLost(peer);
       out.schedule(Duration.ZERO, new Timer.DialDue());
@@ -369,7 +369,7 @@ public final class PeerChecks {
     if (!now.isBefore(lookAt)) {
       lookAt = now.plus(MAX_TICK);
       if (partition.look(reachable.up(), now, out)) {
-        tryTheSilent(now, out);
+        probeSilentPeers(now, out);
       }
     }
   }
@@ -467,7 +467,7 @@ public final class PeerChecks {
    *
    * @return false if that happened a moment ago
    */
-  boolean tryTheSilent(Instant now, Effects out) {
+  boolean probeSilentPeers(Instant now, Effects out) {
     if (now.isBefore(silentTriedAt.plus(SILENT_TRIES_APART))) {
       return false;
     }

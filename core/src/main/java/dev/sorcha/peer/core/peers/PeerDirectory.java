@@ -56,7 +56,7 @@ public final class PeerDirectory {
   private final PartitionWatch partition;
   private final Absences absences = new Absences();
   private final SignsOfLife signs = new SignsOfLife();
-  private final SharedKeys twins = new SharedKeys();
+  private final SharedKeys duplicateKeys = new SharedKeys();
   private final Discovery discovery;
   private final News news;
   private final PeerLists lists;
@@ -164,7 +164,8 @@ public final class PeerDirectory {
     return bootstraps.onDue(
         health.isTooFew(reachable.count()),
         reachable.count() == 0,
-        address -> engaged.test(address) || rules.isOwn(address) || twins.isPaused(address, now),
+        address ->
+            engaged.test(address) || rules.isOwn(address) || duplicateKeys.isPaused(address, now),
         this::answers,
         now,
         out);
@@ -172,7 +173,8 @@ public final class PeerDirectory {
 
   /** The bootstrap nodes for a round of {@link Redials}. */
   public List<BootstrapNode> bootstrapsToRedial(Predicate<PeerAddress> engaged, Instant now) {
-    return bootstrapsToDial(address -> engaged.test(address) || twins.isPaused(address, now));
+    return bootstrapsToDial(
+        address -> engaged.test(address) || duplicateKeys.isPaused(address, now));
   }
 
   private boolean answers(PeerAddress address) {
@@ -252,7 +254,7 @@ public final class PeerDirectory {
         .ifPresent(row -> {
           // A peer from the other side of a partition rarely comes alone.
           if (row.silent || !partition.suspicion().isEmpty()) {
-            checks.tryTheSilent(now, out);
+            checks.probeSilentPeers(now, out);
           }
           row.resetFailures();
           if (row.askedIn == 0) {
@@ -342,7 +344,7 @@ public final class PeerDirectory {
    * @param dialled the address that this node had dialled for that link
    */
   public void onReplaced(PeerId peer, Optional<PeerAddress> dialled, Instant now, Effects out) {
-    Duration pause = twins.onReplaced(dialled, now);
+    Duration pause = duplicateKeys.onReplaced(dialled, now);
     table.find(peer).ifPresent(row -> checks.retryAfter(row, pause, now, out));
   }
 
@@ -669,7 +671,7 @@ public final class PeerDirectory {
         bootstraps.count(rules::isOwn),
         absences.view(this::triesOf),
         bootstraps.otherKeys(),
-        twins.since(now));
+        duplicateKeys.since(now));
   }
 
   private Optional<Absences.Tries> triesOf(PeerId peer) {

@@ -31,7 +31,7 @@ public final class ChunkServer {
   private final TransferConfig config;
 
   /** Peers with chunks that are waiting or in memory, the next one to serve first. */
-  private final LinkedHashMap<PeerId, Guest> guests = new LinkedHashMap<>();
+  private final LinkedHashMap<PeerId, Requester> requesters = new LinkedHashMap<>();
 
   private final LinkedHashMap<Fetch, Long> sent = new LinkedHashMap<>();
 
@@ -41,7 +41,7 @@ public final class ChunkServer {
   private int waiting;
   private int inMemory;
 
-  private static final class Guest {
+  private static final class Requester {
     final ArrayDeque<Wanted> waiting = new ArrayDeque<>();
     int inMemory;
   }
@@ -109,83 +109,83 @@ public final class ChunkServer {
 
   /** A peer that restarts a transfer asks again for chunks that still wait. It gets each once. */
   private boolean enqueue(PeerId peer, Wanted wanted) {
-    if (guests.containsKey(peer) && guests.get(peer).waiting.contains(wanted)) {
+    if (requesters.containsKey(peer) && requesters.get(peer).waiting.contains(wanted)) {
       return true;
     }
     if (waiting >= config.waiting()) {
       return false;
     }
-    Guest guest = guests.computeIfAbsent(peer, one -> new Guest());
-    if (guest.waiting.size() >= config.waitingPerPeer()) {
+    Requester requester = requesters.computeIfAbsent(peer, one -> new Requester());
+    if (requester.waiting.size() >= config.waitingPerPeer()) {
       return false;
     }
     waiting++;
-    guest.waiting.add(wanted);
+    requester.waiting.add(wanted);
     return true;
   }
 
   private void loadNext(Effects out) {
     for (var next = next(); next.isPresent(); next = next()) {
-      Guest guest = next.get().getValue();
-      guests.putLast(next.get().getKey(), guest);
-      Wanted wanted = guest.waiting.remove();
+      Requester requester = next.get().getValue();
+      requesters.putLast(next.get().getKey(), requester);
+      Wanted wanted = requester.waiting.remove();
       waiting--;
-      guest.inMemory++;
+      requester.inMemory++;
       inMemory++;
       out.loadChunk(wanted.id(), wanted.chunkIndex(), wanted.reader());
     }
   }
 
   /** The next peer that waits and has room for a chunk. */
-  private Optional<Map.Entry<PeerId, Guest>> next() {
+  private Optional<Map.Entry<PeerId, Requester>> next() {
     if (waiting == 0) {
       return Optional.empty();
     }
     boolean room = inMemory < config.inMemory();
-    return guests.entrySet().stream()
-        .filter(guest -> !guest.getValue().waiting.isEmpty())
-        .filter(guest -> room || guest.getValue().inMemory == 0)
+    return requesters.entrySet().stream()
+        .filter(requester -> !requester.getValue().waiting.isEmpty())
+        .filter(requester -> room || requester.getValue().inMemory == 0)
         .findFirst();
   }
 
   /** A chunk has left memory: its link sent it, or the call was answered. */
   public void onChunkLeft(PeerId peer, Effects out) {
-    Guest guest = guests.get(peer);
-    if (guest == null || guest.inMemory == 0) {
+    Requester requester = requesters.get(peer);
+    if (requester == null || requester.inMemory == 0) {
       // It belonged to an earlier link.
       return;
     }
-    guest.inMemory--;
+    requester.inMemory--;
     inMemory--;
-    forgetIdle(peer, guest);
+    forgetIdle(peer, requester);
     loadNext(out);
   }
 
   /** A link of this peer is gone, and with it the chunks not sent. */
   public void onLinkGone(PeerId peer, Effects out) {
-    Guest guest = guests.get(peer);
-    if (guest != null) {
-      inMemory -= guest.inMemory;
-      guest.inMemory = 0;
-      forgetIdle(peer, guest);
+    Requester requester = requesters.get(peer);
+    if (requester != null) {
+      inMemory -= requester.inMemory;
+      requester.inMemory = 0;
+      forgetIdle(peer, requester);
       loadNext(out);
     }
   }
 
   /** The peer has no link: its pending requests are dropped. */
   public void onPeerDown(PeerId peer, Effects out) {
-    Guest guest = guests.get(peer);
-    if (guest != null) {
-      waiting -= guest.waiting.size();
-      guest.waiting.removeIf(wanted -> wanted.reader() instanceof PieceFor.Peer);
-      waiting += guest.waiting.size();
+    Requester requester = requesters.get(peer);
+    if (requester != null) {
+      waiting -= requester.waiting.size();
+      requester.waiting.removeIf(wanted -> wanted.reader() instanceof PieceFor.Peer);
+      waiting += requester.waiting.size();
       onLinkGone(peer, out);
     }
   }
 
-  private void forgetIdle(PeerId peer, Guest guest) {
-    if (guest.inMemory == 0 && guest.waiting.isEmpty()) {
-      guests.remove(peer);
+  private void forgetIdle(PeerId peer, Requester requester) {
+    if (requester.inMemory == 0 && requester.waiting.isEmpty()) {
+      requesters.remove(peer);
     }
   }
 

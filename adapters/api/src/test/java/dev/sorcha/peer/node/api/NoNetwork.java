@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.api.service.NetworkAdmin;
-import dev.sorcha.peer.node.facts.Guest;
+import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ final class NoNetwork implements NetworkAdmin {
   }
 
   @Override
-  public List<Guest> invitations() {
+  public List<InvitationStatus> invitations() {
     return List.of();
   }
 
@@ -43,7 +43,7 @@ final class NoNetwork implements NetworkAdmin {
   }
 
   @Override
-  public List<Guest> withdraw(String which, String by) throws NotPossibleException {
+  public List<InvitationStatus> withdraw(String which, String by) throws NotPossibleException {
     throw refusal();
   }
 

@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Guest;
+import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.keys.PeerIds;
 import java.io.IOException;
 import java.security.PublicKey;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 public final class Issuer {
 
   /** The limit for the uses of one invitation. */
-  public static final int MAX_USES = Guest.MAX_USES;
+  public static final int MAX_USES = InvitationStatus.MAX_USES;
 
   private final MemberState state;
   private final AuthorityKey key;

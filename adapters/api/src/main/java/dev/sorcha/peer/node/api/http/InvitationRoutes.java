@@ -12,7 +12,7 @@ import dev.sorcha.peer.node.api.model.InvitationJson;
 import dev.sorcha.peer.node.api.service.Admin;
 import dev.sorcha.peer.node.api.service.NodeMonitor;
 import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.facts.Guest;
+import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -71,7 +71,7 @@ final class InvitationRoutes {
     }
     int seconds =
         positive(asked, "seconds", DEFAULT_VALIDITY.toSeconds(), MAX_VALIDITY.toSeconds());
-    int uses = positive(asked, "uses", 1, Guest.MAX_USES);
+    int uses = positive(asked, "uses", 1, InvitationStatus.MAX_USES);
     String by = NetworkRequests.by(asked.text("by"));
     List<PeerAddress> addresses = NetworkRequests.addresses(asked);
     boolean readOnly = role.equals("read-only");
@@ -132,9 +132,9 @@ final class InvitationRoutes {
     respond(ctx, orRefuse(() -> admin.network().withdraw(ctx.pathParam("invitation"), by)));
   }
 
-  private static void respond(Context ctx, List<Guest> guests) {
+  private static void respond(Context ctx, List<InvitationStatus> statuses) {
     List<InvitationJson.Invitation> invitations =
-        guests.stream().map(InvitationJson.Invitation::of).toList();
+        statuses.stream().map(InvitationJson.Invitation::of).toList();
     HttpListener.json(ctx, 200, new InvitationJson.Invitations("invitations/v1", invitations));
   }
 }

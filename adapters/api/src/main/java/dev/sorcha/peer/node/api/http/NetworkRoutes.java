@@ -67,7 +67,7 @@ final class NetworkRoutes {
         view.name(),
         view.trust(),
         view.self().map(NetworkJson.Self::of).orElse(null),
-        view.office().map(NetworkJson.Authority::of).orElse(null),
+        view.authority().map(NetworkJson.Authority::of).orElse(null),
         view.issues(),
         view.removals(),
         view.problem(),
@@ -107,7 +107,7 @@ final class NetworkRoutes {
     PeerNames names = monitor.names();
     List<NetworkJson.Row> rows = members.stream().map(member -> row(member, signs, names)).toList();
     NetworkAdmin.View view = network.view();
-    String authority = view.office().map(office -> office.node().hex()).orElse(null);
+    String authority = view.authority().map(info -> info.node().hex()).orElse(null);
     String self = monitor.facts().id().hex();
     HttpListener.json(
         ctx, 200, new NetworkJson.Members("members/v1", view.name(), rows, self, authority));

@@ -68,7 +68,11 @@ final class NetworkStatusRoute {
     monitor.unread().forEach(unread -> shares.put(unread.member(), unread.retentionShare()));
     Rows rows =
         new Rows(
-            status.self(), view.office().map(NetworkAdmin.Office::node), admitted, names, shares);
+            status.self(),
+            view.authority().map(NetworkAdmin.AuthorityInfo::node),
+            admitted,
+            names,
+            shares);
     List<MemberHealth> members = overview.members();
     List<OptionalLong> behind = behind(overview, status, leaves);
     HttpListener.json(

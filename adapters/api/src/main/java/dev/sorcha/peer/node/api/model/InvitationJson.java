@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.api.model;
 
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Guest;
+import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,20 +32,20 @@ public final class InvitationJson {
       String state,
       NetworkJson.@Nullable Rights rights) {
 
-    public static Invitation of(Guest guest) {
-      List<String> members = guest.usedBy().stream().map(PeerId::hex).toList();
+    public static Invitation of(InvitationStatus invitation) {
+      List<String> members = invitation.usedBy().stream().map(PeerId::hex).toList();
       return new Invitation(
-          guest.name(),
-          Member.role(guest.readOnly(), guest.leaf().isPresent()),
-          guest.created().toEpochMilli(),
-          guest.until().toEpochMilli(),
-          guest.by(),
-          members.size() >= guest.uses() ? members.getLast() : null,
-          guest.id(),
-          guest.uses(),
+          invitation.name(),
+          Member.role(invitation.readOnly(), invitation.leaf().isPresent()),
+          invitation.created().toEpochMilli(),
+          invitation.until().toEpochMilli(),
+          invitation.by(),
+          members.size() >= invitation.uses() ? members.getLast() : null,
+          invitation.id(),
+          invitation.uses(),
           members,
-          guest.state().word(),
-          guest.leaf().map(NetworkJson.Rights::of).orElse(null));
+          invitation.state().word(),
+          invitation.leaf().map(NetworkJson.Rights::of).orElse(null));
     }
   }
 

@@ -46,11 +46,11 @@ public final class NetworkJson {
    * @param name its name as a member; empty if this node does not know it
    */
   public record Authority(String id, List<String> addresses, String name) {
-    public static Authority of(NetworkAdmin.Office office) {
+    public static Authority of(NetworkAdmin.AuthorityInfo authority) {
       return new Authority(
-          office.node().hex(),
-          office.addresses().stream().map(PeerAddress::toString).toList(),
-          office.name());
+          authority.node().hex(),
+          authority.addresses().stream().map(PeerAddress::toString).toList(),
+          authority.name());
     }
   }
 

@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.api.service;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Guest;
+import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Duration;
@@ -21,7 +21,7 @@ public interface NetworkAdmin {
    * @param name empty for the unnamed network
    * @param trust {@code open}, {@code list} or {@code ca}
    * @param self what this node's certificate says
-   * @param office the node with the authority's key; empty without a private network
+   * @param authority the node with the authority's key; empty without a private network
    * @param issues whether this node invites, renews and removes members
    * @param removals number of known removals
    * @param problem why the certificate could not be renewed, or empty
@@ -31,7 +31,7 @@ public interface NetworkAdmin {
       String name,
       String trust,
       Optional<Member> self,
-      Optional<Office> office,
+      Optional<AuthorityInfo> authority,
       boolean issues,
       int removals,
       String problem,
@@ -43,8 +43,8 @@ public interface NetworkAdmin {
    * @param name its name as a member; empty if this node does not know it
    * @param addresses where members reach it; they may be empty on that node itself
    */
-  record Office(PeerId node, String name, List<PeerAddress> addresses) {
-    public Office {
+  record AuthorityInfo(PeerId node, String name, List<PeerAddress> addresses) {
+    public AuthorityInfo {
       addresses = List.copyOf(addresses);
     }
   }
@@ -65,7 +65,7 @@ public interface NetworkAdmin {
   List<MemberRow> members();
 
   /** Returns the invitations of the last month. */
-  List<Guest> invitations();
+  List<InvitationStatus> invitations();
 
   /**
    * Makes an invitation.
@@ -91,7 +91,7 @@ public interface NetworkAdmin {
       throws NotPossibleException;
 
   /** Withdraws the open invitations with this name or ID. Nodes that have joined remain members. */
-  List<Guest> withdraw(String which, String by) throws NotPossibleException;
+  List<InvitationStatus> withdraw(String which, String by) throws NotPossibleException;
 
   /**
    * Makes this node the authority.

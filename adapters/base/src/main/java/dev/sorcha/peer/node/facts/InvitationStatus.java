@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * An invitation to a private network.
+ * An invitation to a private network, and what has become of it.
  *
  * @param id identifies the invitation without revealing its secret
  * @param name name of the future member, or the stem of the names if it has several uses
@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param usedBy the nodes that joined with it
  * @param leaf their rights, if they are leaves
  */
-public record Guest(
+public record InvitationStatus(
     String id,
     String name,
     boolean readOnly,
@@ -32,7 +32,7 @@ public record Guest(
   /** The limit for the uses of one invitation. */
   public static final int MAX_USES = 1_000;
 
-  public Guest {
+  public InvitationStatus {
     usedBy = List.copyOf(usedBy);
   }
 
