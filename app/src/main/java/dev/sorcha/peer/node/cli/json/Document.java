@@ -19,7 +19,7 @@ public final class Document<T> {
 
   private final JsonNode json;
   private final Class<T> type;
-  private final RecordBinder binder = new RecordBinder(0);
+  private final RecordBinder binder = new RecordBinder();
   private @Nullable T value;
 
   private Document(JsonNode json, Class<T> type) {
@@ -43,7 +43,7 @@ public final class Document<T> {
 
   /** Returns a nested record, or one with empty values if the node has left it out. */
   public static <R> R orEmpty(@Nullable R record, Class<R> type) {
-    return record != null ? record : new RecordBinder(0).read(MissingNode.getInstance(), type);
+    return record != null ? record : new RecordBinder().read(MissingNode.getInstance(), type);
   }
 
   public JsonNode json() {
@@ -67,12 +67,8 @@ public final class Document<T> {
     return documents;
   }
 
-  /** Returns a number or a boolean, or the fallback if the node is too old to send that member. */
-  public <V> V getOrDefault(Function<T, V> member, V fallback) {
-    // A member was sent if its value does not depend on what stands in for missing ones.
-    V sent = member.apply(value());
-    return Objects.equals(sent, member.apply(new RecordBinder(1).read(json, type)))
-        ? sent
-        : fallback;
+  /** Whether the node has sent this member. An older node leaves out the newer ones. */
+  public boolean has(String member) {
+    return json.hasNonNull(member);
   }
 }

@@ -27,15 +27,7 @@ final class RecordBinder {
 
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-  private final int missingNumber;
   private final IdentityHashMap<Object, JsonNode> sources = new IdentityHashMap<>();
-
-  /**
-   * @param missingNumber the value of a missing number; a missing boolean is true unless it is 0
-   */
-  RecordBinder(int missingNumber) {
-    this.missingNumber = missingNumber;
-  }
 
   /** Creates a record from the members of a JSON object. */
   <T> T read(JsonNode json, Class<T> type) {
@@ -77,10 +69,10 @@ final class RecordBinder {
     }
     return switch (type.getTypeName()) {
       case "java.lang.String" -> json.isNull() ? "" : json.asString("");
-      case "int" -> json.isNumber() ? json.asInt(0) : missingNumber;
-      case "long" -> json.isNumber() ? json.asLong(0) : missingNumber;
-      case "double" -> json.isNumber() ? json.asDouble(0) : missingNumber;
-      case "boolean" -> json.isBoolean() ? json.booleanValue() : missingNumber != 0;
+      case "int" -> json.isNumber() ? json.asInt(0) : 0;
+      case "long" -> json.isNumber() ? json.asLong(0) : 0;
+      case "double" -> json.isNumber() ? json.asDouble(0) : 0;
+      case "boolean" -> json.isBoolean() && json.booleanValue();
       case "java.lang.Integer" -> json.isNumber() ? json.asInt(0) : null;
       case "java.lang.Long" -> json.isNumber() ? json.asLong(0) : null;
       case "java.lang.Double" -> json.isNumber() ? json.asDouble(0) : null;

@@ -59,7 +59,7 @@ final class StatusRows {
     // Peers that were lost more than three days ago count only as departed.
     long gone = Math.max(network.gone(), network.departed() - network.left());
     int reachable = status.peersReachable();
-    int answering = document.getOrDefault(NodeJson.Status::answering, reachable);
+    int answering = document.has("answering") ? document.value().answering() : reachable;
     row(
         "network",
         text(status.state())

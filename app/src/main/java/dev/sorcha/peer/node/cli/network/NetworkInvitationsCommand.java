@@ -88,9 +88,7 @@ final class NetworkInvitationsCommand extends NodeCommand {
         MemberTable.shortName(invitation.name()),
         Cells.text(invitation.role()),
         Cells.text(invitation.id()),
-        invitation.members().size()
-            + " of "
-            + document.getOrDefault(InvitationJson.Invitation::uses, 1),
+        invitation.members().size() + " of " + (document.has("uses") ? invitation.uses() : 1),
         isOpen(invitation)
             ? Cells.relative(invitation.until(), now)
             : Cells.text(invitation.state()),

@@ -187,8 +187,7 @@ public final class SubscribersCommand extends WatchableCommand {
     return List.of(
         Layout.shorten(Cells.text(row.name()), nameWidth),
         Long.toString(acknowledged),
-        Long.toString(
-            document.getOrDefault(SubscriberJson.Row::behind, Math.max(0, last - acknowledged))),
+        Long.toString(document.has("behind") ? row.behind() : Math.max(0, last - acknowledged)),
         isMeasured ? Cells.text(row.state()) : state,
         Cells.orDash(Formats.amount(Duration.ofMillis(row.waitingMillis()))),
         isMeasured

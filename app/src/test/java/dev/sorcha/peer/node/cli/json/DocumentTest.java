@@ -72,12 +72,11 @@ final class DocumentTest {
   }
 
   @Test
-  void aDefaultReplacesOnlyAMissingMember() {
-    assertThat(page("{}").getOrDefault(Page::total, 7)).isEqualTo(7);
-    assertThat(page("{}").getOrDefault(Page::open, true)).isTrue();
-    assertThat(page("{\"total\":0}").getOrDefault(Page::total, 7)).isZero();
-    assertThat(page("{\"total\":1}").getOrDefault(Page::total, 7)).isOne();
-    assertThat(page("{\"open\":false}").getOrDefault(Page::open, true)).isFalse();
+  void zeroAndFalseAreToldFromAMissingMember() {
+    assertThat(page("{}").has("total")).isFalse();
+    assertThat(page("{\"total\":null}").has("total")).isFalse();
+    assertThat(page("{\"total\":0}").has("total")).isTrue();
+    assertThat(page("{\"open\":false}").has("open")).isTrue();
   }
 
   @Test
