@@ -154,7 +154,7 @@ final class TopicSinkTest {
     client.topic("stock").subscriber("erp").consume(_ -> {}).close();
     publish("stock", "5");
     publish("stock", "3");
-    await().until(() -> services.subscriptions().list().getFirst().behind() == 2);
+    await().until(() -> services.subscriberControl().views().getFirst().behind() == 2);
     services.subscriberControl().skip("erp", OptionalLong.empty());
     var _ = start("erp", "topics: stock");
     awaitLines("erp/messages", "3");

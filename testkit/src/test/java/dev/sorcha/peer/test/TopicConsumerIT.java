@@ -163,7 +163,7 @@ final class TopicConsumerIT {
       }
     }
 
-    assertThat(NodeServices.of(network.node(0).peer()).subscriptions().list())
+    assertThat(NodeServices.of(network.node(0).peer()).subscriberControl().views())
         .hasSize(2)
         .allMatch(subscriber -> subscriber.behind() == 0);
   }
@@ -192,7 +192,7 @@ final class TopicConsumerIT {
     for (String level : levels) {
       network.node(0).publish("stock", level);
     }
-    await().until(() -> services.subscriptions().list().getFirst().behind() == levels.length);
+    await().until(() -> services.subscriberControl().views().getFirst().behind() == levels.length);
     return services.subscriberControl().skip("erp", OptionalLong.empty()).sequence();
   }
 

@@ -186,7 +186,8 @@ final class LocalTransport implements Transport {
   @Override
   public CompletableFuture<?> acknowledge(
       String subscriber, long sequence, OptionalLong rewoundAt) {
-    return call(services -> services.subscriptions().acknowledge(subscriber, sequence, rewoundAt));
+    return call(
+        services -> services.acknowledgements().acknowledge(subscriber, sequence, rewoundAt));
   }
 
   @Override
@@ -197,18 +198,19 @@ final class LocalTransport implements Transport {
   @Override
   public CompletableFuture<?> acknowledgeEach(
       String subscriber, List<Long> sequences, OptionalLong rewoundAt) {
-    return call(services -> services.subscriptions().acknowledge(subscriber, sequences, rewoundAt));
+    return call(
+        services -> services.acknowledgements().acknowledge(subscriber, sequences, rewoundAt));
   }
 
   @Override
   public CompletableFuture<?> release(String subscriber, long sequence, Duration delay) {
     return call(services ->
-        services.subscriptions().release(subscriber, List.of(sequence), delay.toMillis()));
+        services.acknowledgements().release(subscriber, List.of(sequence), delay.toMillis()));
   }
 
   @Override
   public CompletableFuture<Boolean> extend(String subscriber, long sequence) {
-    return call(services -> services.subscriptions().extend(subscriber, List.of(sequence)) > 0);
+    return call(services -> services.acknowledgements().extend(subscriber, List.of(sequence)) > 0);
   }
 
   @Override
@@ -244,7 +246,7 @@ final class LocalTransport implements Transport {
 
   @Override
   public CompletableFuture<?> resume(String subscriber) {
-    return call(services -> services.subscriptions().stored().resume(subscriber));
+    return call(services -> services.subscribers().resume(subscriber));
   }
 
   @Override
@@ -274,7 +276,7 @@ final class LocalTransport implements Transport {
   public CompletableFuture<Optional<RemovedSubscriber>> removeSubscriberWithReport(
       String subscriber) {
     return call(services -> {
-      var last = SubscriberJson.Removal.of(services.subscriptions().remove(subscriber));
+      var last = SubscriberJson.Removal.of(services.subscriberControl().remove(subscriber));
       return Optional.of(
           new RemovedSubscriber(last.acknowledged(), last.behind(), last.rejected()));
     });

@@ -1,16 +1,19 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.node.api.service.Acknowledgements;
 import dev.sorcha.peer.node.api.service.ApiCallObserver;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.Delivered;
 import dev.sorcha.peer.node.api.service.DeliveryReader;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.Feed;
+import dev.sorcha.peer.node.api.service.LiveSubscribers;
 import dev.sorcha.peer.node.api.service.MessageOpener;
 import dev.sorcha.peer.node.api.service.MessageQuery;
 import dev.sorcha.peer.node.api.service.MessageReader;
 import dev.sorcha.peer.node.api.service.OpenedMessage;
 import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.Subscriptions;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.ShareOwner;
@@ -80,13 +83,16 @@ final class TopicApplication {
     }
     DeliveryReader log = new DeliveryReader(run.backend, ApiCallObserver.NOBODY);
     MessageReader reader = new MessageReader(run.backend, log, run.topics);
-    Subscriptions subscriptions =
-        new Subscriptions(run.backend, log, run.topics, (_, _) -> {}, List::of);
+    var live = new LiveSubscribers(run.backend);
+    var subscribers = new StoredSubscribers(run.backend, log, run.topics, (_, _) -> {}, List::of);
     try {
       try {
-        read(reader, subscriptions);
+        read(
+            reader,
+            new Subscriptions(run.backend, log, subscribers, live),
+            new Acknowledgements(run.backend, subscribers, live));
       } catch (ApiException refusal) {
-        onRefused(refusal, subscriptions);
+        onRefused(refusal, subscribers);
       }
     } catch (NodeRun.DiedException | ApiException interrupted) {
       connectedTo = null;
@@ -95,7 +101,9 @@ final class TopicApplication {
     }
   }
 
-  private void read(MessageReader reader, Subscriptions subscriptions) throws InterruptedException {
+  private void read(
+      MessageReader reader, Subscriptions subscriptions, Acknowledgements acknowledgements)
+      throws InterruptedException {
     var query =
         new MessageQuery(
             ALL,
@@ -110,17 +118,17 @@ final class TopicApplication {
         cursor = row.sequence();
       }
       if (isNamed && !rows.isEmpty()) {
-        subscriptions.acknowledge(NAME, cursor);
+        acknowledgements.acknowledge(NAME, cursor);
       }
     }
   }
 
-  private void onRefused(ApiException refusal, Subscriptions subscriptions) {
+  private void onRefused(ApiException refusal, StoredSubscribers subscribers) {
     if (refusal.gap().isPresent()) {
       onGap(refusal.gap().get());
       cursor = refusal.gap().get().through();
       if (isNamed) {
-        subscriptions.stored().resume(NAME);
+        subscribers.resume(NAME);
       }
     } else if (refusal.code() != ErrorCode.BUSY) {
       world.transcript.violated(

@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.MessageReader;
-import dev.sorcha.peer.node.api.service.Subscriptions;
+import dev.sorcha.peer.node.api.service.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.Verdicts;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.facts.Subscriber;
@@ -126,10 +126,9 @@ public record Grant(
   /**
    * The same for using a subscriber and reading what it reads. The error names none of its topics.
    */
-  public void requireRead(Subscriptions subscriptions, String subscriber) {
+  public void requireRead(StoredSubscribers subscribers, String subscriber) {
     requireSubscriber(subscriber);
-    if (!has(Right.READ)
-        && !subscriptions.stored().find(subscriber).map(this::mayReadTopicsOf).orElse(true)) {
+    if (!has(Right.READ) && !subscribers.find(subscriber).map(this::mayReadTopicsOf).orElse(true)) {
       throw refusal("lacks the right to read what the subscriber '" + subscriber + "' reads");
     }
   }
@@ -145,10 +144,10 @@ public record Grant(
    * on stopping at a gap, so a subscriber of transactions needs an operator or a token that is
    * bound to it.
    */
-  public void requireResume(Subscriptions subscriptions, String subscriber) {
-    requireRead(subscriptions, subscriber);
+  public void requireResume(StoredSubscribers subscribers, String subscriber) {
+    requireRead(subscribers, subscriber);
     if (bindings.isEmpty()
-        && !subscriptions.stored().find(subscriber).map(Subscriber::readsTopics).orElse(true)) {
+        && !subscribers.find(subscriber).map(Subscriber::readsTopics).orElse(true)) {
       require(Right.OPERATE);
     }
   }

@@ -109,7 +109,7 @@ final class GrpcTopics {
   }
 
   RejectMessageResponse reject(RejectMessageRequest request) {
-    GrpcAuthorizer.grant().requireRead(services.subscriptions(), request.getSubscriber());
+    GrpcAuthorizer.grant().requireRead(services.subscribers(), request.getSubscriber());
     services.rejections().add(request.getSubscriber(), request.getPosition(), request.getReason());
     return RejectMessageResponse.getDefaultInstance();
   }
@@ -117,7 +117,7 @@ final class GrpcTopics {
   ChangeSubscriberTopicsResponse changeTopics(ChangeSubscriberTopicsRequest request) {
     MessageSelection selection =
         MessageQuery.select(String.join(",", request.getTopicsList()), request.getStrangers());
-    GrpcAuthorizer.grant().requireRead(services.subscriptions(), request.getName());
+    GrpcAuthorizer.grant().requireRead(services.subscribers(), request.getName());
     GrpcAuthorizer.grant().requireRead(selection.topics());
     var changed =
         SubscriberJson.TopicsChanged.of(
@@ -135,7 +135,7 @@ final class GrpcTopics {
         () -> {
           MessageQuery query = queryOf(request);
           grant.requireRead(query.selection().topics());
-          query.subscriber().ifPresent(name -> grant.requireRead(services.subscriptions(), name));
+          query.subscriber().ifPresent(name -> grant.requireRead(services.subscribers(), name));
           try (Feed feed =
               services
                   .messages()

@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.api.model.DrainJson;
 import dev.sorcha.peer.node.api.model.OutboxJson;
 import dev.sorcha.peer.node.api.model.StatusJson;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
+import dev.sorcha.peer.node.api.service.Acknowledgements;
 import dev.sorcha.peer.node.api.service.Admin;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.CopyWait;
@@ -23,10 +24,10 @@ import dev.sorcha.peer.node.api.service.NodeMonitor;
 import dev.sorcha.peer.node.api.service.PeerQuery;
 import dev.sorcha.peer.node.api.service.RowQuery;
 import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.SubmissionSource;
 import dev.sorcha.peer.node.api.service.SubmitResult;
 import dev.sorcha.peer.node.api.service.Submitter;
-import dev.sorcha.peer.node.api.service.Subscriptions;
 import dev.sorcha.peer.node.api.service.Uploads;
 import dev.sorcha.peer.node.api.service.Verdicts;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
@@ -116,7 +117,8 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
   private final Admin admin;
   private final DeliveryReader reader;
   private final Submitter submitter;
-  private final Subscriptions subscriptions;
+  private final StoredSubscribers subscribers;
+  private final Acknowledgements acknowledgements;
   private final Verdicts verdicts;
   private final Uploads uploads;
   private final GrpcDeliveries deliveries;
@@ -137,7 +139,8 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
     this.admin = services.admin();
     this.reader = services.reader();
     this.submitter = services.submitter();
-    this.subscriptions = services.subscriptions();
+    this.subscribers = services.subscribers();
+    this.acknowledgements = services.acknowledgements();
     this.verdicts = services.verdicts();
     this.uploads = uploads;
     this.streams = streams;
@@ -245,7 +248,7 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
 
   /** Checks that the caller may read what a subscriber reads. */
   private String permitted(String subscriber) {
-    GrpcAuthorizer.grant().requireRead(subscriptions, subscriber);
+    GrpcAuthorizer.grant().requireRead(subscribers, subscriber);
     return subscriber;
   }
 
@@ -424,11 +427,11 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
             AcknowledgeResponse.newBuilder()
                 .setAcknowledged(
                     request.getSequencesCount() > 0
-                        ? subscriptions.acknowledge(
+                        ? acknowledgements.acknowledge(
                             permitted(request.getSubscriber()),
                             request.getSequencesList(),
                             rewoundAt)
-                        : subscriptions.acknowledge(
+                        : acknowledgements.acknowledge(
                             permitted(request.getSubscriber()), request.getSequence(), rewoundAt))
                 .build());
   }
@@ -439,7 +442,7 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
         caller,
         () -> {
           int released =
-              subscriptions.release(
+              acknowledgements.release(
                   permitted(request.getSubscriber()),
                   request.getSequencesList(),
                   request.getDelayMillis());
@@ -453,7 +456,8 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
         caller,
         () -> {
           int extended =
-              subscriptions.extend(permitted(request.getSubscriber()), request.getSequencesList());
+              acknowledgements.extend(
+                  permitted(request.getSubscriber()), request.getSequencesList());
           return ExtendResponse.newBuilder().setExtended(extended).build();
         });
   }
@@ -523,9 +527,9 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
     answer(
         caller,
         () -> {
-          GrpcAuthorizer.grant().requireResume(subscriptions, request.getName());
+          GrpcAuthorizer.grant().requireResume(subscribers, request.getName());
           return ResumeSubscriberResponse.newBuilder()
-              .setAcknowledged(subscriptions.stored().resume(request.getName()).acknowledged())
+              .setAcknowledged(subscribers.resume(request.getName()).acknowledged())
               .build();
         });
   }
@@ -536,7 +540,8 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
     answer(
         caller,
         () -> {
-          var removal = SubscriberJson.Removal.of(subscriptions.remove(request.getName()));
+          var removal =
+              SubscriberJson.Removal.of(services.subscriberControl().remove(request.getName()));
           return NodeMessages.fill(RemoveSubscriberResponse.newBuilder(), removal).build();
         });
   }

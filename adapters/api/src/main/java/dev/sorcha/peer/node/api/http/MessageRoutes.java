@@ -20,6 +20,7 @@ import dev.sorcha.peer.node.api.service.MessageReader;
 import dev.sorcha.peer.node.api.service.OpenedMessage;
 import dev.sorcha.peer.node.api.service.Services;
 import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.Subscriptions;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.Subscriber;
@@ -51,6 +52,7 @@ final class MessageRoutes {
 
   private final MessageReader reader;
   private final Subscriptions subscriptions;
+  private final StoredSubscribers subscribers;
 
   private final OpenStreams streams;
   private final Duration heartbeat;
@@ -58,6 +60,7 @@ final class MessageRoutes {
   MessageRoutes(Services services, OpenStreams streams, Duration heartbeat) {
     this.reader = services.messages();
     this.subscriptions = services.subscriptions();
+    this.subscribers = services.subscribers();
 
     this.streams = streams;
     this.heartbeat = heartbeat;
@@ -247,7 +250,7 @@ final class MessageRoutes {
     String first = ctx.queryParam("topics");
     Optional<MessageSelection> kept =
         subscriber
-            .flatMap(subscriptions.stored()::find)
+            .flatMap(subscribers::find)
             .filter(Subscriber::readsTopics)
             .map(known -> MessageSelection.parse(known.topics()));
     if (first == null && kept.isPresent()) {
@@ -282,7 +285,7 @@ final class MessageRoutes {
 
   private MessageQuery query(Context ctx, StartPoint usual) {
     Optional<String> subscriber = Optional.ofNullable(ctx.queryParam("subscriber"));
-    subscriber.ifPresent(name -> ApiAuthorizer.callerOf(ctx).requireRead(subscriptions, name));
+    subscriber.ifPresent(name -> ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name));
     MessageSelection selection = selection(ctx, subscriber);
     ApiAuthorizer.callerOf(ctx).requireRead(selection.topics());
     // The header of a reconnecting client overrides its original parameters.

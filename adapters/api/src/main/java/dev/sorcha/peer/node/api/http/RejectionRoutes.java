@@ -16,7 +16,7 @@ import dev.sorcha.peer.node.api.service.MessageReader;
 import dev.sorcha.peer.node.api.service.RejectedItems;
 import dev.sorcha.peer.node.api.service.Rejections;
 import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.Subscriptions;
+import dev.sorcha.peer.node.api.service.StoredSubscribers;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -38,13 +38,13 @@ final class RejectionRoutes {
 
   private final DeliveryReader reader;
   private final MessageReader messages;
-  private final Subscriptions subscriptions;
+  private final StoredSubscribers subscribers;
   private final Rejections rejections;
 
   RejectionRoutes(Services services) {
     this.reader = services.reader();
     this.messages = services.messages();
-    this.subscriptions = services.subscriptions();
+    this.subscribers = services.subscribers();
     this.rejections = services.rejections();
   }
 
@@ -138,7 +138,7 @@ final class RejectionRoutes {
 
   private String permitted(Context ctx) {
     String name = ctx.pathParam("name");
-    ApiAuthorizer.callerOf(ctx).requireRead(subscriptions, name);
+    ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name);
     return name;
   }
 }

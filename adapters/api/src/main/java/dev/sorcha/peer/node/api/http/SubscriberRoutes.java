@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
 import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
+import dev.sorcha.peer.node.api.service.Acknowledgements;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.Delivered;
 import dev.sorcha.peer.node.api.service.DeliveryReader;
@@ -14,8 +15,8 @@ import dev.sorcha.peer.node.api.service.MessageReader;
 import dev.sorcha.peer.node.api.service.Services;
 import dev.sorcha.peer.node.api.service.SharedSubscription;
 import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.SubscriberControl;
-import dev.sorcha.peer.node.api.service.Subscriptions;
 import dev.sorcha.peer.node.api.service.Verdicts;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
@@ -36,13 +37,15 @@ final class SubscriberRoutes {
   private static final int MAX_ACK_BYTES = 21 * SharedSubscription.MAX;
 
   private final DeliveryReader reader;
-  private final Subscriptions subscriptions;
+  private final StoredSubscribers subscribers;
+  private final Acknowledgements acknowledgements;
   private final Verdicts verdicts;
   private final SubscriberControl control;
 
   SubscriberRoutes(Services services) {
     this.reader = services.reader();
-    this.subscriptions = services.subscriptions();
+    this.subscribers = services.subscribers();
+    this.acknowledgements = services.acknowledgements();
     this.verdicts = services.verdicts();
     this.control = services.subscriberControl();
   }
@@ -59,22 +62,22 @@ final class SubscriberRoutes {
 
   void acknowledge(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
-    ApiAuthorizer.callerOf(ctx).requireRead(subscriptions, name);
+    ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name);
     JsonBody body = JsonBody.readIgnoringUnknown(ctx, MAX_ACK_BYTES, "{\"sequence\":7}");
     List<Long> single = body.numbers("sequences");
     OptionalLong rewoundAt = Parameter.millis(ctx, "rewoundAt");
     long cursor =
         single.isEmpty()
-            ? subscriptions.acknowledge(
+            ? acknowledgements.acknowledge(
                 name, JsonBody.required("sequence", body.number("sequence")), rewoundAt)
-            : subscriptions.acknowledge(name, single, rewoundAt);
+            : acknowledgements.acknowledge(name, single, rewoundAt);
     HttpListener.json(
         ctx, 200, new SubscriberJson.Acknowledgement(SubscriberJson.ACK_SCHEMA, name, cursor));
   }
 
   void release(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
-    ApiAuthorizer.callerOf(ctx).requireRead(subscriptions, name);
+    ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name);
     JsonBody body =
         JsonBody.read(
             ctx,
@@ -83,7 +86,7 @@ final class SubscriberRoutes {
             "sequences",
             "delayMillis");
     int released =
-        subscriptions.release(
+        acknowledgements.release(
             name, body.numbers("sequences"), body.number("delayMillis").orElse(0L));
     HttpListener.json(
         ctx, 200, new SubscriberJson.Release(SubscriberJson.RELEASE_SCHEMA, name, released));
@@ -91,16 +94,16 @@ final class SubscriberRoutes {
 
   void extend(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
-    ApiAuthorizer.callerOf(ctx).requireRead(subscriptions, name);
+    ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name);
     JsonBody body = JsonBody.read(ctx, MAX_ACK_BYTES, "{\"sequences\":[7]}", "sequences");
-    int extended = subscriptions.extend(name, body.numbers("sequences"));
+    int extended = acknowledgements.extend(name, body.numbers("sequences"));
     HttpListener.json(
         ctx, 200, new SubscriberJson.Extension(SubscriberJson.Extension.SCHEMA, name, extended));
   }
 
   void changeTopics(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
-    ApiAuthorizer.callerOf(ctx).requireRead(subscriptions, name);
+    ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name);
     JsonBody body =
         JsonBody.read(ctx, MAX_ACK_BYTES, "{\"topics\":[\"orders\"]}", "topics", "strangers");
     MessageSelection selection =
@@ -136,7 +139,7 @@ final class SubscriberRoutes {
 
   void reportFailure(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
-    ApiAuthorizer.callerOf(ctx).requireRead(subscriptions, name);
+    ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name);
     JsonBody body =
         JsonBody.read(ctx, MAX_ACK_BYTES, "{\"sequence\":7,\"error\":\"…\"}", "sequence", "error");
     boolean isPending =
@@ -196,8 +199,8 @@ final class SubscriberRoutes {
   }
 
   void resume(Context ctx) {
-    ApiAuthorizer.callerOf(ctx).requireResume(subscriptions, ctx.pathParam("name"));
-    Subscriber resumed = subscriptions.stored().resume(ctx.pathParam("name"));
+    ApiAuthorizer.callerOf(ctx).requireResume(subscribers, ctx.pathParam("name"));
+    Subscriber resumed = subscribers.resume(ctx.pathParam("name"));
     HttpListener.json(
         ctx,
         200,
@@ -210,6 +213,6 @@ final class SubscriberRoutes {
 
   void remove(Context ctx) {
     String name = ctx.pathParam("name");
-    HttpListener.json(ctx, 200, SubscriberJson.Removal.of(subscriptions.remove(name)));
+    HttpListener.json(ctx, 200, SubscriberJson.Removal.of(control.remove(name)));
   }
 }

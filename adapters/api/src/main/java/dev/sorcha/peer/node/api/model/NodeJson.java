@@ -180,7 +180,7 @@ public final class NodeJson {
         now.queue().copied(),
         now.queue().dead(),
         now.queue().draining(),
-        services.subscriptions().stored().suspendedCount(),
+        services.subscribers().suspendedCount(),
         now.pulling(),
         now.seen(),
         services.reader().lastSequence(),

@@ -25,7 +25,8 @@ public final class Rejections {
   private final Backend backend;
   private final RejectionStore store;
   private final DeliveryReader reader;
-  private final Subscriptions subscriptions;
+  private final StoredSubscribers stored;
+  private final LiveSubscribers live;
   private final MessageReader messages;
   private final BiConsumer<String, String> actions;
 
@@ -35,13 +36,15 @@ public final class Rejections {
   Rejections(
       Backend backend,
       DeliveryReader reader,
-      Subscriptions subscriptions,
+      StoredSubscribers stored,
+      LiveSubscribers live,
       MessageReader messages,
       BiConsumer<String, String> actions) {
     this.backend = backend;
     this.store = backend.store().rejections();
     this.reader = reader;
-    this.subscriptions = subscriptions;
+    this.stored = stored;
+    this.live = live;
     this.messages = messages;
     this.actions = actions;
   }
@@ -53,7 +56,7 @@ public final class Rejections {
    *     NO_SUCH_SUBSCRIBER or BAD_PARAMETER
    */
   public void add(String name, long position, String reason) {
-    Subscriber subscriber = subscriptions.stored().require(name);
+    Subscriber subscriber = stored.require(name);
     Verdicts.requireReason(reason);
     Delivered row =
         rowAt(subscriber, position)
@@ -66,7 +69,7 @@ public final class Rejections {
 
   void add(String name, Delivered row, String reason, Rejection.Cause cause) {
     if (row.message().isPresent()) {
-      subscriptions.stored().awaitSaved(row.sequence());
+      stored.awaitSaved(row.sequence());
     }
     if (!keep(RejectedItems.rejectionOf(name, row, reason), cause)) {
       throw new ApiException(
@@ -91,8 +94,7 @@ public final class Rejections {
   }
 
   private boolean hasReportedFailure(Rejection rejection) {
-    return subscriptions
-        .lastFailure(rejection.subscriber())
+    return live.lastFailure(rejection.subscriber())
         .filter(failure -> failure.sequence() == rejection.position())
         .isPresent();
   }
@@ -142,7 +144,7 @@ public final class Rejections {
 
   /** Returns some rejections after a position; none at the end. */
   public List<Rejection> list(String name, long after) {
-    subscriptions.stored().require(name);
+    stored.require(name);
     return Backend.read(() -> store.after(name, after, PAGE_ROWS));
   }
 
@@ -150,19 +152,19 @@ public final class Rejections {
    * Delivers the rejections at some positions again, or all if there is none. Returns their number.
    */
   public int retry(String name, List<Long> positions) {
-    subscriptions.stored().require(name);
+    stored.require(name);
     actions.accept("subscribers retry", name);
     int count = backend.await(Backend.write(store.retry(name, positions)));
-    subscriptions.retriesOf(name).wake();
+    live.retriesOf(name).wake();
     return count;
   }
 
   /** Deletes the rejections at some positions, or all if there is none. Returns their number. */
   public int discard(String name, List<Long> positions) {
-    subscriptions.stored().require(name);
+    stored.require(name);
     actions.accept("subscribers discard", name);
     int count = backend.await(Backend.write(store.discard(name, positions)));
-    subscriptions.retriesOf(name).forget(positions);
+    live.retriesOf(name).forget(positions);
     return count;
   }
 }

@@ -12,7 +12,9 @@ import dev.sorcha.peer.node.topics.Topics;
 public record Services(
     Submitter submitter,
     DeliveryReader reader,
+    StoredSubscribers subscribers,
     Subscriptions subscriptions,
+    Acknowledgements acknowledgements,
     Verdicts verdicts,
     Publications publications,
     MessageReader messages,
@@ -33,21 +35,23 @@ public record Services(
     DeliveryReader reader = new DeliveryReader(backend, observer);
     Submitter submitter = new Submitter(self, backend, observer, monitor::countOversizedSubmission);
     MessageReader messages = new MessageReader(backend, reader, topics);
-    Subscriptions subscriptions =
-        new Subscriptions(backend, reader, topics, monitor::recordAction, monitor::backlogs);
-    var rejections =
-        new Rejections(backend, reader, subscriptions, messages, monitor::recordAction);
+    var live = new LiveSubscribers(backend);
+    var stored =
+        new StoredSubscribers(backend, reader, topics, monitor::recordAction, monitor::backlogs);
+    var rejections = new Rejections(backend, reader, stored, live, messages, monitor::recordAction);
     return new Services(
         submitter,
         reader,
-        subscriptions,
+        stored,
+        new Subscriptions(backend, reader, stored, live),
+        new Acknowledgements(backend, stored, live),
         new Verdicts(backend, messages, rejections),
         new Publications(submitter, topics),
         messages,
         new TopicWaits(backend, topics, monitor),
         rejections,
         new SubscriberControl(
-            backend, reader, messages, subscriptions, rejections, monitor::recordAction),
+            backend, reader, messages, stored, live, rejections, monitor::recordAction),
         new Admin(backend, monitor, control),
         monitor);
   }

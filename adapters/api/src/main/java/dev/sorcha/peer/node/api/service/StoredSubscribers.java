@@ -29,7 +29,13 @@ public final class StoredSubscribers {
   private final BiConsumer<String, String> actions;
   private final Supplier<List<Facts.Backlog>> backlogs;
 
-  StoredSubscribers(
+  /**
+   * Creates the view of a node's stored subscribers.
+   *
+   * @param actions logs an operator's action and its target
+   * @param backlogs supplies the latest measurements of the subscribers' progress
+   */
+  public StoredSubscribers(
       Backend backend,
       DeliveryReader reader,
       Topics topics,

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 
-/** Shows an operator where a subscriber is held up, and moves it. */
+/** Shows an operator where a subscriber is held up, and moves or removes it. */
 public final class SubscriberControl {
 
   /** The longest error that is kept, in characters. */
@@ -21,7 +21,8 @@ public final class SubscriberControl {
   private final Backend backend;
   private final DeliveryReader reader;
   private final MessageReader messages;
-  private final Subscriptions subscriptions;
+  private final StoredSubscribers stored;
+  private final LiveSubscribers live;
   private final Rejections rejections;
   private final BiConsumer<String, String> actions;
 
@@ -29,13 +30,15 @@ public final class SubscriberControl {
       Backend backend,
       DeliveryReader reader,
       MessageReader messages,
-      Subscriptions subscriptions,
+      StoredSubscribers stored,
+      LiveSubscribers live,
       Rejections rejections,
       BiConsumer<String, String> actions) {
     this.backend = backend;
     this.reader = reader;
     this.messages = messages;
-    this.subscriptions = subscriptions;
+    this.stored = stored;
+    this.live = live;
     this.rejections = rejections;
     this.actions = actions;
   }
@@ -51,7 +54,7 @@ public final class SubscriberControl {
 
   /** Returns all subscribers by name. */
   public List<Status> list() {
-    return subscriptions.list().stream()
+    return views().stream()
         .map(view -> {
           Subscriber subscriber = view.subscriber();
           Optional<HandlerFailure> failure = failureOf(subscriber);
@@ -62,6 +65,33 @@ public final class SubscriberControl {
         .toList();
   }
 
+  /** Returns all subscribers by name, without looking for the items that hold them up. */
+  public List<SubscriberView> views() {
+    return stored.views(_ -> true, live::streamsOf);
+  }
+
+  /** Returns one subscriber, or throws BAD_SUBSCRIBER or NO_SUCH_SUBSCRIBER. */
+  private SubscriberView view(String name) {
+    StoredSubscribers.requireName(name);
+    return stored.views(name::equals, live::streamsOf).stream()
+        .findFirst()
+        .orElseThrow(() -> StoredSubscribers.noSuch(name));
+  }
+
+  /**
+   * Removes a subscriber, ends its streams, and returns what it had left.
+   *
+   * @throws ApiException with NO_SUCH_SUBSCRIBER or BAD_SUBSCRIBER
+   */
+  public SubscriberView remove(String name) {
+    SubscriberView last = view(name);
+    actions.accept("subscribers rm", name);
+    if (!live.remove(name)) {
+      throw StoredSubscribers.noSuch(name);
+    }
+    return last;
+  }
+
   /**
    * Notes that a handler has failed. The node forgets this at a restart.
    *
@@ -69,9 +99,9 @@ public final class SubscriberControl {
    * @return whether the item still needs an acknowledgement; false after an operator has skipped it
    */
   public boolean reportFailure(String name, long sequence, String error) {
-    boolean isPending = isPending(subscriptions.stored().require(name), sequence);
+    boolean isPending = isPending(stored.require(name), sequence);
     if (isPending) {
-      subscriptions.noteFailure(name, sequence, cut(error, MAX_ERROR));
+      live.noteFailure(name, sequence, cut(error, MAX_ERROR));
     }
     return isPending;
   }
@@ -83,14 +113,11 @@ public final class SubscriberControl {
   }
 
   private Optional<HandlerFailure> failureOf(Subscriber subscriber) {
-    return subscriptions
-        .lastFailure(subscriber.name())
-        .filter(it -> isPending(subscriber, it.sequence()));
+    return live.lastFailure(subscriber.name()).filter(it -> isPending(subscriber, it.sequence()));
   }
 
   private boolean isPending(Subscriber subscriber, long sequence) {
-    boolean isHandled =
-        subscriptions.isShared(subscriber.name()) && subscriber.handled().contains(sequence);
+    boolean isHandled = live.isShared(subscriber.name()) && subscriber.handled().contains(sequence);
     return (sequence > subscriber.acknowledged() && !isHandled)
         || Backend.read(
                 () -> backend.store().rejections().nextRetry(subscriber.name(), sequence - 1))
@@ -100,11 +127,11 @@ public final class SubscriberControl {
 
   private Optional<Delivered> next(Subscriber subscriber, Optional<HandlerFailure> failure) {
     Optional<Delivered> retry =
-        subscriptions.retriesOf(subscriber.name()).outstanding().map(RejectedItems::rowOf);
+        live.retriesOf(subscriber.name()).outstanding().map(RejectedItems::rowOf);
     // An exclusive subscriber cannot pass a later item without the earlier ones.
     return failure
-        .filter(it ->
-            subscriptions.isShared(subscriber.name()) || it.sequence() <= subscriber.acknowledged())
+        .filter(
+            it -> live.isShared(subscriber.name()) || it.sequence() <= subscriber.acknowledged())
         .flatMap(it -> rejections.rowAt(subscriber, it.sequence()))
         .or(() -> retry.filter(_ -> failure.isEmpty()))
         .or(() -> oldestOpen(subscriber));
@@ -146,8 +173,8 @@ public final class SubscriberControl {
    * @throws ApiException with NOT_FOUND, TOO_MANY_REJECTIONS or NO_SUCH_SUBSCRIBER
    */
   public Delivered skip(String name, OptionalLong expected) {
-    Subscriber subscriber = subscriptions.stored().require(name);
-    subscriptions.stored().requireNotSuspended(subscriber);
+    Subscriber subscriber = stored.require(name);
+    stored.requireNotSuspended(subscriber);
     Optional<HandlerFailure> failure = failureOf(subscriber);
     Delivered row =
         next(subscriber, failure)
@@ -170,11 +197,26 @@ public final class SubscriberControl {
         cut("skipped by an operator" + error, Verdicts.MAX_REASON),
         Rejection.Cause.SKIPPED);
     actions.accept("subscribers skip", name + " " + row.sequence());
-    subscriptions.retriesOf(name).forget(List.of(row.sequence()));
+    live.retriesOf(name).forget(List.of(row.sequence()));
     boolean isOldest =
         oldestOpen(subscriber).filter(it -> it.sequence() == row.sequence()).isPresent();
-    subscriptions.pass(name, row.sequence(), isOldest);
+    pass(name, row.sequence(), isOldest);
     return row;
+  }
+
+  /**
+   * Acknowledges an item for its subscriber, so that no stream waits for it.
+   *
+   * @param isOldest whether everything before it is acknowledged, and the item itself is not
+   */
+  private void pass(String name, long sequence, boolean isOldest) {
+    Optional<SharedSubscription> shared = live.shared(name);
+    if (shared.filter(rows -> rows.isOpen(sequence)).isPresent()) {
+      var _ = shared.get().acknowledge(List.of(sequence));
+    } else if (isOldest || shared.isEmpty()) {
+      live.restart(
+          name, () -> backend.store().subscribers().acknowledge(name, isOldest ? sequence : 0));
+    }
   }
 
   /**
@@ -183,20 +225,20 @@ public final class SubscriberControl {
    * @throws ApiException with CURSOR_TOO_OLD, CURSOR_AHEAD or NO_SUCH_SUBSCRIBER
    */
   public Moved move(String name, StartPoint start) {
-    Subscriber before = subscriptions.stored().require(name);
+    Subscriber before = stored.require(name);
     RowSource source = sourceOf(before);
     boolean isPruned = beginsInPrunedRange(source, start);
     long cursor = isPruned ? 0 : source.cursorOf(start);
     source.requireStart(cursor);
     if (before.readsTopics()) {
-      subscriptions.stored().awaitSaved(source.newest());
+      stored.awaitSaved(source.newest());
     }
     long pruned = source.prunedAtStart(cursor);
     actions.accept("subscribers rewind", name + " after " + cursor);
     // The end is read once the streams have ended, so that it covers all that they were sent.
-    subscriptions.restart(
+    live.restart(
         name, () -> backend.store().subscribers().move(name, cursor, pruned, source.newest()));
-    return new Moved(subscriptions.view(name), before.acknowledged(), isPruned);
+    return new Moved(view(name), before.acknowledged(), isPruned);
   }
 
   /**
@@ -214,7 +256,7 @@ public final class SubscriberControl {
    * @throws ApiException with BAD_SUBSCRIBER if it reads transactions, or NO_SUCH_SUBSCRIBER
    */
   public TopicChange changeTopics(String name, MessageSelection selection) {
-    SubscriberView before = subscriptions.view(name);
+    SubscriberView before = view(name);
     Subscriber kept = before.subscriber();
     messages.requireKnownSigners(selection);
     RowSource source = messages.rows(selection);
@@ -231,9 +273,9 @@ public final class SubscriberControl {
             > Math.max(kept.acknowledged(), StoredSubscribers.ruleOf(kept).accepted());
     long pruned = hasMissed ? 0 : source.prunedThrough();
     actions.accept("subscribers topics", name + " " + String.join(",", selection.terms()));
-    subscriptions.restart(
+    live.restart(
         name, () -> backend.store().subscribers().changeTopics(name, source.topics(), pruned));
-    return new TopicChange(before, subscriptions.view(name));
+    return new TopicChange(before, view(name));
   }
 
   /** A subscriber before and after a change of its topics. */

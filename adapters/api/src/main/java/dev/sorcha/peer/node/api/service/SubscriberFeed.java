@@ -17,7 +17,7 @@ import java.util.Optional;
  *     └──closed
  * </pre>
  *
- * <p>Methods marked "under the lock" are called by {@link Subscriptions} with its lock.
+ * <p>Methods marked "under the lock" are called by {@link LiveSubscribers} with its lock.
  */
 final class SubscriberFeed implements Feed {
 
@@ -27,7 +27,7 @@ final class SubscriberFeed implements Feed {
   /** Longest wait between two checks whether a newer stream has replaced this one. */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final Subscriptions subscriptions;
+  private final LiveSubscribers subscribers;
   private final String name;
   private final CursorFeed rows;
   private final int window;
@@ -38,9 +38,9 @@ final class SubscriberFeed implements Feed {
   /** Reason of the end; under the lock. */
   private Optional<ApiException> end = Optional.empty();
 
-  SubscriberFeed(Subscriptions subscriptions, String name, CursorFeed rows, int window) {
+  SubscriberFeed(LiveSubscribers subscribers, String name, CursorFeed rows, int window) {
     this.window = window;
-    this.subscriptions = subscriptions;
+    this.subscribers = subscribers;
     this.name = name;
     this.rows = rows;
   }
@@ -51,7 +51,7 @@ final class SubscriberFeed implements Feed {
     long left = time.toNanos();
     while (left > 0) {
       Duration interval = Duration.ofNanos(Math.min(left, POLL_INTERVAL.toNanos()));
-      int room = subscriptions.awaitRoom(this, interval);
+      int room = subscribers.awaitRoom(this, interval);
       if (room > 0) {
         List<Delivered> batch = rows.next(interval, room);
         if (!batch.isEmpty()) {
@@ -70,12 +70,12 @@ final class SubscriberFeed implements Feed {
 
   @Override
   public void requireOpen() {
-    subscriptions.requireLive(this);
+    subscribers.requireLive(this);
   }
 
   @Override
   public boolean sending(Delivered row) {
-    subscriptions.sending(this, row.sequence());
+    subscribers.sending(this, row.sequence());
     return true;
   }
 
@@ -91,7 +91,7 @@ final class SubscriberFeed implements Feed {
 
   @Override
   public void close() {
-    subscriptions.ended(this);
+    subscribers.ended(this);
   }
 
   String name() {

@@ -263,11 +263,11 @@ final class BatchRoutesIT {
     node.deliver(Stream.of("one", "two", "three").map(text -> text.getBytes(UTF_8)).toList());
     String query = "?subscriber=billing&after=0&limit=2";
     assertThat(read(query)).extracting(Read::text).containsExactly("one", "two");
-    assertThatThrownBy(() -> node.services().subscriptions().acknowledge("billing", 3))
+    assertThatThrownBy(() -> node.services().acknowledgements().acknowledge("billing", 3))
         .as("the third was not sent")
         .isInstanceOf(ApiException.class);
 
-    node.services().subscriptions().acknowledge("billing", 2);
+    node.services().acknowledgements().acknowledge("billing", 2);
 
     assertThat(read(query + "&wait=5")).extracting(Read::text).containsExactly("three");
     assertProblem(send(request(query + "&shared=true")), 400, "BAD_PARAMETER");

@@ -102,7 +102,7 @@ final class HttpMannersIT {
           .contains("text/event-stream");
     }
     assertThat(api.streams()).isZero();
-    assertThat(node.services().subscriptions().list()).isEmpty();
+    assertThat(node.services().subscriberControl().views()).isEmpty();
   }
 
   @Test

@@ -59,7 +59,15 @@ final class SuspendedSubscriberIT {
       node.deliver(("t" + i).getBytes(UTF_8));
     }
     node.awaitPrunedBefore(4);
-    since = subscriptions.list().getFirst().subscriber().gap().orElseThrow().since();
+    since =
+        node.services()
+            .subscriberControl()
+            .views()
+            .getFirst()
+            .subscriber()
+            .gap()
+            .orElseThrow()
+            .since();
   }
 
   @AfterEach
@@ -161,14 +169,14 @@ final class SuspendedSubscriberIT {
     try (ApiTestNode emptied =
         node.afterCrash(file -> !file.toString().contains("tx_queue.db.log"))) {
       Subscriptions after = emptied.services().subscriptions();
-      after.stored().resume("app");
+      emptied.services().subscribers().resume("app");
       assertThat(emptied.lastSequence()).isGreaterThanOrEqualTo(6);
       emptied
           .store
           .subscribers()
           .suspend("app", new Gap(0, emptied.lastSequence(), Gap.Cause.LOST))
           .join();
-      after.stored().resume("app");
+      emptied.services().subscribers().resume("app");
       Feed feed = after.begin(ShareOwner.EMBEDDED, "app", OptionalLong.empty());
       assertThat(feed.next(Duration.ofMillis(50))).isEmpty();
       long next = emptied.deliver("t7".getBytes(UTF_8));
@@ -185,8 +193,8 @@ final class SuspendedSubscriberIT {
       assertThat(first.sequence()).isEqualTo(4);
       assertThat(first.gap().orElseThrow().through()).isEqualTo(3);
     }
-    assertThat(subscriptions.list().getLast().subscriber().gap()).isEmpty();
-    assertThat(subscriptions.list().getLast().behind()).isEqualTo(3);
+    assertThat(node.services().subscriberControl().views().getLast().subscriber().gap()).isEmpty();
+    assertThat(node.services().subscriberControl().views().getLast().behind()).isEqualTo(3);
 
     node.deliver("t7".getBytes(UTF_8));
     node.awaitPrunedBefore(5);

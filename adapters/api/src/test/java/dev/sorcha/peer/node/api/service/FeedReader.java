@@ -16,7 +16,9 @@ public final class FeedReader {
   private static final Duration ONE_LOOK = Duration.ofNanos(1);
 
   private final DeliveryReader reader;
+  private final StoredSubscribers subscribers;
   private final Subscriptions subscriptions;
+  private final Acknowledgements acknowledgements;
   private final Listener listener;
   private @Nullable Feed feed;
 
@@ -34,7 +36,10 @@ public final class FeedReader {
 
   public FeedReader(Backend backend, Topics topics, Listener listener) {
     this.reader = new DeliveryReader(backend, ApiCallObserver.NOBODY);
-    this.subscriptions = new Subscriptions(backend, reader, topics, (_, _) -> {}, List::of);
+    this.subscribers = new StoredSubscribers(backend, reader, topics, (_, _) -> {}, List::of);
+    var live = new LiveSubscribers(backend);
+    this.subscriptions = new Subscriptions(backend, reader, subscribers, live);
+    this.acknowledgements = new Acknowledgements(backend, subscribers, live);
     this.listener = listener;
   }
 
@@ -78,7 +83,7 @@ public final class FeedReader {
 
   private void resume(String name) {
     try {
-      subscriptions.stored().resume(name);
+      subscribers.resume(name);
     } catch (ApiException refusal) {
       report(refusal);
     }
@@ -87,7 +92,7 @@ public final class FeedReader {
   /** Acknowledges a sequence and returns whether the node has confirmed that. */
   public boolean acknowledge(String name, long sequence) {
     try {
-      return subscriptions.acknowledge(name, sequence) >= sequence;
+      return acknowledgements.acknowledge(name, sequence) >= sequence;
     } catch (ApiException refusal) {
       report(refusal);
       return false;

@@ -31,6 +31,7 @@ final class SharedSubscriptionTest {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
   private final Subscriptions subscriptions = node.services().subscriptions();
+  private final Acknowledgements acknowledgements = node.services().acknowledgements();
 
   private void deliver(int count) {
     node.deliver(
@@ -65,7 +66,7 @@ final class SharedSubscriptionTest {
   }
 
   private long cursor() {
-    return node.services().subscriptions().list().getFirst().subscriber().acknowledged();
+    return node.services().subscriberControl().views().getFirst().subscriber().acknowledged();
   }
 
   @Test
@@ -79,7 +80,7 @@ final class SharedSubscriptionTest {
       for (Feed worker : List.of(first, second)) {
         List<Long> taken = take(worker);
         taken.forEach(sequence -> seen.merge(sequence, 1, Integer::sum));
-        subscriptions.acknowledge("orders", taken);
+        acknowledgements.acknowledge("orders", taken);
       }
     }
 
@@ -93,9 +94,9 @@ final class SharedSubscriptionTest {
     Feed worker = join(256, LONG);
     take(worker, 5);
 
-    assertThat(subscriptions.acknowledge("orders", List.of(1L, 3L, 5L))).isEqualTo(1);
-    assertThat(subscriptions.acknowledge("orders", List.of(2L))).isEqualTo(3);
-    assertThat(subscriptions.acknowledge("orders", List.of(4L))).isEqualTo(5);
+    assertThat(acknowledgements.acknowledge("orders", List.of(1L, 3L, 5L))).isEqualTo(1);
+    assertThat(acknowledgements.acknowledge("orders", List.of(2L))).isEqualTo(3);
+    assertThat(acknowledgements.acknowledge("orders", List.of(4L))).isEqualTo(5);
     assertThat(cursor()).isEqualTo(5);
   }
 
@@ -105,7 +106,7 @@ final class SharedSubscriptionTest {
     Feed gone = join(256, LONG);
     List<Delivered> lent = gone.next(SOON);
     Feed other = join(256, LONG);
-    subscriptions.acknowledge("orders", List.of(2L));
+    acknowledgements.acknowledge("orders", List.of(2L));
 
     gone.close();
     List<Delivered> again = other.next(SOON);
@@ -125,7 +126,7 @@ final class SharedSubscriptionTest {
     assertThat(take(other, 2)).containsExactly(1L, 2L);
     assertThat(silent.sending(lent.getFirst())).isFalse();
     // A late acknowledgement counts all the same.
-    assertThat(subscriptions.acknowledge("orders", List.of(1L, 2L))).isEqualTo(2);
+    assertThat(acknowledgements.acknowledge("orders", List.of(1L, 2L))).isEqualTo(2);
   }
 
   /** How a worker gives up on a transaction. */
@@ -149,7 +150,7 @@ final class SharedSubscriptionTest {
     long last = 1;
     for (int turn = 0; turn < 5; turn++) {
       if (last == 1 && failure == Failure.RELEASE) {
-        subscriptions.release("orders", List.of(1L), 0);
+        acknowledgements.release("orders", List.of(1L), 0);
       } else if (last == 1 && failure == Failure.DISCONNECT) {
         worker.close();
         worker = join(1, ackTime);
@@ -157,7 +158,7 @@ final class SharedSubscriptionTest {
       last = take(worker).getFirst();
       if (last != 1) {
         handled.add(last);
-        subscriptions.acknowledge("orders", List.of(last));
+        acknowledgements.acknowledge("orders", List.of(last));
       }
     }
 
@@ -171,16 +172,17 @@ final class SharedSubscriptionTest {
     Feed worker = join(1, LONG);
     take(worker);
 
-    assertThat(subscriptions.release("orders", List.of(1L, 2L, 9L), LONG.toMillis())).isEqualTo(1);
+    assertThat(acknowledgements.release("orders", List.of(1L, 2L, 9L), LONG.toMillis()))
+        .isEqualTo(1);
     assertThat(take(worker)).containsExactly(2L);
-    subscriptions.release("orders", List.of(2L), 20);
+    acknowledgements.release("orders", List.of(2L), 20);
     Delivered again = worker.next(SOON).getFirst();
 
     assertThat(again.sequence()).isEqualTo(2);
     assertThat(worker.deliveries(again)).isEqualTo(2);
-    assertThat(subscriptions.acknowledge("orders", List.of(2L))).isZero();
+    assertThat(acknowledgements.acknowledge("orders", List.of(2L))).isZero();
     assertThat(worker.next(Duration.ofMillis(20))).isEmpty();
-    assertThat(subscriptions.acknowledge("orders", List.of(1L))).isEqualTo(2);
+    assertThat(acknowledgements.acknowledge("orders", List.of(1L))).isEqualTo(2);
   }
 
   @Test
@@ -188,14 +190,14 @@ final class SharedSubscriptionTest {
     List<Long> first = List.of(1L);
     subscriptions.begin(ShareOwner.EMBEDDED, "audit", OptionalLong.empty());
 
-    assertThatThrownBy(() -> subscriptions.release("orders", first, 0))
+    assertThatThrownBy(() -> acknowledgements.release("orders", first, 0))
         .hasMessageContaining("unknown");
-    assertThatThrownBy(() -> subscriptions.release("audit", first, 0))
+    assertThatThrownBy(() -> acknowledgements.release("audit", first, 0))
         .hasMessageContaining("not shared");
-    assertThatThrownBy(() -> subscriptions.release("audit", List.of(), 0))
+    assertThatThrownBy(() -> acknowledgements.release("audit", List.of(), 0))
         .hasMessageContaining("sequences: missing");
     for (long delay : new long[] {-1, SharedSubscription.MAX_DELAY_MILLIS + 1}) {
-      assertThatThrownBy(() -> subscriptions.release("audit", first, delay))
+      assertThatThrownBy(() -> acknowledgements.release("audit", first, delay))
           .hasMessageContaining("delayMillis: " + delay);
     }
   }
@@ -207,7 +209,7 @@ final class SharedSubscriptionTest {
 
     assertThat(take(worker, 3)).containsExactly(1L, 2L, 3L);
     assertThat(worker.next(Duration.ofMillis(20))).isEmpty();
-    subscriptions.acknowledge("orders", List.of(2L));
+    acknowledgements.acknowledge("orders", List.of(2L));
     assertThat(take(worker)).containsExactly(4L);
   }
 
@@ -215,16 +217,14 @@ final class SharedSubscriptionTest {
   void restartRepeatsWhatWasNotAcknowledged() throws Exception {
     deliver(4);
     take(join(256, LONG), 4);
-    subscriptions.acknowledge("orders", List.of(1L, 3L));
+    acknowledgements.acknowledge("orders", List.of(1L, 3L));
 
-    Subscriptions restarted =
-        new Subscriptions(
-            new Backend(new Mailbox(), node.store, Waiter.BLOCKING),
-            node.services().reader(),
-            node.topics,
-            node.monitor::recordAction,
-            List::of);
-    assertThat(restarted.acknowledge("orders", List.of(2L))).isEqualTo(1);
+    var backend = new Backend(new Mailbox(), node.store, Waiter.BLOCKING);
+    StoredSubscribers stored = node.services().subscribers();
+    var live = new LiveSubscribers(backend);
+    var restarted = new Subscriptions(backend, node.services().reader(), stored, live);
+    assertThat(new Acknowledgements(backend, stored, live).acknowledge("orders", List.of(2L)))
+        .isEqualTo(1);
     Feed worker =
         restarted.join(
             ShareOwner.EMBEDDED,
@@ -263,12 +263,12 @@ final class SharedSubscriptionTest {
     Feed exclusive = subscriptions.begin(ShareOwner.EMBEDDED, "orders", OptionalLong.empty());
     assertTaken(worker);
 
-    assertThatThrownBy(() -> subscriptions.acknowledge("orders", List.of(1L)))
+    assertThatThrownBy(() -> acknowledgements.acknowledge("orders", List.of(1L)))
         .hasMessageContaining("'orders' is not shared");
     join(256, LONG);
 
     assertTaken(exclusive);
-    assertThatThrownBy(() -> subscriptions.acknowledge("orders", 1))
+    assertThatThrownBy(() -> acknowledgements.acknowledge("orders", 1))
         .hasMessageContaining("'orders' is shared");
   }
 
@@ -283,10 +283,10 @@ final class SharedSubscriptionTest {
   void removalEndsAllWorkers() {
     Feed worker = join(256, LONG);
 
-    subscriptions.remove("orders");
+    node.services().subscriberControl().remove("orders");
 
     assertThatThrownBy(() -> worker.next(SOON)).hasMessageContaining("was removed");
-    assertThatThrownBy(() -> subscriptions.acknowledge("orders", List.of(1L)))
+    assertThatThrownBy(() -> acknowledgements.acknowledge("orders", List.of(1L)))
         .hasMessageContaining("unknown");
   }
 
@@ -300,7 +300,7 @@ final class SharedSubscriptionTest {
     await().pollDelay(timeout).until(() -> true);
     long extendedAt = System.nanoTime();
 
-    assertThat(subscriptions.extend("orders", List.of(1L, 9L))).isEqualTo(1);
+    assertThat(acknowledgements.extend("orders", List.of(1L, 9L))).isEqualTo(1);
 
     assertThat(take(other, 2)).containsExactlyInAnyOrder(1L, 2L);
     assertThat(Duration.ofNanos(System.nanoTime() - extendedAt)).isGreaterThanOrEqualTo(timeout);
