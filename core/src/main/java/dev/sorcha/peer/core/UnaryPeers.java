@@ -177,9 +177,14 @@ final class UnaryPeers {
     out.call(peer, at, new Request.Register(addressing.toldTo(at.host())));
   }
 
-  /** A metered node relies on one peer, and no call but a registration reveals a ban. */
+  /**
+   * Checks that unary peers are alive. A metered node registers instead of pinging, because it
+   * relies on one peer, and no other call reveals a ban.
+   */
   void onLinksDue(Instant now, Effects out) {
-    if (config.membership().metered() && !now.isBefore(nextRegistration)) {
+    if (!config.membership().metered()) {
+      links.pingIdleUnaryPeers(now, out);
+    } else if (!now.isBefore(nextRegistration)) {
       for (PeerId peer : links.reachable()) {
         lifecycle.unaryAddressOf(peer).ifPresent(at -> register(peer, at, now, out));
       }
@@ -221,6 +226,7 @@ final class UnaryPeers {
         if (links.route(to) instanceof Router.Route.Unary) {
           directory.checks().onUnaryCheckFailed(to, failure, now);
         }
+
         liveness.answerAskers(to, false, out);
         addressing.onPingFailed(to, failure, out);
         dialling.reconsider();

@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -530,18 +531,52 @@ final class PeerCoreTest {
   }
 
   @Test
-  void idleNodeRemovesDeadUnaryPeerWithinMinutesOfItsRoutineCheck() {
+  void idleNodeNoticesDeadUnaryPeerWithinTwoMinutesAndThenRemovesIt() {
     PeerId u = node.unaryPeerUp(1);
     node.written();
-    node.passes(Duration.ofMinutes(20));
 
-    for (int minute = 0; minute < 10; minute++) {
-      node.fired(new Timer.RefreshDue());
-      callsTo(u, node.written()).forEach(call -> node.fails(u, call, Failure.Kind.NOT_LISTENING));
-      node.passes(Duration.ofMinutes(1));
-    }
+    idle(Duration.ofMinutes(2), u, call -> node.fails(u, call, Failure.Kind.NOT_LISTENING));
+    assertThat(node.status().reachable()).isZero();
 
+    idle(Duration.ofMinutes(10), u, call -> node.fails(u, call, Failure.Kind.NOT_LISTENING));
     assertThat(node.status().peers()).isEmpty();
+  }
+
+  @Test
+  void idleUnaryPeerThatAnswersStaysAndGetsAtMostTwoPingsAMinute() {
+    PeerId u = node.unaryPeerUp(1);
+    node.written();
+    List<Request> calls = new ArrayList<>();
+
+    idle(
+        Duration.ofMinutes(5),
+        u,
+        call -> {
+          calls.add(call);
+          node.answers(u, new Response.Pong(new Request.Ping(), NetworkState.ONLINE));
+        });
+
+    assertThat(calls).containsOnly(new Request.Ping()).hasSizeLessThanOrEqualTo(10);
+    assertThat(node.status().reachable()).isOne();
+  }
+
+  @Test
+  void unaryPeerThatDoesNotImplementPingStays() {
+    PeerId u = node.unaryPeerUp(1);
+    node.written();
+
+    idle(Duration.ofMinutes(5), u, call -> node.fails(u, call, Failure.Kind.UNIMPLEMENTED));
+
+    assertThat(node.status().reachable()).isOne();
+  }
+
+  private void idle(Duration time, PeerId peer, Consumer<Request> onCall) {
+    for (int second = 0; second < time.toSeconds(); second += 5) {
+      node.passes(Duration.ofSeconds(5));
+      node.fired(new Timer.LinksDue());
+      node.fired(new Timer.RefreshDue());
+      callsTo(peer, node.written()).forEach(onCall);
+    }
   }
 
   @Test

@@ -251,6 +251,11 @@ public final class Links implements Router {
     unary.onAnswered(peer);
   }
 
+  /** Pings unary peers that have answered nothing for a while, which reveals the dead ones. */
+  public void pingIdleUnaryPeers(Instant now, Effects out) {
+    unary.pingIdle(now, out);
+  }
+
   /** A unary call of ours failed. */
   public LinkOutcome onCallFailed(PeerId peer, Failure failure) {
     ladder.onCalled(peer, transport(peer), false);

@@ -1,28 +1,43 @@
 package dev.sorcha.peer.core.link;
 
+import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
+import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Router.Route;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Peers that answer unary calls but open no stream, at most {@link LinkConfig#maxUnary}. A route
- * ends after several failed calls.
+ * ends after several failed calls, so an idle one is pinged.
  */
 final class UnaryRoutes {
 
   /** Consecutive failed calls that end a route: the original services' failure threshold. */
   private static final int MAX_FAILURES = 3;
 
+  /** Idle time before a ping. It exceeds the longest timeout of a ping, so pings do not overlap. */
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
+
+  /** Spreads the pings of a thousand routes over the interval. */
+  private static final int MAX_PINGS_PER_CHECK = 200;
+
   private static final Route NONE = new Route.None();
 
   private final int max;
   private final LinkedHashMap<PeerId, UnaryRoute> routes = new LinkedHashMap<>();
 
-  private record UnaryRoute(Route.Unary way, int failures) {}
+  /**
+   * @param pingAt empty if the peer has answered since the last check for idle routes
+   */
+  private record UnaryRoute(Route.Unary way, int failures, Optional<Instant> pingAt) {}
 
   UnaryRoutes(LinkConfig config) {
     this.max = config.maxUnary();
@@ -35,7 +50,8 @@ final class UnaryRoutes {
     if (!routes.containsKey(peer) && routes.size() >= max) {
       return false;
     }
-    return routes.put(peer, new UnaryRoute(new Route.Unary(at, transport), 0)) == null;
+    return routes.put(peer, new UnaryRoute(new Route.Unary(at, transport), 0, Optional.empty()))
+        == null;
   }
 
   /** Removes the route to a peer. Returns whether there was one. */
@@ -45,7 +61,27 @@ final class UnaryRoutes {
 
   /** A peer answered a call. */
   void onAnswered(PeerId peer) {
-    routes.computeIfPresent(peer, (id, route) -> new UnaryRoute(route.way(), 0));
+    routes.computeIfPresent(peer, (id, route) -> new UnaryRoute(route.way(), 0, Optional.empty()));
+  }
+
+  /** Pings the peers of idle gRPC routes. A route over REST is never idle, because it is polled. */
+  void pingIdle(Instant now, Effects out) {
+    int pings = 0;
+    for (Map.Entry<PeerId, UnaryRoute> entry : routes.entrySet()) {
+      UnaryRoute route = entry.getValue();
+      if (route.way().transport() == Protocol.REST
+          || route.pingAt().filter(now::isBefore).isPresent()) {
+        continue;
+      }
+      entry.setValue(
+          new UnaryRoute(route.way(), route.failures(), Optional.of(now.plus(PING_INTERVAL))));
+      if (route.pingAt().isPresent()) {
+        out.call(entry.getKey(), route.way().at(), new Request.Ping());
+        if (++pings == MAX_PINGS_PER_CHECK) {
+          return;
+        }
+      }
+    }
   }
 
   /**
@@ -72,7 +108,7 @@ final class UnaryRoutes {
       routes.remove(peer);
       return true;
     }
-    routes.put(peer, new UnaryRoute(route.way(), failures));
+    routes.put(peer, new UnaryRoute(route.way(), failures, route.pingAt()));
     return false;
   }
 

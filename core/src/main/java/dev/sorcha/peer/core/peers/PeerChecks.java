@@ -238,7 +238,10 @@ public final class PeerChecks {
     return taken;
   }
 
-  /** Brings the next check of a peer forward, because only failed calls end a unary route. */
+  /**
+   * Brings the next check of a unary peer forward, because failures count only after its route has
+   * ended.
+   */
   public void onUnaryCheckFailed(PeerId peer, Failure failure, Instant now) {
     table
         .find(peer)
