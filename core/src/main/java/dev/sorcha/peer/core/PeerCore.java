@@ -21,6 +21,7 @@ import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.StatementPage;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.guard.Budgets;
 import dev.sorcha.peer.core.guard.Guard;
@@ -42,6 +43,32 @@ import dev.sorcha.peer.core.refill.Refills;
 import dev.sorcha.peer.core.summary.Summaries;
 import dev.sorcha.peer.core.trace.Traces;
 import dev.sorcha.peer.core.tunnel.Relays;
+import dev.sorcha.peer.core.wiring.bodies.Imports;
+import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
+import dev.sorcha.peer.core.wiring.bodies.Repairing;
+import dev.sorcha.peer.core.wiring.catchup.CatchUp;
+import dev.sorcha.peer.core.wiring.catchup.CatchUpPeers;
+import dev.sorcha.peer.core.wiring.connections.ArchiveLinks;
+import dev.sorcha.peer.core.wiring.connections.AuditConnections;
+import dev.sorcha.peer.core.wiring.connections.LinkedPeers;
+import dev.sorcha.peer.core.wiring.connections.NearLinks;
+import dev.sorcha.peer.core.wiring.connections.PeerCommands;
+import dev.sorcha.peer.core.wiring.connections.PeerLifecycle;
+import dev.sorcha.peer.core.wiring.connections.TransactionPeers;
+import dev.sorcha.peer.core.wiring.connections.UnaryPeers;
+import dev.sorcha.peer.core.wiring.dialling.Dialling;
+import dev.sorcha.peer.core.wiring.dialling.KnownPeers;
+import dev.sorcha.peer.core.wiring.dialling.OwnAddressing;
+import dev.sorcha.peer.core.wiring.dialling.SummaryPeers;
+import dev.sorcha.peer.core.wiring.relaying.CopyConfirmations;
+import dev.sorcha.peer.core.wiring.relaying.Relaying;
+import dev.sorcha.peer.core.wiring.transactions.IncomingTransactions;
+import dev.sorcha.peer.core.wiring.transactions.LeafSubmissions;
+import dev.sorcha.peer.core.wiring.transactions.PolledBacklogs;
+import dev.sorcha.peer.core.wiring.transactions.Senders;
+import dev.sorcha.peer.core.wiring.transactions.StoreResults;
+import dev.sorcha.peer.core.wiring.transactions.Submissions;
+import dev.sorcha.peer.core.wiring.transactions.UnaryTransactions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +80,7 @@ import java.util.random.RandomGenerator;
  * The protocol of one node: {@link #step} takes an input and returns the effects to carry out.
  *
  * <p>The switch in {@link #handle} is the table of contents of the protocol. Only this class and
- * its parts know several state machines.
+ * the packages in {@code wiring} know several state machines.
  *
  * <p>One thread at a time may call this class, with times that never go back. The same inputs,
  * times and seed give the same effects. Protocol violations of peers are data; an exception from

@@ -4,7 +4,7 @@
  * <p>{@link dev.sorcha.peer.core.PeerCore} is the only entry. The core has no I/O, thread, clock or
  * logger. The same inputs, times and seed give the same effects; the simulator relies on this.
  *
- * <p>Each package below holds one state machine. Most of them follow a published design:
+ * <p>Each of these packages holds one state machine. Most of them follow a published design:
  *
  * <ul>
  *   <li>{@code peers}: Bitcoin's address manager, with NEW and TRIED buckets, anchors and feelers.
@@ -32,23 +32,23 @@
  *       calls but no transactions.
  *   <li>{@code refill} and {@code trace}: requests to linked peers, for pruned bodies and for the
  *       route of a transaction. They follow no published design.
+ *   <li>{@code summary} spreads what members report about themselves, {@code leaves} checks what
+ *       leaves submit, and {@code fallback} serves peers that have no log.
  * </ul>
  *
- * <p>State machines do not know each other. The classes of this package connect them, in two
- * groups:
+ * <p>State machines do not know each other. The packages in {@code wiring} connect them by subject,
+ * and each uses only those on the lines below it:
  *
- * <ul>
- *   <li>Peers: {@code LinkedPeers} and {@code UnaryPeers} handle their messages, {@code Dialling}
- *       chooses whom to dial, and {@code PeerLifecycle} reports who comes and goes.
- *   <li>Transactions: {@code Submissions} handles own ones, {@code IncomingTransactions} those of
- *       peers, {@code CatchUp} the logs, and {@code StoreResults} the responses of the store.
- * </ul>
- *
- * <p>The first group reaches the second only through {@code TransactionPeers}. The second asks
- * {@code KnownPeers} about peers, and reports their conduct to {@code Senders}.
+ * <pre>
+ *   transactions          own and incoming transactions, and the store's responses
+ *   connections           peers that come, talk and go
+ *   catchup, relaying     logs and reconciliation; members behind a relay
+ *   dialling, bodies      who can be reached; large, imported and repaired bodies
+ * </pre>
  *
  * <p>{@code health} is no state machine: it judges facts that the node gathers. {@code boundary}
- * holds the inputs and effects, and {@code model} the values that all packages share.
+ * holds the inputs and effects, {@code config} the settings, and {@code model} the values that all
+ * packages share.
  */
 @NullMarked
 package dev.sorcha.peer.core;

@@ -25,6 +25,7 @@ import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.leaves.Envelopes;
 import dev.sorcha.peer.core.link.LeafLinks;

@@ -28,6 +28,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.NetworkState;

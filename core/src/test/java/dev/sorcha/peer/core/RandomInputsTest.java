@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.seeds.Seeds;

@@ -20,6 +20,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.leaves.Envelopes;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.NetworkState;

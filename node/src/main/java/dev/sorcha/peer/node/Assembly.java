@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;

@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node.engine;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.AddressSource;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.sim.hostile;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -10,6 +9,7 @@ import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.sim.world;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.config.NodeConfig;
 import java.util.Optional;
 
 /** Checks that every table of a node keeps its bound. */

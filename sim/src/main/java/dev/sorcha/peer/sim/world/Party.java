@@ -1,9 +1,9 @@
 package dev.sorcha.peer.sim.world;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.config.NodeConfig;
 import java.time.Instant;
 import java.util.List;
 import java.util.random.RandomGenerator;

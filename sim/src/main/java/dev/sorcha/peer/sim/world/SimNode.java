@@ -1,10 +1,10 @@
 package dev.sorcha.peer.sim.world;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.boundary.AddressFindings;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;

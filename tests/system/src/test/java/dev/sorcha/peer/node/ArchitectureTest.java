@@ -213,7 +213,29 @@ final class ArchitectureTest {
     knowsOfOurs(CORE + ".boundary", List.of(CORE + ".boundary", CORE + ".model"));
   }
 
-  /** Only the root package connects the state machines. */
+  @Test
+  void theRootOfTheCoreHoldsOnlyItsEntry() {
+    check(
+        classes()
+            .that()
+            .resideInAPackage(CORE)
+            .should()
+            .haveNameMatching(".*\\.(PeerCore(\\$.*)?|package-info)"));
+  }
+
+  /** Its classes are public only because they are in several packages. */
+  @Test
+  void onlyTheEntryOfTheCoreUsesItsWiring() {
+    check(
+        classes()
+            .that()
+            .resideInAPackage(CORE + ".wiring..")
+            .should()
+            .onlyHaveDependentClassesThat()
+            .resideInAnyPackage(CORE, CORE + ".wiring.."));
+  }
+
+  /** Only the wiring connects the state machines. */
   @ParameterizedTest
   @FieldSource("MACHINES")
   void machinesDoNotKnowEachOther(String machine) {

@@ -2,13 +2,13 @@ package dev.sorcha.peer.node;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.AddressFindings;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.config.NodeSettings;

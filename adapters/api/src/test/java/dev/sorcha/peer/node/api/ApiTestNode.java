@@ -1,12 +1,12 @@
 package dev.sorcha.peer.node.api;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.health.Finding;
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.model.Capabilities;

@@ -1,12 +1,12 @@
 package dev.sorcha.peer.node.loop;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.PeerCore;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.worker.Worker;

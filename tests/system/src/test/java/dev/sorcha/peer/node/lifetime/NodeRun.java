@@ -2,12 +2,12 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.core.NodeConfig;
 import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.DeadLetterMatch;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.SteppedNode;

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.core.NodeConfig;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.node.config.NodeSettings;

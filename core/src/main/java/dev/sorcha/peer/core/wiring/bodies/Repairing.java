@@ -1,0 +1,92 @@
+package dev.sorcha.peer.core.wiring.bodies;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.model.NetworkState;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.outbox.Outbox;
+import dev.sorcha.peer.core.peers.PeerDirectory;
+import dev.sorcha.peer.core.refill.Refills;
+import dev.sorcha.peer.core.refill.RepairQueue;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Fetches the bytes of transactions that are damaged in the store: small ones with {@link Refills},
+ * large ones with {@link LargeBodies}. They are saved, and neither announced nor delivered again.
+ */
+public final class Repairing {
+
+  private final RepairQueue queue = new RepairQueue();
+  private final PeerDirectory directory;
+  private final Gossip gossip;
+  private final Outbox outbox;
+  private final Refills refills;
+  private final LargeBodies large;
+  private final Supplier<List<PeerId>> askable;
+
+  /** Whether the store has asked for something in this batch. */
+  private boolean isAsked;
+
+  /**
+   * @param askable supplies the linked peers that can serve a request
+   */
+  public Repairing(
+      PeerDirectory directory,
+      Gossip gossip,
+      Outbox outbox,
+      Refills refills,
+      LargeBodies large,
+      Supplier<List<PeerId>> askable) {
+    this.directory = directory;
+    this.gossip = gossip;
+    this.outbox = outbox;
+    this.refills = refills;
+    this.large = large;
+    this.askable = askable;
+  }
+
+  public void onInput(Input.OfRepair input, Instant now, Effects out) {
+    switch (input) {
+      case Input.RepairWanted(var entries) -> {
+        queue.onWanted(entries, now);
+        entries.forEach(what -> outbox.custody().onDamaged(what.id(), now, out));
+        isAsked = true;
+      }
+      case Input.Repaired(var entries) -> {
+        for (Announcement what : entries) {
+          queue.onRepaired(what.id());
+          gossip.onRepaired(what);
+        }
+      }
+      case Input.DamageChanged(var found, var repaired, var left) -> {
+        if (found > 0) {
+          out.publish(new NodeEvent.StorageDamaged(found));
+        }
+        if (repaired > 0) {
+          out.publish(new NodeEvent.StorageRepaired(repaired, left));
+        }
+      }
+    }
+  }
+
+  /** Begins as many requests as the limits allow. Without a linked peer they wait for one. */
+  public void onBatchEnded(Instant now, Effects out) {
+    boolean isAlone = isAsked && directory.state() == NetworkState.STANDALONE;
+    isAsked = false;
+    List<PeerId> peers = queue.isEmpty() ? List.of() : askable.get();
+    if (!peers.isEmpty()) {
+      queue.drain(
+          now,
+          what -> refills.repair(what.id(), peers, out),
+          what -> large.repair(what, peers, now, out));
+    } else if (isAlone) {
+      out.save(new Change.NoRepairSource());
+    }
+  }
+}

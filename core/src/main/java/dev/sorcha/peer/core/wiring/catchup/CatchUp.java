@@ -1,0 +1,499 @@
+package dev.sorcha.peer.core.wiring.catchup;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Coverage;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LineActivity;
+import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.config.NodeConfig;
+import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.guard.Budgets;
+import dev.sorcha.peer.core.history.Cursors;
+import dev.sorcha.peer.core.history.Inquiries;
+import dev.sorcha.peer.core.history.LeafPages;
+import dev.sorcha.peer.core.history.LogReader;
+import dev.sorcha.peer.core.history.LogServer;
+import dev.sorcha.peer.core.history.StreamQuestions;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.core.outbox.Outbox;
+import dev.sorcha.peer.core.reconcile.Reconcile;
+import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * Connects the reader and the server of logs to the machines that know peers and transactions, and
+ * lets members hold retention back.
+ */
+public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcile.Logs {
+
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** Bytes of a transaction on a page. */
+  private static final int ENTRY_BYTES = 64;
+
+  /** What this class asks about peers. */
+  public interface Peers {
+    boolean isMember(PeerId peer);
+
+    boolean isRemoved(PeerId peer);
+
+    List<PeerId> earlierKeysOf(PeerId key);
+
+    /** The newest key of the leaf that has had this key; empty if it is removed or no leaf. */
+    Optional<PeerId> newestKeyOfLeaf(PeerId key);
+
+    boolean isReadOnly(PeerId peer);
+
+    boolean isArchive(PeerId peer);
+
+    boolean isLeaf(PeerId peer);
+
+    /** False for a leaf that is not known to have the right to a topic. */
+    boolean mayReceive(PeerId peer, String topic);
+
+    /** The linked leaf whose messages have this origin. */
+    Optional<PeerId> linkedLeafOf(PeerId origin);
+
+    boolean answersStreams(PeerId peer);
+
+    /** The reachable peers other than leaves, which have nothing to catch up from. */
+    List<PeerId> reachable();
+
+    boolean isStandalone();
+
+    boolean knowsArchive();
+
+    boolean isLargeNetwork(Instant now);
+
+    boolean isPartitionSuspected();
+
+    /**
+     * The members that have no link to this node, and say through others that they lack nothing.
+     */
+    Set<PeerId> upToDateElsewhere(Instant now);
+  }
+
+  private final NodeConfig config;
+  private final Peers peers;
+  private final Gossip gossip;
+  private final LargeBodies large;
+  private final Outbox outbox;
+  private final HeldIds held;
+  private final Budgets budgets;
+  private final Cursors cursors;
+  private final LogReader reader;
+  private final LogServer server;
+  private final LeafReads leaves;
+  private final Inquiries inquiries;
+  private final StreamQuestions questions;
+  private final Reconcile reconcile;
+
+  /** Since when each member with a hold has been up to date elsewhere. */
+  private final LinkedHashMap<PeerId, Instant> elsewhere = new LinkedHashMap<>();
+
+  /** The end of the seen set when the log's memory was last measured. */
+  private long measuredAt;
+
+  /** The number of stored old transactions. They displace IDs on disk, but are not held. */
+  private long keptOld;
+
+  private boolean isTicking;
+
+  /** When this node, if it is a leaf, next asks its hubs without being told to. */
+  private Instant pollAt = Instant.MIN;
+
+  public CatchUp(
+      NodeConfig config,
+      Peers peers,
+      Gossip gossip,
+      LargeBodies large,
+      Outbox outbox,
+      Budgets budgets,
+      LineActivity line,
+      RandomGenerator random) {
+    this.config = config;
+    this.peers = peers;
+    this.gossip = gossip;
+    this.large = large;
+    this.outbox = outbox;
+    this.budgets = budgets;
+    this.held = new HeldIds(gossip, config.gossip().seenCapacity(), config.history());
+    this.cursors = new Cursors(config.self().id(), config.history(), peers::earlierKeysOf);
+    this.reader = new LogReader(config.history(), this, line, cursors, random);
+    gossip.bodies().leaveBacklogsTo(reader::onSubmissionOf);
+    this.server = new LogServer(config.history(), this, cursors);
+    this.leaves = new LeafReads(gossip, large, cursors);
+    this.inquiries =
+        new Inquiries(config.history(), reader, line, peers::answersStreams, peers::linkedLeafOf);
+    this.questions = new StreamQuestions(peers::isMember, peers::mayReceive);
+    this.reconcile = new Reconcile(config.reconcile(), config.self().id(), held, this, random);
+  }
+
+  public Reconcile reconcile() {
+    return reconcile;
+  }
+
+  public LogReader reader() {
+    return reader;
+  }
+
+  public Inquiries inquiries() {
+    return inquiries;
+  }
+
+  public LogServer server() {
+    return server;
+  }
+
+  public void onStarted(StoredState.History stored, Instant now) {
+    held.onStarted(stored, now);
+    cursors.onStarted(stored, now);
+    measuredAt = held.end() + keptOld;
+  }
+
+  // Peers.
+
+  /** A hello showed that the peer understands our frames. May be called repeatedly. */
+  public void onOurs(PeerId peer, boolean servesLog, Instant now, Effects out) {
+    if (peers.isLeaf(peer)) {
+      reconcile.onPeerDown(peer);
+      reader.onPeerDown(peer, now, out);
+      startTicking(out);
+      return;
+    }
+    if (config.membership().isLeaf()) {
+      if (servesLog && !peers.isReadOnly(peer)) {
+        reader.onPeerUp(peer, true, peers.isArchive(peer), now);
+      }
+      startTicking(out);
+      return;
+    }
+    if (!config.reconcile().on()) {
+      return;
+    }
+    if (peers.isReadOnly(peer)) {
+      reader.onPeerDown(peer, now, out);
+    } else {
+      reader.onPeerUp(peer, servesLog, peers.isArchive(peer), now);
+    }
+    reconcile.onPeerUp(peer, servesLog, now, out);
+    startTicking(out);
+  }
+
+  private void startTicking(Effects out) {
+    if (!isTicking) {
+      isTicking = true;
+      out.schedule(TICK, new Timer.HistoryDue());
+    }
+  }
+
+  /** One of a peer's links has ended. Nothing reports a frame that was sent to it since. */
+  public void onLinkGone(PeerId peer, Effects out) {
+    leaves.bodies().onLeft(peer, out);
+  }
+
+  public void onPeerDown(PeerId peer, Instant now, Effects out) {
+    reconcile.onPeerDown(peer);
+    server.onLinkGone(peer);
+    leaves.onLinkGone(peer, out);
+    inquiries.onPeerDown(peer);
+    questions.onPeerDown(peer);
+    reader.onPeerDown(peer, now, out);
+  }
+
+  /** Takes a frame with which a leaf reads, and returns whether it is one. */
+  public boolean onLeafRead(PeerId from, Frame frame, Instant now, Effects out) {
+    return peers.isLeaf(from) && leaves.onFrame(from, frame, now, out);
+  }
+
+  public List<PeerId> findStalledLeaves(Instant now) {
+    return leaves.bodies().findStalled(now);
+  }
+
+  /** Returns a provable fault of the sender, if there is one. */
+  public Optional<String> onFrame(PeerId from, Frame.History frame, Instant now, Effects out) {
+    switch (frame) {
+      case Frame.History.Ask ask -> server.onAsk(from, ask, out);
+      case Frame.History.Get get -> server.onGet(from, get, out);
+      case Frame.History.Ack(var cursor) -> server.onAck(from, cursor);
+      case Frame.History.Page page -> {
+        expect(from, (long) ENTRY_BYTES * (page.old().size() + page.recent().size()), now);
+        reader.onPage(from, page, now, out);
+      }
+      case Frame.History.Bodies(var bodies) -> {
+        return reader
+            .onBodies(from, bodies, now, out)
+            .map(id -> "a transaction that was not requested: " + id);
+      }
+      case Frame.History.Unavailable unavailable -> reader.onUnavailable(from, unavailable);
+      case Frame.History.Cursors shared -> reader.onCursors(from, shared, now);
+      case Frame.History.AskStreams ask -> questions.onAsk(from, ask, now, out);
+      case Frame.History.StreamsPassed answer -> inquiries.onAnswer(from, answer);
+      case Frame.History.More() -> reader.plan(from, now);
+      case Frame.History.Refused() -> reader.onRefused(from, now, out);
+    }
+    return Optional.empty();
+  }
+
+  // The store and the clock.
+
+  public void onInput(Input.OfHistory input, Instant now, Effects out) {
+    switch (input) {
+      case Input.LogListed listed -> server.onListed(listed, now, out);
+      case Input.OfLeafIndex ofIndex -> leaves.onInput(ofIndex, now, out);
+      case Input.LogBodiesLoaded loaded when leaves.bodies().isLoadingFor(loaded.reader()) ->
+          leaves.bodies().onLoaded(loaded, out);
+      case Input.LogBodiesLoaded loaded -> server.onLoaded(loaded, out);
+      case Input.HistoryLeft(var peer) -> {
+        server.onLeft(peer, out);
+        leaves.bodies().onLeft(peer, out);
+      }
+      case Input.MissingFound found -> reader.onChecked(found, now, out);
+      case Input.StreamQuestionAwaited(var replyTo) -> questions.onAwaited(replyTo, out);
+      case Input.StreamQuestionAnswered(var peer, var passed) ->
+          questions.onAnswered(peer, passed, out);
+      case Input.CatchUpSaved(var memory) -> {
+        cursors.onSaved(memory);
+        reader.acknowledge(out);
+      }
+    }
+  }
+
+  /** A transaction is on this node's disk. */
+  public void onKept(TxId id, Instant now, Effects out) {
+    if (reader.isReading()) {
+      // Gossip has fetched a large one, and would offer it as new.
+      if (gossip.holdings().isSeen(id)
+          && gossip.seen().isLargerThan(id, Frame.MAX_WHOLE)
+          && reader.firstSeen(id).isPresent()) {
+        gossip.seen().gone(id);
+      }
+      reader.onStored(id, now);
+    }
+    if (!held.isOffered(id)) {
+      reader.onStoredOld();
+      keptOld++;
+    }
+    reconcile.onKnown(id, now, out);
+  }
+
+  public void onBatchEnded(Instant now, Effects out) {
+    held.onTime(now);
+    // An inquiry requests reads, and ends with them.
+    inquiries.advance(now, out);
+    reader.onBatchEnded(now, out);
+    inquiries.advance(now, out);
+    if (held.end() + keptOld - measuredAt > config.gossip().seenCapacity() / 8) {
+      measuredAt = held.end() + keptOld;
+      reader.onLogGrown();
+      cursors.onLogGrown();
+      cursors.save(now, out);
+    }
+  }
+
+  public void onDue(Instant now, Effects out) {
+    out.schedule(TICK, new Timer.HistoryDue());
+    if (config.membership().isLeaf() && !pollAt.isAfter(now)) {
+      pollAt = now.plus(LeafPages.POLL_INTERVAL);
+      peers.reachable().forEach(hub -> reader.plan(hub, now));
+    }
+    reader.onTick(now, out);
+    inquiries.onTick(now);
+    questions.onTick(now, out);
+    if (!peers.reachable().isEmpty() && !peers.isPartitionSuspected()) {
+      reader.completeAt(now).ifPresent(cursors::onComplete);
+    }
+    releaseHolds(now);
+    cursors.save(now, out);
+  }
+
+  /** A member that follows another node's log is held by that node. */
+  private void releaseHolds(Instant now) {
+    List<PeerId> holders = new ArrayList<>(cursors.readers().keySet());
+    holders.addAll(cursors.leaves().keySet());
+    if (holders.isEmpty()) {
+      return;
+    }
+    Set<PeerId> away = peers.upToDateElsewhere(now);
+    elsewhere.keySet().retainAll(away);
+    for (PeerId member : holders) {
+      if (peers.isRemoved(member)) {
+        peers
+            .newestKeyOfLeaf(member)
+            .ifPresentOrElse(
+                key -> cursors.moveLeafHold(member, key), () -> cursors.remove(member));
+      } else if (away.contains(member)
+          && elsewhere
+              .computeIfAbsent(member, _ -> now)
+              .plus(config.history().stallTimeout())
+              .isBefore(now)) {
+        cursors.release(member);
+      }
+    }
+  }
+
+  public Report.Neighbours neighbours(Instant now) {
+    List<PeerId> answering = inquiries.answering();
+    return new Report.Neighbours(
+        (!peers.reachable().isEmpty() || peers.isStandalone()) && !isFetching(now),
+        // The first archive node of a network has nobody to wait for.
+        reader.awaitsArchive() && (!config.history().serves() || peers.knowsArchive()),
+        answering,
+        peers.reachable().stream()
+            .filter(it -> !answering.contains(it) && !peers.isReadOnly(it))
+            .toList());
+  }
+
+  /**
+   * Small bodies count only if a member is slow to send them: a busy node always has some on their
+   * way, and a stranger could announce them for ever.
+   */
+  private boolean isFetching(Instant now) {
+    Instant before = now.minus(TICK);
+    return reader.backlog(now).isPresent()
+        || large.isAnyArriving()
+        || reader.isFetchingFromMember(before)
+        || gossip.pulls().isFetchingFrom(peers::isMember, before);
+  }
+
+  public NodeStatus.History history() {
+    return reader.history(server.fetching());
+  }
+
+  public NodeStatus.CatchingUp status(Instant now) {
+    return new NodeStatus.CatchingUp(reader.backlog(now), cursors.readers(), cursors.losses());
+  }
+
+  public void checkInvariants() {
+    cursors.checkInvariants();
+    reader.checkInvariants();
+    server.checkInvariants();
+    leaves.bodies().checkInvariants();
+  }
+
+  // What the reader needs.
+
+  @Override
+  public boolean isStored(TxId id) {
+    return gossip.holdings().isSeen(id);
+  }
+
+  @Override
+  public boolean isArriving(PeerId from, Announcement what) {
+    return gossip.isFetching(what.id())
+        || (what.sizeBytes() > Frame.MAX_WHOLE && large.isExpected(from, what.id()));
+  }
+
+  @Override
+  public void fetch(PeerId from, List<Announcement> entries, Instant now, Effects out) {
+    gossip.bodies().onListed(from, entries, now, out);
+  }
+
+  @Override
+  public void save(PeerId from, Transaction body, Optional<Instant> firstSeen, Effects out) {
+    firstSeen.ifPresent(_ -> cursors.onFetchedOld());
+    gossip.bodies().onRead(from, body, firstSeen, out);
+  }
+
+  @Override
+  public void expect(PeerId from, long bytes, Instant now) {
+    // Any other log counts against the limit, or a stranger could fill the disk through it.
+    if (config.history().wantsFullHistory() && peers.isArchive(from)) {
+      budgets.expect(from, bytes, now);
+    }
+  }
+
+  @Override
+  public long maxTransactionBytes() {
+    return config.gossip().maxTransactionBytes();
+  }
+
+  @Override
+  public boolean isLargeNetwork(Instant now) {
+    // A leaf has few links in a network of any size, and they all last.
+    return !config.membership().isLeaf() && peers.isLargeNetwork(now);
+  }
+
+  @Override
+  public void onLogRead(PeerId peer, Instant now, Effects out) {
+    reconcile.onLogRead(peer, now, out);
+  }
+
+  // What the server needs.
+
+  @Override
+  public boolean offers() {
+    return config.roles().distributes();
+  }
+
+  @Override
+  public boolean isMember(PeerId peer) {
+    return peers.isMember(peer);
+  }
+
+  @Override
+  public boolean withholdsRejected() {
+    return config.gossip().obeysVerdicts();
+  }
+
+  @Override
+  public boolean isRecent(TxId id) {
+    return held.isOffered(id);
+  }
+
+  @Override
+  public boolean isRejected(TxId id) {
+    return gossip.holdings().isRejected(id);
+  }
+
+  @Override
+  public boolean isBeingSentTo(PeerId peer, TxId id) {
+    return outbox.isBeingSentTo(peer, id);
+  }
+
+  @Override
+  public Coverage coverage(PeerId peer, long round, TxId id) {
+    return reconcile.coverage(peer, round, id);
+  }
+
+  // What reconciliation needs.
+
+  @Override
+  public boolean isBusyWith(PeerId peer, Instant now) {
+    return reader.isBusyWith(peer, now);
+  }
+
+  @Override
+  public boolean isReading() {
+    return reader.isReading();
+  }
+
+  @Override
+  public void read(PeerId peer, Instant now) {
+    reader.plan(peer, now);
+  }
+
+  @Override
+  public void onRoundEnded(PeerId peer, long round, Instant now) {
+    reader.onRoundEnded(peer, round, now);
+  }
+
+  @Override
+  public void onOrder(PeerId from, Frame.Recon.Order order, Instant now, Effects out) {
+    reader.onOrder(from, order, now, out);
+  }
+}

@@ -1,0 +1,94 @@
+package dev.sorcha.peer.core.wiring.connections;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.link.Links;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.outbox.Outbox;
+import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
+import dev.sorcha.peer.core.wiring.catchup.CatchUp;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Tells the state machines that carry transactions when a peer comes, changes its transport or
+ * goes.
+ */
+public final class TransactionPeers {
+
+  private final Links links;
+  private final Gossip gossip;
+  private final LargeBodies large;
+  private final Outbox outbox;
+  private final CatchUp catchUp;
+
+  public TransactionPeers(
+      Links links, Gossip gossip, LargeBodies large, Outbox outbox, CatchUp catchUp) {
+    this.links = links;
+    this.gossip = gossip;
+    this.large = large;
+    this.outbox = outbox;
+    this.catchUp = catchUp;
+  }
+
+  /**
+   * @param streams whether the peer accepts lists of announcements
+   */
+  void onUp(PeerId peer, boolean streams) {
+    if (links.isLeaf(peer)) {
+      gossip.onLeafUp(peer);
+      return;
+    }
+    List<Announcement> own = outbox.custody().onPeerUp(peer);
+    if (links.streams().servesLog(peer)) {
+      gossip.onReaderUp(peer, own, outbox::contains);
+    } else {
+      gossip.onPeerUp(peer, streams, links.streams().speaksOurs(peer), own, outbox::contains);
+    }
+  }
+
+  /** Recent transactions to announce to a peer that has just become reachable. */
+  List<Announcement> recent() {
+    return gossip.recent(outbox::contains);
+  }
+
+  void onOurs(PeerId peer, Instant now, Effects out) {
+    if (!links.isLeaf(peer)) {
+      gossip.onOurs(peer);
+    }
+    catchUp.onOurs(peer, links.streams().servesLog(peer), now, out);
+  }
+
+  void onRerouted(PeerId peer, boolean streams, Effects out) {
+    gossip.onTransportChanged(peer, streams);
+    large.onTransportChanged(peer, out);
+  }
+
+  void onRenewed(PeerId peer, Instant now, Effects out) {
+    gossip.onPeerDown(peer);
+    large.onTransportChanged(peer, out);
+
+    catchUp.onPeerDown(peer, now, out);
+    outbox.custody().onPeerDown(peer);
+    onUp(peer, true);
+  }
+
+  void onLinkGone(PeerId peer, Effects out) {
+    large.onLinkGone(peer, out);
+    catchUp.onLinkGone(peer, out);
+  }
+
+  void onDown(PeerId peer, Instant now, Effects out) {
+    gossip.onPeerDown(peer);
+    large.onPeerDown(peer, out);
+    catchUp.onPeerDown(peer, now, out);
+    if (!links.isLeaf(peer)) {
+      outbox.custody().onPeerDown(peer);
+    }
+  }
+
+  void onRemoved(PeerId peer) {
+    outbox.custody().onRemoved(peer);
+  }
+}

@@ -1,0 +1,255 @@
+package dev.sorcha.peer.core.wiring.dialling;
+
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Router;
+import dev.sorcha.peer.core.config.NodeConfig;
+import dev.sorcha.peer.core.guard.Guard;
+import dev.sorcha.peer.core.link.Links;
+import dev.sorcha.peer.core.link.Mesh;
+import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.core.model.BootstrapNode;
+import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.peers.Candidates;
+import dev.sorcha.peer.core.peers.PeerDirectory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Chooses peers to dial, at most once per batch and only if something relevant has changed. A
+ * stopping node dials no peer.
+ */
+public final class Dialling {
+
+  private final PeerDirectory directory;
+  private final Candidates candidates;
+  private final Links links;
+  private final Guard guard;
+  private final Unlinked unlinked;
+  private final Mesh mesh;
+  private final MembershipConfig membership;
+
+  /** Whether a change since the last choice may make another dial worthwhile. */
+  private boolean mayNeedDial;
+
+  private boolean stopping;
+
+  public Dialling(NodeConfig config, PeerDirectory directory, Links links, Guard guard) {
+    this.directory = directory;
+    this.candidates = directory.candidates();
+    this.links = links;
+    this.guard = guard;
+    this.unlinked = new Unlinked(links, directory);
+    this.mesh = new Mesh(config.link(), config.self().id());
+    this.membership = config.membership();
+  }
+
+  public void onStarted(Instant now) {
+    unlinked.onStarted(now);
+    mayNeedDial = true;
+  }
+
+  public void onStopping() {
+    stopping = true;
+  }
+
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  /** Has the end of this batch choose peers to dial again. */
+  public void reconsider() {
+    mayNeedDial = true;
+  }
+
+  /** The batch of inputs is complete. */
+  public void onBatchEnded(Instant now, Effects out) {
+    if (!mayNeedDial || stopping) {
+      return;
+    }
+    mayNeedDial = false;
+    Predicate<PeerId> excluded = peer -> isExcluded(peer, now);
+    if (membership.isOutboundOnly()) {
+      if (links.dialledAddresses().size() < membership.maxLinks() && wantsLinks()) {
+        dial(candidates.draw(1, true, List.of(), cannotDial(now), now), now, out);
+      }
+      return;
+    }
+    // Half of the free dials, because many lost peers may be dead.
+    int forLost = (links.dials().free() + 1) / 2;
+    dial(candidates.lost(forLost, now, excluded), now, out);
+    mesh.onKnown(directory.known(), now, out);
+    boolean all = mesh.isWhole(now);
+    List<PeerAddress> dialled = links.dialledAddresses();
+    int counted = candidates.countedLinks(dialled);
+    boolean few = links.dials().wanted(false, counted) > 0;
+    // The breaker does not apply to lost peers: they have their own pauses, and a partition must
+    // heal.
+    Predicate<PeerId> left =
+        peer ->
+            excluded.test(peer)
+                || !links.ladder().permits(peer, now)
+                || (!few && mesh.isLeftTo(peer, now));
+    dial(candidates.draw(links.dials().wanted(all, counted), all, dialled, left, now), now, out);
+    dialUnidentified(
+        links.dials().wanted(all, candidates.countedLinks(links.dialledAddresses())), now, out);
+  }
+
+  /** A metered node is content with one peer, and a leaf with two. */
+  private boolean wantsLinks() {
+    return !stopping
+        && (!membership.isOutboundOnly() || links.reachable().size() < membership.maxLinks());
+  }
+
+  /**
+   * Redials if the node has been without any peer for a while. A leaf continues until it has all
+   * its links, because no hub ever dials it.
+   */
+  public void onLinksDue(Instant now, Effects out) {
+    int minLinks = membership.isLeaf() ? membership.maxLinks() : 1;
+    if (!stopping && directory.redials().isDue(minLinks, now)) {
+      // A bootstrap address may be another name of the hub that is linked already.
+      if (!membership.isLeaf() || links.reachable().isEmpty()) {
+        dialAll(directory.bootstrapsToRedial(links::isEngaged, now), now, out);
+      }
+      List<PeerInfo> peers = directory.redials().peers(peer -> isExcluded(peer, now), now);
+      dial(peers.stream().limit(Math.max(0, links.dials().free())).toList(), now, out);
+    }
+  }
+
+  /** Dials up to {@code max} addresses that peer lists name without a key. */
+  private void dialUnidentified(int max, Instant now, Effects out) {
+    directory
+        .lists()
+        .unidentified(max, links::isEngaged)
+        .forEach(address -> links.dial(address, Optional.empty(), now, out));
+  }
+
+  /** Dials one address without a known key, even if the node wants no further link. */
+  public void onFeelerDue(Instant now, Effects out) {
+    if (wantsLinks()) {
+      dialUnidentified(Math.min(1, links.dials().free()), now, out);
+    }
+  }
+
+  /** Whether the network is small enough for a full mesh. */
+  public boolean isWhole(Instant now) {
+    return mesh.isWhole(now);
+  }
+
+  /**
+   * Dials a peer that is much nearer than others, if the table has one and a dial is free.
+   *
+   * @param than latency to beat; empty: that of the median candidate
+   * @return the peer
+   */
+  public Optional<PeerId> dialNear(Optional<Duration> than, Instant now, Effects out) {
+    if (!wantsLinks() || links.dials().free() <= 0) {
+      return Optional.empty();
+    }
+    return dialOne(
+        candidates.nearest(than, links.dialledAddresses(), cannotDial(now), now, out), now, out);
+  }
+
+  /**
+   * Dials a random peer without a link, if a dial is free.
+   *
+   * @return the peer
+   */
+  public Optional<PeerId> dialAnother(Instant now, Effects out) {
+    if (!wantsLinks() || links.dials().free() <= 0) {
+      return Optional.empty();
+    }
+    List<PeerInfo> drawn =
+        candidates.draw(1, false, links.dialledAddresses(), cannotDial(now), now);
+    return dialOne(drawn.stream().findFirst(), now, out);
+  }
+
+  /**
+   * Dials an archive node without a link, if a dial is free.
+   *
+   * @param turn successive numbers begin with different ones
+   * @return the peer
+   */
+  public Optional<PeerId> dialArchive(int turn, Instant now, Effects out) {
+    if (!wantsLinks() || links.dials().free() <= 0) {
+      return Optional.empty();
+    }
+    Predicate<PeerId> cannot = cannotDial(now);
+    List<PeerInfo> archives =
+        directory.archives().stream().filter(peer -> !cannot.test(peer.id())).toList();
+    return archives.isEmpty()
+        ? Optional.empty()
+        : dialOne(Optional.of(archives.get(turn % archives.size())), now, out);
+  }
+
+  private Predicate<PeerId> cannotDial(Instant now) {
+    return peer -> isExcluded(peer, now) || !links.ladder().permits(peer, now);
+  }
+
+  private Optional<PeerId> dialOne(Optional<PeerInfo> peer, Instant now, Effects out) {
+    dial(peer.stream().toList(), now, out);
+    return peer.map(PeerInfo::id);
+  }
+
+  private void dial(List<PeerInfo> peers, Instant now, Effects out) {
+    for (PeerInfo peer : peers) {
+      peer.address().ifPresent(at -> links.dial(at, Optional.of(peer.id()), now, out));
+    }
+  }
+
+  private boolean isExcluded(PeerId peer, Instant now) {
+    return links.isEngaged(peer)
+        || guard.isBanned(peer, now)
+        || (membership.isLeaf() && directory.isReadOnly(peer))
+        || links.route(peer) instanceof Router.Route.Unary;
+  }
+
+  public void onDue(Instant now, Effects out) {
+    mayNeedDial = true;
+    if (!stopping) {
+      unlinked.onDialDue(now, out);
+    }
+  }
+
+  /** A peer refused a link because all its slots are taken. */
+  public void onFull(PeerId peer, Instant now, Effects out) {
+    if (!membership.isLeaf()) {
+      unlinked.onFull(peer, now, out);
+    }
+  }
+
+  public void onBootstrapDue(Instant now, Effects out) {
+    if (!stopping) {
+      dialAll(directory.onBootstrapDue(links::isEngaged, now, out), now, out);
+    }
+  }
+
+  /** Dials the bootstrap nodes to which there is no link. */
+  public void dialBootstraps(Instant now, Effects out) {
+    dialAll(directory.bootstrapsToDial(links::isEngaged), now, out);
+  }
+
+  private void dialAll(List<BootstrapNode> nodes, Instant now, Effects out) {
+    if (wantsLinks()) {
+      nodes.forEach(node -> links.dial(node.address(), node.pinned(), now, out));
+    }
+  }
+
+  public void onClimbDue(Instant now, Effects out) {
+    if (!stopping) {
+      links.onClimbDue(now, out);
+    }
+  }
+
+  /**
+   * Keeps the last working transport of a peer in the table, for the first dial after a restart.
+   */
+  public void rememberTransport(PeerId peer) {
+    directory.onTransportChanged(peer, links.ladder().kept(peer));
+  }
+}

@@ -1,0 +1,152 @@
+package dev.sorcha.peer.core.wiring.transactions;
+
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LoadFor;
+import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.PieceFor;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.gossip.GossipConfig;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.core.outbox.Outbox;
+import dev.sorcha.peer.core.wiring.bodies.Imports;
+import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
+import dev.sorcha.peer.core.wiring.catchup.CatchUp;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Passes on what the store has saved and read to the state machines that wait for it. */
+public final class StoreResults {
+
+  private final GossipConfig config;
+  private final Gossip gossip;
+  private final LargeBodies large;
+  private final Outbox outbox;
+  private final CatchUp catchUp;
+  private final Submissions submissions;
+  private final Imports imports;
+
+  public StoreResults(
+      GossipConfig config,
+      Gossip gossip,
+      LargeBodies large,
+      Outbox outbox,
+      CatchUp catchUp,
+      Submissions submissions,
+      Imports imports) {
+    this.config = config;
+    this.gossip = gossip;
+    this.large = large;
+    this.outbox = outbox;
+    this.catchUp = catchUp;
+    this.submissions = submissions;
+    this.imports = imports;
+  }
+
+  /**
+   * A transaction from a peer is on disk.
+   *
+   * <p>An archive's store knows more IDs than gossip, so gossip may fetch an old transaction again.
+   * If it offered that as its newest, archives would pass it around for ever, and other nodes would
+   * deliver it again. For an import, the operator decides what is offered.
+   */
+  public void onKept(Input.Kept kept, Instant now, Effects out) {
+    TxId id = kept.id();
+    boolean isOld =
+        !imports.isSaving(id)
+            && kept.laterRecords() >= gossip.seen().maxOffered()
+            && !gossip.holdings().isSeen(id);
+    gossip.onKept(id);
+    if (kept.flushed()) {
+      gossip.acks().onFlushed();
+    }
+    large.onKept(id, isOld || catchUp.reader().firstSeen(id).isPresent(), now, out);
+    if (isOld) {
+      gossip.seen().gone(id);
+    }
+    catchUp.onKept(id, now, out);
+    imports.onKept(id, kept.flushed(), kept.already(), out);
+  }
+
+  /** An fsync has returned. */
+  public void onFlushed(Effects out) {
+    gossip.acks().onFlushed();
+    imports.onFlushed(out);
+  }
+
+  /** The store has refused a change, or has failed to save it. */
+  public void onNotSaved(
+      Change.OfBody change, Report.Refusal code, String detail, Instant now, Effects out) {
+    switch (change) {
+      case Change.Accept(var transaction, _) ->
+          submissions.onNotSaved(transaction.id(), code, detail, now, out);
+      case Change.Keep(var transaction, var from, _, _, _) -> {
+        gossip.onSaveFailed(transaction.id(), detail, out);
+        catchUp.reader().onSaveFailed(transaction.id(), detail, now, out);
+      }
+      case Change.Large.Accept(var id, var size, var stage) ->
+          submissions.onNotSaved(id, code, detail, now, out);
+      case Change.Large.Stage stage -> {
+        large.onSaveFailed(stage.id(), detail, out);
+        catchUp.reader().onSaveFailed(stage.id(), detail, now, out);
+      }
+      case Change.Large.Keep(var id, var size, var from, _, _) -> {
+        large.onSaveFailed(id, detail, out);
+        catchUp.reader().onSaveFailed(id, detail, now, out);
+      }
+    }
+    imports.onNotSaved(change, code, detail, out);
+  }
+
+  /**
+   * Stops spreading a transaction that a local subscriber rejects, if the configuration says so. An
+   * own submission is spread regardless: its submitter has a promise.
+   */
+  public void onJudged(Input.Judged judged, Effects out) {
+    boolean stops = judged.rejected() && config.obeysVerdicts() && !outbox.isPromised(judged.id());
+    if (stops) {
+      gossip.onRejected(judged.id());
+    } else {
+      gossip.holdings().tolerate(judged.id(), judged.sizeBytes());
+    }
+    if (!judged.accepted()) {
+      out.publish(new NodeEvent.Rejected(judged.id(), judged.subscriber(), judged.reason(), stops));
+    }
+  }
+
+  public void onLoaded(
+      TxId id, Optional<Transaction> body, LoadFor reader, Instant now, Effects out) {
+    gossip.server().onLoaded(id, body, reader, out);
+    if (body.isPresent()) {
+      switch (reader) {
+        case LoadFor.Peer(var peer) -> submissions.onFetchedByStream(peer, id, now, out);
+        case LoadFor.Call(var from, var replyTo, var get) ->
+            submissions.onFetchedByCall(from, id, now, out);
+      }
+    } else {
+      catchUp.reconcile().onPruned(id);
+      outbox.custody().onDamaged(id, now, out);
+    }
+  }
+
+  public void onContentsLoaded(Input.ContentsLoaded loaded, Instant now, Effects out) {
+    large.onContentsLoaded(loaded.id(), loaded.manifest(), loaded.reader(), out);
+    if (loaded.manifest().isEmpty()) {
+      catchUp.reconcile().onPruned(loaded.id());
+      outbox.custody().onDamaged(loaded.id(), now, out);
+    }
+  }
+
+  public void onChunkLoaded(Input.ChunkLoaded loaded, Instant now, Effects out) {
+    boolean last = large.onChunkLoaded(loaded, out);
+    loaded
+        .chunk()
+        .ifPresent(_ -> outbox.custody().onChunkFetched(loaded.id(), loaded.chunkIndex()));
+    if (last && loaded.reader() instanceof PieceFor.Call(var from, var replyTo, var request)) {
+      submissions.onFetchedByCall(from, loaded.id(), now, out);
+    }
+  }
+}
