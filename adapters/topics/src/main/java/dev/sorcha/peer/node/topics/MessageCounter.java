@@ -1,19 +1,25 @@
 package dev.sorcha.peer.node.topics;
 
 import dev.sorcha.peer.node.facts.MessageCounts;
+import dev.sorcha.peer.node.topics.index.EnvelopeCount;
 import dev.sorcha.peer.node.topics.order.Placement;
 
-/** Counts messages for the metrics. Thread-safe. */
+/** Counts messages for the metrics and the status. Thread-safe. */
 final class MessageCounter {
 
-  private long published;
+  private EnvelopeCount published = EnvelopeCount.NONE;
   private long next;
   private long late;
   private long reused;
   private long gaps;
 
+  /** Counts one envelope. */
   synchronized void onPublished(int messages) {
-    published += messages;
+    published = published.plus(new EnvelopeCount(1, messages));
+  }
+
+  synchronized EnvelopeCount published() {
+    return published;
   }
 
   synchronized void onIndexed(int messages, Placement placement) {
@@ -26,6 +32,6 @@ final class MessageCounter {
   }
 
   synchronized MessageCounts counts(long invalidEnvelopes) {
-    return new MessageCounts(published, next, late, reused, gaps, invalidEnvelopes);
+    return new MessageCounts(published.messages(), next, late, reused, gaps, invalidEnvelopes);
   }
 }

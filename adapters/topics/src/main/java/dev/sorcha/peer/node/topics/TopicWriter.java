@@ -308,11 +308,11 @@ final class TopicWriter {
     history.heads().put(topic, place);
     history.advanceClock();
     envelope.keys.uses().forEach(history.window()::add);
+    counter.onPublished(envelope.keys.count());
     TxId id = envelope.transaction.id();
     long number = envelope.keys.header().firstNumber();
     for (Request request : envelope.requests) {
       int count = request.count();
-      counter.onPublished(count);
       request.end(new PublishResult.Published(id, place.epoch(), number, count, false));
       number += count;
     }

@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
+import dev.sorcha.peer.node.topics.index.EnvelopeCount;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.IndexFile;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
@@ -26,7 +27,9 @@ import dev.sorcha.peer.node.worker.Turns;
 import dev.sorcha.peer.node.worker.WorkerRunner;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -237,6 +240,21 @@ public final class Topics implements AutoCloseable {
         after.needsFrom(),
         after.prunedThrough(),
         after.firstSequence());
+  }
+
+  /** See {@link TopicIndex#countAfter}. Does not block. */
+  public CompletableFuture<Map<Long, EnvelopeCount>> countAfter(Collection<Long> sequences) {
+    return indexer.request(_ -> index.countAfter(sequences));
+  }
+
+  /** See {@link TopicIndex#countAt}. Does not block. */
+  public CompletableFuture<EnvelopeCount> countAt(Collection<Long> sequences) {
+    return indexer.request(_ -> index.countAt(sequences));
+  }
+
+  /** What this node has published since its start. */
+  public EnvelopeCount published() {
+    return counter.published();
   }
 
   public AdmittedOrigins admitted() {

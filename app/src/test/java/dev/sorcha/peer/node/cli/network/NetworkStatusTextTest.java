@@ -35,6 +35,7 @@ final class NetworkStatusTextTest {
         summary,
         summary == null || name.equals("east-2") ? null : summary.behind(),
         "",
+        null,
         null);
   }
 
@@ -116,7 +117,7 @@ final class NetworkStatusTextTest {
     Member open =
         new Member(
             "ab", "lab", false, false, false, "online", "ok", List.of(), 0, 0L, "", end, null, null,
-            "", null);
+            "", null, null);
 
     assertThat(lines(open)).anyMatch(line -> line.endsWith(" never  -"));
   }
@@ -155,6 +156,7 @@ final class NetworkStatusTextTest {
         null,
         number == 1 ? null : (long) number,
         "",
+        null,
         null);
   }
 

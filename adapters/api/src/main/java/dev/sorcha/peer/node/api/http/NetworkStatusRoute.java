@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.SharedSummary;
+import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.LeafLags;
 import dev.sorcha.peer.core.health.MemberHealth;
 import dev.sorcha.peer.core.health.MemberProblemCode;
@@ -15,9 +16,11 @@ import dev.sorcha.peer.core.model.PeerNames;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.model.NetworkStatusJson;
 import dev.sorcha.peer.node.api.service.Admin;
+import dev.sorcha.peer.node.api.service.ContentCounter;
 import dev.sorcha.peer.node.api.service.NetworkAdmin;
 import dev.sorcha.peer.node.api.service.NodeMonitor;
 import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.facts.Contents;
 import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.facts.MemberRow;
 import dev.sorcha.peer.node.loop.NodeClock;
@@ -25,11 +28,13 @@ import io.javalin.http.Context;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The route that lists the health of every member of the network, and the links between them. */
@@ -37,10 +42,12 @@ final class NetworkStatusRoute {
 
   private final NodeMonitor monitor;
   private final Admin admin;
+  private final ContentCounter counter;
 
   NetworkStatusRoute(Services services) {
     this.monitor = services.monitor();
     this.admin = services.admin();
+    this.counter = services.contents();
   }
 
   void show(Context ctx) {
@@ -75,6 +82,7 @@ final class NetworkStatusRoute {
             shares);
     List<MemberHealth> members = overview.members();
     List<OptionalLong> behind = behind(overview, status, leaves);
+    Map<PeerId, Contents> contents = contents(members, behind, status);
     HttpListener.json(
         ctx,
         200,
@@ -87,7 +95,8 @@ final class NetworkStatusRoute {
             overview.attention(),
             overview.groupCount(),
             IntStream.range(0, members.size())
-                .mapToObj(i -> rows.of(members.get(i), overview.groups().get(i), behind.get(i)))
+                .mapToObj(
+                    i -> rows.of(members.get(i), overview.groups().get(i), behind.get(i), contents))
                 .toList(),
             overview.links().stream()
                 .map(
@@ -109,6 +118,36 @@ final class NetworkStatusRoute {
     return behind;
   }
 
+  /** Expresses in messages what the members lack, as far as this node can tell. */
+  private Map<PeerId, Contents> contents(
+      List<MemberHealth> members, List<OptionalLong> behind, NodeStatus status) {
+    Map<PeerId, Contents> contents = new LinkedHashMap<>();
+    Set<PeerId> away = new HashSet<>();
+    OptionalLong ownLag = OptionalLong.empty();
+    for (int i = 0; i < members.size(); i++) {
+      MemberHealth member = members.get(i);
+      OptionalLong lag = behind.get(i);
+      if (member.id().equals(status.self())) {
+        ownLag = lag;
+      }
+      if (lag.isPresent() && (member.isLeaf() || lag.getAsLong() == 0)) {
+        contents.put(member.id(), new Contents(lag.getAsLong(), 0));
+      } else if (lag.isPresent() && !member.isOnline()) {
+        away.add(member.id());
+      }
+    }
+    List<Facts.Unread> unread =
+        monitor.unread().stream().filter(it -> away.contains(it.member())).toList();
+    // An absent member may also lack whatever this node has yet to fetch.
+    ownLag.ifPresent(unfetched ->
+        counter
+            .unread(unread, status.catchingUp().readers())
+            .forEach((id, stored) ->
+                contents.put(
+                    id, new Contents(stored.messages(), stored.transactions() + unfetched))));
+    return contents;
+  }
+
   /** Adds what the authority has signed about each member. */
   private record Rows(
       PeerId self,
@@ -117,7 +156,8 @@ final class NetworkStatusRoute {
       PeerNames names,
       Map<PeerId, Double> retentionShares) {
 
-    NetworkStatusJson.Member of(MemberHealth member, int group, OptionalLong behind) {
+    NetworkStatusJson.Member of(
+        MemberHealth member, int group, OptionalLong behind, Map<PeerId, Contents> contents) {
       PeerId id = member.id();
       Optional<Member> admission = Optional.ofNullable(admitted.get(id));
       Optional<NodeSummary> own = member.summary().map(aged -> aged.shared().summary());
@@ -146,7 +186,8 @@ final class NetworkStatusRoute {
           member.summary().map(NetworkStatusRoute::summary).orElse(null),
           behind.isPresent() ? behind.getAsLong() : null,
           names.displayName(id),
-          retentionShares.get(id));
+          retentionShares.get(id),
+          contents.get(id));
     }
   }
 

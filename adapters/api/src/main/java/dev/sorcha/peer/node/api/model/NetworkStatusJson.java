@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api.model;
 
+import dev.sorcha.peer.node.facts.Contents;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,8 @@ public final class NetworkStatusJson {
    * @param displayName what a member calls itself, or empty; show it only beside the name
    * @param retentionShare the share of this node's tightest retention limit that is taken by what
    *     the member has not read; above 1 once some of that is pruned, and null if unknown
+   * @param behindContents an upper bound for what it lacks, in messages and other transactions;
+   *     null if this node has not counted them
    */
   public record Member(
       String id,
@@ -62,7 +65,8 @@ public final class NetworkStatusJson {
       @Nullable Summary summary,
       @Nullable Long behind,
       String displayName,
-      @Nullable Double retentionShare) {}
+      @Nullable Double retentionShare,
+      @Nullable Contents behindContents) {}
 
   /** A problem of a member. Its texts may come from that member. */
   public record Problem(String code, String severity, String title, String detail, String remedy) {}

@@ -192,7 +192,7 @@ public final class NodeJson {
         FindingJson.roots(verdict),
         now.answering(),
         facts.dataDir(),
-        SubmissionsJson.of(services.monitor().measured().submissions(), now),
+        SubmissionsJson.of(services.monitor().measured().submissions(), now, services.contents()),
         verdict.title(),
         Backfill.of(now.history()),
         services.monitor().networkName(),

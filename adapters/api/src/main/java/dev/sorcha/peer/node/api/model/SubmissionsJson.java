@@ -1,11 +1,13 @@
 package dev.sorcha.peer.node.api.model;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.node.api.service.ContentCounter;
+import dev.sorcha.peer.node.facts.Contents;
 import dev.sorcha.peer.node.facts.SubmissionStats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivery of own submissions. Times are Unix milliseconds, or null.
+ * Delivery of own submissions, counted in transactions. Times are Unix milliseconds, or null.
  *
  * @param accepted number of own submissions since the node's start
  * @param arrived number stored by every peer that they were sent to
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param timed number of copies at peers with a known time
  * @param p50Ms median time of the copies of the last ten minutes, or null
  * @param p95Ms 95th percentile of the same times, or null
+ * @param acceptedContents the messages and other transactions that {@code accepted} stands for;
+ *     null only from an earlier release
+ * @param waitingContents the same for {@code waiting}; null if the node has not counted them
  */
 public record SubmissionsJson(
     long accepted,
@@ -30,9 +35,11 @@ public record SubmissionsJson(
     @Nullable Long lastArrived,
     long timed,
     @Nullable Double p50Ms,
-    @Nullable Double p95Ms) {
+    @Nullable Double p95Ms,
+    @Nullable Contents acceptedContents,
+    @Nullable Contents waitingContents) {
 
-  static SubmissionsJson of(SubmissionStats figures, NodeStatus now) {
+  static SubmissionsJson of(SubmissionStats figures, NodeStatus now, ContentCounter contents) {
     return new SubmissionsJson(
         figures.accepted(),
         figures.arrived(),
@@ -44,7 +51,9 @@ public record SubmissionsJson(
         ApiJson.millis(figures.lastArrived()),
         figures.timed(),
         millis(figures.p50Seconds()),
-        millis(figures.p95Seconds()));
+        millis(figures.p95Seconds()),
+        contents.accepted(figures),
+        contents.waiting(now.queue()).orElse(null));
   }
 
   private static String reason(NodeStatus now) {

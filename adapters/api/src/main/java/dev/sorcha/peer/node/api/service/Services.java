@@ -19,6 +19,7 @@ public record Services(
     Publications publications,
     MessageReader messages,
     TopicWaits waits,
+    ContentCounter contents,
     Rejections rejections,
     SubscriberControl subscriberControl,
     Admin admin,
@@ -49,6 +50,7 @@ public record Services(
         new Publications(submitter, topics),
         messages,
         new TopicWaits(backend, topics, monitor),
+        new ContentCounter(backend, topics),
         rejections,
         new SubscriberControl(
             backend, reader, messages, stored, live, rejections, monitor::recordAction),

@@ -245,7 +245,9 @@ final class HttpApiIT {
         .isEqualTo(
             "{\"accepted\":5,\"arrived\":4,\"safe\":4,\"waiting\":3,\"oldest\":1000,"
                 + "\"reason\":\"announced to peers; waiting for acknowledgements\",\"refused\":2,"
-                + "\"lastArrived\":4000,\"timed\":12,\"p50Ms\":6.1,\"p95Ms\":24.3}");
+                + "\"lastArrived\":4000,\"timed\":12,\"p50Ms\":6.1,\"p95Ms\":24.3,"
+                + "\"acceptedContents\":{\"messages\":0,\"transactions\":5},"
+                + "\"waitingContents\":{\"messages\":0,\"transactions\":3}}");
     assertThat(status.get("outbox").asInt()).isEqualTo(3);
     assertThat(status.get("outboxCapacity").asInt()).isEqualTo(10_000);
     assertThat(status.get("deadLetters").asInt()).isEqualTo(2);

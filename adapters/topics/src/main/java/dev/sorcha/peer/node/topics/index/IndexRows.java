@@ -192,6 +192,13 @@ final class IndexRows {
         "SELECT max(last) FROM pruned WHERE listing IN (?, ?)", FORGOTTEN, FORGOTTEN_STRANGERS);
   }
 
+  /** Counts the entries in a range of the log's sequences. */
+  static EnvelopeCount count(IndexConnection on, long after, long through) throws SQLException {
+    String sums = "SELECT count(*), sum(count) FROM entries WHERE sequence > ? AND sequence <= ?";
+    Row row = on.rows(sums, after, through).getFirst();
+    return new EnvelopeCount(row.number(0), row.number(1));
+  }
+
   static List<IndexEntry> select(IndexConnection on, String clauses, Object... values)
       throws SQLException {
     return on.rows("SELECT * FROM entries " + clauses, values).stream()

@@ -9,10 +9,13 @@ import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -221,6 +224,32 @@ public final class TopicIndex {
         backlogs.clear();
       }
       return backlogs.of(on, reader, selection, cursor);
+    });
+  }
+
+  /** Counts the envelopes after each of some sequences of the log, and reads each entry once. */
+  public Map<Long, EnvelopeCount> countAfter(Collection<Long> sequences) throws StoreException {
+    return file.query(on -> {
+      Map<Long, EnvelopeCount> counts = new HashMap<>();
+      EnvelopeCount sum = EnvelopeCount.NONE;
+      long through = Long.MAX_VALUE;
+      for (long after : new TreeSet<>(sequences).descendingSet()) {
+        sum = sum.plus(IndexRows.count(on, after, through));
+        counts.put(after, sum);
+        through = after;
+      }
+      return counts;
+    });
+  }
+
+  /** Counts the envelopes that have these sequences in the log. */
+  public EnvelopeCount countAt(Collection<Long> sequences) throws StoreException {
+    return file.query(on -> {
+      EnvelopeCount sum = EnvelopeCount.NONE;
+      for (long sequence : sequences) {
+        sum = sum.plus(IndexRows.count(on, sequence - 1, sequence));
+      }
+      return sum;
     });
   }
 
