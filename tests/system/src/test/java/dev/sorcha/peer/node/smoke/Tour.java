@@ -276,6 +276,8 @@ final class Tour implements AutoCloseable {
         200 GET  /api/v1/topics/waiting
         200 POST /api/v1/topics/release                      {"topics":"stock.*"}
         200 GET  /api/v1/messages?topics=stock.*
+        200 GET  /api/v1/messages/search?q=four
+        200 GET  /api/v1/transactions/$ENVELOPE/messages
         200 GET  /api/v1/messages/stream?after=0
         200 POST /api/v1/subscribers/till/rejections         {"position":$POSITION}
         200 GET  /api/v1/subscribers/till/rejections

@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.model.GapJson;
+import dev.sorcha.peer.node.api.model.PreviewJson;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.Delivered;
@@ -17,7 +18,9 @@ import dev.sorcha.peer.node.api.service.HashPrefix;
 import dev.sorcha.peer.node.api.service.MessageOpener;
 import dev.sorcha.peer.node.api.service.MessageQuery;
 import dev.sorcha.peer.node.api.service.MessageReader;
+import dev.sorcha.peer.node.api.service.MessageSearch;
 import dev.sorcha.peer.node.api.service.OpenedMessage;
+import dev.sorcha.peer.node.api.service.SearchTerm;
 import dev.sorcha.peer.node.api.service.Services;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.api.service.StoredSubscribers;
@@ -32,8 +35,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +55,10 @@ final class MessageRoutes {
   /** A large payload goes from the disk to the stream in parts. */
   private static final int PART_BYTES = 64 << 10;
 
+  private static final Duration SEARCH_STEP = Duration.ofSeconds(2);
+
   private final MessageReader reader;
+  private final MessageSearch search;
   private final Subscriptions subscriptions;
   private final StoredSubscribers subscribers;
 
@@ -59,6 +67,7 @@ final class MessageRoutes {
 
   MessageRoutes(Services services, OpenStreams streams, Duration heartbeat) {
     this.reader = services.messages();
+    this.search = new MessageSearch(reader, SEARCH_STEP);
     this.subscriptions = services.subscriptions();
     this.subscribers = services.subscribers();
 
@@ -72,7 +81,9 @@ final class MessageRoutes {
       throw new ApiException(
           ErrorCode.BAD_PARAMETER, "subscriber: it needs a stream; use /messages/stream");
     }
-    MessageQuery query = query(ctx, new StartPoint.After(0, ""));
+    MessageSelection selection =
+        ctx.queryParam("prefix") == null ? selection(ctx, Optional.empty()) : searched(ctx);
+    MessageQuery query = query(ctx, selection, Optional.empty(), new StartPoint.After(0, ""));
     int usual = query.start() instanceof StartPoint.Last(int count) ? count : DEFAULT_LIMIT;
     int limit = Parameter.number(ctx, "limit", usual, 1, StartPoint.Last.MAX);
     MessageReader.Reading reading =
@@ -102,6 +113,37 @@ final class MessageRoutes {
     } catch (InterruptedException stopping) {
       throw ApiException.interrupted();
     }
+  }
+
+  /** Finds messages by their ID, their envelope or their content. */
+  void search(Context ctx) {
+    MessageSelection selection = searched(ctx);
+    ApiAuthorizer.callerOf(ctx).requireRead(selection.topics());
+    SearchTerm term = new SearchTerm(Objects.requireNonNullElse(ctx.queryParam("q"), ""));
+    long before =
+        Optional.ofNullable(ctx.queryParam("before"))
+            .map(HttpDeliveries::cursor)
+            .orElse(Long.MAX_VALUE);
+    int limit = Parameter.number(ctx, "limit", DEFAULT_LIMIT, 1, StartPoint.Last.MAX);
+    try {
+      var step = search.step(selection, term, before, limit, PreviewJson.MessagePreview::of);
+      HttpListener.json(ctx, 200, PreviewJson.MessageMatches.of(step));
+    } catch (InterruptedException stopping) {
+      throw ApiException.interrupted();
+    }
+  }
+
+  /** Someone with only an ID does not know its topic, so the default is all that they may read. */
+  private MessageSelection searched(Context ctx) {
+    MessageSelection asked = selection(ctx, Optional.empty());
+    if (ctx.queryParam("topics") != null) {
+      return asked;
+    }
+    String readable =
+        ApiAuthorizer.callerOf(ctx).readableTopics().stream()
+            .flatMap(filter -> filter.patterns().stream())
+            .collect(Collectors.joining(","));
+    return MessageQuery.select(readable, asked.withStrangers());
   }
 
   /** Leaves out the messages whose bytes are gone. */
@@ -146,7 +188,10 @@ final class MessageRoutes {
 
   /** Streams messages as server-sent events, whose IDs are their positions. */
   void stream(Context ctx) {
-    MessageQuery query = query(ctx, new StartPoint.Newest());
+    Optional<String> subscriber = Optional.ofNullable(ctx.queryParam("subscriber"));
+    subscriber.ifPresent(name -> ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name));
+    MessageQuery query =
+        query(ctx, selection(ctx, subscriber), subscriber, new StartPoint.Newest());
     boolean wantsGaps = Parameter.flag(ctx, "gaps");
     String type = Parameter.flag(ctx, "raw") ? HttpListener.BYTES_TYPE : HttpListener.EVENTS_TYPE;
     if (HttpListener.isHead(ctx)) {
@@ -283,10 +328,8 @@ final class MessageRoutes {
     return asked;
   }
 
-  private MessageQuery query(Context ctx, StartPoint usual) {
-    Optional<String> subscriber = Optional.ofNullable(ctx.queryParam("subscriber"));
-    subscriber.ifPresent(name -> ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name));
-    MessageSelection selection = selection(ctx, subscriber);
+  private MessageQuery query(
+      Context ctx, MessageSelection selection, Optional<String> subscriber, StartPoint usual) {
     ApiAuthorizer.callerOf(ctx).requireRead(selection.topics());
     // The header of a reconnecting client overrides its original parameters.
     String lastEvent = subscriber.isEmpty() ? ctx.header("Last-Event-ID") : null;

@@ -30,6 +30,7 @@ import dev.sorcha.peer.node.api.model.NodeJson;
 import dev.sorcha.peer.node.api.model.OutboxJson;
 import dev.sorcha.peer.node.api.model.PeerJson;
 import dev.sorcha.peer.node.api.model.PeerPingJson;
+import dev.sorcha.peer.node.api.model.PreviewJson;
 import dev.sorcha.peer.node.api.model.ProblemJson;
 import dev.sorcha.peer.node.api.model.ReloadJson;
 import dev.sorcha.peer.node.api.model.RequestJson;
@@ -292,6 +293,13 @@ final class Operations {
             .forTopics(Right.SUBMIT)
             .with(Query.copyWait())
             .answers(StatusJson.class),
+        read(
+                "listMessageIds",
+                "GET /api/v1/transactions/{hash}/messages",
+                "The IDs of an envelope's messages",
+                on -> on.transactions::messageIds)
+            .forTopics(Right.SUBMIT)
+            .answers(PreviewJson.MessageIds.class),
         read(
                 "getTrace",
                 "GET /api/v1/transactions/{hash}/trace",

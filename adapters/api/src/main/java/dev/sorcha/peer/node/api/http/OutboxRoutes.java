@@ -30,25 +30,30 @@ final class OutboxRoutes {
   private static final int MAX_SELECTION_BYTES = 128 << 10;
 
   private final Admin admin;
+  private final OutboxJson.Envelopes envelopes;
   private final DeliveryReader reader;
 
   OutboxRoutes(Services services) {
     this.admin = services.admin();
+    this.envelopes = services.messages()::entryOf;
     this.reader = services.reader();
   }
 
   void queue(Context ctx) {
-    HttpListener.json(ctx, 200, OutboxJson.Queue.of(admin.outbox(rows(ctx))));
+    HttpListener.json(ctx, 200, OutboxJson.Queue.of(admin.outbox(rows(ctx)), envelopes));
   }
 
   void list(Context ctx) {
-    HttpListener.json(ctx, 200, OutboxJson.Letters.of(admin.deadLetters(match(ctx), rows(ctx))));
+    HttpListener.json(
+        ctx, 200, OutboxJson.Letters.of(admin.deadLetters(match(ctx), rows(ctx)), envelopes));
   }
 
   void show(Context ctx) {
     DeadLetter letter = admin.deadLetter(Ids.transaction(ctx.pathParam("hash")));
     HttpListener.json(
-        ctx, 200, new OutboxJson.One(OutboxJson.ONE_SCHEMA, OutboxJson.Letter.of(letter)));
+        ctx,
+        200,
+        new OutboxJson.One(OutboxJson.ONE_SCHEMA, OutboxJson.Letter.of(letter, envelopes)));
   }
 
   void retry(Context ctx) throws IOException {
@@ -76,7 +81,7 @@ final class OutboxRoutes {
         out.write(
             ApiJson.bytes(
                 new OutboxJson.Line(
-                    OutboxJson.ONE_SCHEMA, OutboxJson.Letter.of(letter), data(letter))));
+                    OutboxJson.ONE_SCHEMA, OutboxJson.Letter.of(letter, envelopes), data(letter))));
         out.write('\n');
       }
       if (!page.more()) {

@@ -6,6 +6,7 @@ import static dev.sorcha.peer.node.api.http.Operation.Query.text;
 import dev.sorcha.peer.node.api.auth.Right;
 import dev.sorcha.peer.node.api.http.Operation.Query;
 import dev.sorcha.peer.node.api.model.GapJson;
+import dev.sorcha.peer.node.api.model.PreviewJson;
 import dev.sorcha.peer.node.api.model.ProblemJson;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.api.model.WaitJson;
@@ -38,6 +39,9 @@ final class TopicOperations {
   private static final Query TOPICS =
       text("topics", "Names or prefixes such as stock.*, separated by commas; by default all");
 
+  private static final Query STRANGERS =
+      flag("strangers", "Also messages of keys that were never a full member's");
+
   private static final List<Query> SELECTION =
       List.of(
           text(
@@ -45,10 +49,12 @@ final class TopicOperations {
               "Names or prefixes such as stock.*, separated by commas; by default all. Add"
                   + " origin:NAME or origin:ID for each trusted origin, and key:valid for only keys"
                   + " that were valid on arrival"),
-          flag("strangers", "Also messages of keys that were never a full member's"),
+          STRANGERS,
           number(
               "after", 0, Long.MAX_VALUE, "Cursor: the last known position, or 0 for the oldest"),
-          text("afterId", "ID of the message at the cursor; another one there refuses it"),
+          text(
+              "afterId",
+              "Full or short ID of the message at the cursor; another one there refuses it"),
           number("since", 0, Long.MAX_VALUE, "Begin at this time of arrival, in Unix milliseconds"),
           number("last", 1, StartPoint.Last.MAX, "Begin with this many of the newest messages"));
 
@@ -121,6 +127,25 @@ final class TopicOperations {
                           "prefix",
                           "Only those whose ID or envelope begins with these 6 to 64 hex digits")))
               .answers(TopicJson.Page.class),
+          read(
+                  "searchMessages",
+                  "GET /api/v1/messages/search",
+                  "Find messages, newest first",
+                  on -> on.messages::search)
+              .with(
+                  text(
+                      "q",
+                      "The start of an ID or of an envelope's hash, or text in a payload or"
+                          + " header"),
+                  TOPICS,
+                  STRANGERS,
+                  number(
+                      "before",
+                      0,
+                      Long.MAX_VALUE,
+                      "Cursor: the value of next in the previous page"),
+                  number("limit", 1, StartPoint.Last.MAX, "Most messages"))
+              .answers(PreviewJson.MessageMatches.class),
           read(
                   "streamMessages",
                   "GET /api/v1/messages/stream",

@@ -1,15 +1,20 @@
 package dev.sorcha.peer.node.api.http;
 
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.model.DeliveryJson;
+import dev.sorcha.peer.node.api.model.PreviewJson;
 import dev.sorcha.peer.node.api.service.Delivered;
 import dev.sorcha.peer.node.api.service.DeliveryFinder;
+import dev.sorcha.peer.node.api.service.MessageOpener;
 import dev.sorcha.peer.node.api.service.Services;
 import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
 import io.javalin.http.Context;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Lists stored transactions for a person. Unlike a stream, it passes over gaps without a word. */
 final class TransactionListRoute {
@@ -47,10 +52,25 @@ final class TransactionListRoute {
     DeliveryRows rows = new DeliveryRows(services, found, bodyBytes);
     List<DeliveryJson.Row> page = new ArrayList<>();
     for (long bytes = 0; page.size() < found.size() && bytes < MAX_PAGE_BYTES; ) {
-      page.add(rows.get(page.size(), 0));
+      DeliveryJson.Row row = rows.get(page.size(), 0);
+      Optional<IndexEntry> entry =
+          row.envelope() == null
+              ? Optional.empty()
+              : services.messages().entryOf(row.sequence(), found.get(page.size()).id());
+      page.add(entry.map(it -> row.with(summaryOf(it, bodyBytes > 0))).orElse(row));
       bytes += Math.min(bodyBytes, page.getLast().size());
     }
     long next = page.isEmpty() ? cursor : page.getLast().sequence();
     HttpListener.json(ctx, 200, new DeliveryJson.Page(DeliveryJson.Page.SCHEMA, page, next));
+  }
+
+  /** Opening a large envelope reads all of it, which is too much for one row of a list. */
+  private PreviewJson.EnvelopeSummary summaryOf(IndexEntry entry, boolean withText) {
+    if (!withText || entry.sizeBytes() > Frame.MAX_WHOLE) {
+      return PreviewJson.EnvelopeSummary.of(entry);
+    }
+    try (MessageOpener opener = services.messages().opener()) {
+      return PreviewJson.EnvelopeSummary.of(entry, opener.openStored(entry, entry.first()));
+    }
   }
 }

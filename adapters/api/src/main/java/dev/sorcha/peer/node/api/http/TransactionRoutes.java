@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.Parameter;
+import dev.sorcha.peer.node.api.model.PreviewJson;
 import dev.sorcha.peer.node.api.model.StatusJson;
 import dev.sorcha.peer.node.api.model.TransactionJson;
 import dev.sorcha.peer.node.api.service.ApiException;
@@ -76,6 +77,17 @@ final class TransactionRoutes {
     }
     HttpListener.json(
         ctx, 200, StatusJson.of(submitter.status(id), grant.readableVerdicts(verdicts, id)));
+  }
+
+  /** Names the messages of an envelope, also for a token that may only publish them. */
+  void messageIds(Context ctx) {
+    TxId id = Ids.transaction(ctx.pathParam("hash"));
+    ApiAuthorizer.callerOf(ctx).requireStatus(messages, id);
+    try {
+      HttpListener.json(ctx, 200, PreviewJson.MessageIds.of(messages.awaitEntry(id)));
+    } catch (InterruptedException stopping) {
+      throw ApiException.interrupted();
+    }
   }
 
   /** Reads and submits the body, up to the limit, regardless of the announced length. */

@@ -26,6 +26,7 @@ public final class DeliveryJson {
    * @param text the body if it was asked for and is UTF-8
    * @param data otherwise the body in Base64; absent like {@code text} if the bytes were pruned
    * @param truncated only if the body is longer than that
+   * @param messages only in a list, for an envelope whose messages were delivered
    */
   public record Row(
       long sequence,
@@ -40,7 +41,8 @@ public final class DeliveryJson {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long rewoundAt,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String text,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String data,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean truncated) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean truncated,
+      @JsonInclude(JsonInclude.Include.NON_NULL) PreviewJson.@Nullable EnvelopeSummary messages) {
 
     public static Row of(Delivered row) {
       return of(row, 0, false, Optional.empty());
@@ -63,7 +65,26 @@ public final class DeliveryJson {
           row.rewoundAt() == 0 ? null : row.rewoundAt(),
           text.orElse(null),
           body.filter(_ -> text.isEmpty()).map(Base64.getEncoder()::encodeToString).orElse(null),
-          isTruncated ? true : null);
+          isTruncated ? true : null,
+          null);
+    }
+
+    public Row with(PreviewJson.EnvelopeSummary summary) {
+      return new Row(
+          sequence,
+          hash,
+          size,
+          receivedAt,
+          from,
+          deliveries,
+          gap,
+          envelope,
+          retry,
+          rewoundAt,
+          text,
+          data,
+          truncated,
+          summary);
     }
   }
 

@@ -1,9 +1,13 @@
 package dev.sorcha.peer.node.api.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.loop.NodeClock;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON documents about the outbox and the dead letters. */
@@ -15,6 +19,13 @@ public final class OutboxJson {
   public static final String CHANGE_SCHEMA = "dead-letters-change/v1";
 
   private OutboxJson() {}
+
+  /** Finds out which messages a transaction carries. */
+  public interface Envelopes {
+    Envelopes NONE = (_, _) -> Optional.empty();
+
+    Optional<IndexEntry> entryOf(long sequence, TxId hash);
+  }
 
   /**
    * Times are Unix milliseconds, or null.
@@ -37,6 +48,10 @@ public final class OutboxJson {
       @Nullable Long next) {
 
     public static Queue of(Report.Waiting page) {
+      return of(page, Envelopes.NONE);
+    }
+
+    public static Queue of(Report.Waiting page, Envelopes envelopes) {
       return new Queue(
           QUEUE_SCHEMA,
           page.queue().waiting(),
@@ -46,7 +61,7 @@ public final class OutboxJson {
           page.queue().inFlight(),
           ApiJson.millis(page.queue().oldest()),
           page.queue().dead(),
-          page.rows().stream().map(Entry::of).toList(),
+          page.rows().stream().map(row -> Entry.of(row, envelopes)).toList(),
           page.more() ? page.rows().getLast().sequence() : null);
     }
   }
@@ -60,9 +75,14 @@ public final class OutboxJson {
       int attempts,
       int custody,
       @Nullable Long nextAttempt,
-      String lastReason) {
+      String lastReason,
+      @JsonInclude(JsonInclude.Include.NON_NULL) PreviewJson.@Nullable EnvelopeSummary messages) {
 
     public static Entry of(Report.WaitingRow row) {
+      return of(row, Envelopes.NONE);
+    }
+
+    public static Entry of(Report.WaitingRow row, Envelopes envelopes) {
       return new Entry(
           row.id().hex(),
           row.sequence(),
@@ -72,17 +92,25 @@ public final class OutboxJson {
           row.attempts(),
           row.custody(),
           ApiJson.millis(row.nextAttempt()),
-          row.lastReason());
+          row.lastReason(),
+          envelopes
+              .entryOf(row.sequence(), row.id())
+              .map(PreviewJson.EnvelopeSummary::of)
+              .orElse(null));
     }
   }
 
   public record Letters(String schema, int total, List<Letter> deadLetters, @Nullable Long next) {
 
     public static Letters of(Report.DeadLetters page) {
+      return of(page, Envelopes.NONE);
+    }
+
+    public static Letters of(Report.DeadLetters page, Envelopes envelopes) {
       return new Letters(
           LIST_SCHEMA,
           page.total(),
-          page.rows().stream().map(Letter::of).toList(),
+          page.rows().stream().map(row -> Letter.of(row, envelopes)).toList(),
           page.more() ? page.rows().getLast().sequence() : null);
     }
   }
@@ -101,9 +129,14 @@ public final class OutboxJson {
       long firstAttempt,
       long lastAttempt,
       String reason,
-      int retried) {
+      int retried,
+      @JsonInclude(JsonInclude.Include.NON_NULL) PreviewJson.@Nullable EnvelopeSummary messages) {
 
     public static Letter of(DeadLetter letter) {
+      return of(letter, Envelopes.NONE);
+    }
+
+    public static Letter of(DeadLetter letter, Envelopes envelopes) {
       return new Letter(
           letter.id().hex(),
           letter.sequence(),
@@ -113,7 +146,11 @@ public final class OutboxJson {
           NodeClock.shownMillis(letter.firstAttempt()),
           NodeClock.shownMillis(letter.lastAttempt()),
           letter.reason(),
-          letter.retried());
+          letter.retried(),
+          envelopes
+              .entryOf(letter.sequence(), letter.id())
+              .map(PreviewJson.EnvelopeSummary::of)
+              .orElse(null));
     }
   }
 

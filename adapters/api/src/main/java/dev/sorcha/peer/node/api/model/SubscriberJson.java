@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.api.model;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.node.api.service.Delivered;
 import dev.sorcha.peer.node.api.service.HandlerFailure;
+import dev.sorcha.peer.node.api.service.MessageReader;
 import dev.sorcha.peer.node.api.service.SubscriberControl;
 import dev.sorcha.peer.node.api.service.SubscriberView;
 import dev.sorcha.peer.node.facts.Subscriber;
@@ -108,15 +109,18 @@ public final class SubscriberJson {
    *
    * @param sequence for a message its position, and the hash and size are then its envelope's
    * @param topic empty for a transaction
+   * @param id the ID of a message, or the hash of a transaction; absent before version 0.3.0
    */
-  public record Item(long sequence, String hash, int size, long receivedAt, String topic) {
+  public record Item(
+      long sequence, String hash, int size, long receivedAt, String topic, @Nullable String id) {
     static Item of(Delivered row) {
       return new Item(
           row.sequence(),
           row.id().hex(),
           row.sizeBytes(),
           row.receivedAtMillis(),
-          row.message().map(entry -> MessageSelection.topicOf(entry.listing())).orElse(""));
+          row.message().map(entry -> MessageSelection.topicOf(entry.listing())).orElse(""),
+          MessageReader.idOf(row).hex());
     }
   }
 

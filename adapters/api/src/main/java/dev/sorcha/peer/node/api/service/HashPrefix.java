@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -30,6 +31,13 @@ public record HashPrefix(String digits) {
     }
   }
 
+  /** Returns the prefix that a text is, if it is one. */
+  static Optional<HashPrefix> parse(String text) {
+    return Optional.of(text.toLowerCase(Locale.ROOT))
+        .filter(DIGITS.asMatchPredicate())
+        .map(HashPrefix::new);
+  }
+
   /** The hash, if all digits are known. */
   Optional<TxId> whole() {
     return digits.length() == MAX_DIGITS ? Optional.of(TxId.parse(digits)) : Optional.empty();
@@ -38,6 +46,11 @@ public record HashPrefix(String digits) {
   boolean matches(TxId id) {
     // Comparing the first three bytes spares almost every hash its text.
     return id.a() >>> 40 == HexFormat.fromHexDigits(digits, 0, 6) && id.hex().startsWith(digits);
+  }
+
+  /** Whether the ID of the message at a position, or the hash of its envelope, begins so. */
+  boolean matches(IndexEntry entry, long position) {
+    return matches(entry.hash()) || matches(entry.idAt(position));
   }
 
   ApiException timedOut() {

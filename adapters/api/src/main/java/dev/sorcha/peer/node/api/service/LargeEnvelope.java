@@ -35,13 +35,20 @@ final class LargeEnvelope implements Payload.Source {
    * @param file keeps the bytes readable if they are pruned meanwhile
    */
   static Optional<Payload> open(
-      IndexEntry entry, Optional<OpenBody> file, DeliveryReader reader, Topics topics) {
+      IndexEntry entry,
+      Optional<OpenBody> file,
+      DeliveryReader reader,
+      Topics topics,
+      boolean mayRecover) {
     return reader
         .storedParts(entry.hash())
         .map(stored -> preferring(file, stored))
         .flatMap(LargeEnvelope::ifIntact)
         .or(() -> copyOf(entry, topics))
-        .or(() -> reader.recoverParts(entry.hash()).flatMap(LargeEnvelope::ifIntact));
+        .or(() ->
+            mayRecover
+                ? reader.recoverParts(entry.hash()).flatMap(LargeEnvelope::ifIntact)
+                : Optional.empty());
   }
 
   private static DeliveryReader.Parts preferring(

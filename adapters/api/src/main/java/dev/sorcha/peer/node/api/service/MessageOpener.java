@@ -84,13 +84,18 @@ public final class MessageOpener implements AutoCloseable {
 
   /** Returns the message of a row; empty if neither this node nor a linked peer has its bytes. */
   public Optional<OpenedMessage> open(Delivered row, int deliveries) {
-    return LargeEnvelope.unlessGone(() -> read(row, deliveries));
+    return LargeEnvelope.unlessGone(() -> read(row, deliveries, true));
   }
 
-  private Optional<OpenedMessage> read(Delivered row, int deliveries) {
+  /** Like {@link #open}, but it neither asks peers nor waits for a body that is missing. */
+  public Optional<OpenedMessage> openStored(IndexEntry entry, long position) {
+    return LargeEnvelope.unlessGone(() -> read(Delivered.of(entry, position), 0, false));
+  }
+
+  private Optional<OpenedMessage> read(Delivered row, int deliveries, boolean mayRecover) {
     IndexEntry entry = row.message().orElseThrow();
     Opened envelope =
-        current != null && current.hash().equals(entry.hash()) ? current : load(entry);
+        current != null && current.hash().equals(entry.hash()) ? current : load(entry, mayRecover);
     if (envelope == null) {
       return Optional.empty();
     }
@@ -114,12 +119,12 @@ public final class MessageOpener implements AutoCloseable {
             deliveries));
   }
 
-  private @Nullable Opened load(IndexEntry entry) {
+  private @Nullable Opened load(IndexEntry entry, boolean mayRecover) {
     close();
     if (entry.sizeBytes() > Frame.MAX_WHOLE) {
       file = reader.openBody(entry.hash());
       current =
-          LargeEnvelope.open(entry, file, reader, topics)
+          LargeEnvelope.open(entry, file, reader, topics, mayRecover)
               .map(bytes -> unpack(entry, EnvelopeOutline.scan(bytes)))
               .orElse(null);
       return current;
@@ -128,7 +133,7 @@ public final class MessageOpener implements AutoCloseable {
         Optional.ofNullable(ahead.remove(entry.hash()))
             .or(() -> reader.findStored(entry.hash()))
             .or(() -> Backend.read(() -> topics.copyOf(entry)))
-            .or(() -> reader.recover(entry.hash()));
+            .or(() -> mayRecover ? reader.recover(entry.hash()) : Optional.empty());
     try {
       // The hash proves that these are the bytes whose signature the indexer has checked.
       current =

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.ShareOwner;
+import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.TopicStatus;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
@@ -13,6 +14,7 @@ import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.index.TopicSummaries;
 import dev.sorcha.peer.node.topics.order.Origin;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +25,9 @@ public final class MessageReader {
 
   /** The positions in each step of a search, which begins with the newest. */
   private static final int SCANNED_AT_ONCE = 1 << 16;
+
+  /** How long a request waits for the index to reach an envelope that was just stored. */
+  private static final Duration INDEXING_TIMEOUT = Duration.ofSeconds(2);
 
   private final Backend backend;
   private final DeliveryReader reader;
@@ -41,7 +46,7 @@ public final class MessageReader {
     this.topics = topics;
   }
 
-  private TopicIndex index() {
+  TopicIndex index() {
     return backend.await(topics.index());
   }
 
@@ -56,7 +61,9 @@ public final class MessageReader {
     long start = rows.cursorOf(query.start());
     if (query.subscriber().isEmpty() && query.sharing().isEmpty()) {
       if (query.start() instanceof StartPoint.After(long position, String id) && !id.isEmpty()) {
-        requireSameHistory(position, Ids.transaction(id));
+        requireSameHistory(
+            position,
+            HashPrefix.parse(id).orElseGet(() -> new HashPrefix(Ids.transaction(id).hex())));
       }
       boolean isChosen =
           query.start() instanceof StartPoint.Since || query.start() instanceof StartPoint.Last;
@@ -125,13 +132,9 @@ public final class MessageReader {
     return List.of();
   }
 
-  private static TxId idOf(IndexEntry entry, long position) {
-    return Envelope.messageId(entry.identity(), (int) (position - entry.first()));
-  }
-
   /** Returns the hash of a transaction, or the ID of a message. */
   public static TxId idOf(Delivered row) {
-    return row.message().map(entry -> idOf(entry, row.sequence())).orElse(row.id());
+    return row.message().map(entry -> entry.idAt(row.sequence())).orElse(row.id());
   }
 
   /** Scans the envelopes that end between two positions. */
@@ -144,8 +147,7 @@ public final class MessageReader {
       TopicIndex.Page page = Backend.read(() -> index.read(selection, from));
       for (IndexEntry entry : page.entries()) {
         for (int i = 0; i < entry.count() && found.size() < max; i++) {
-          if (prefix.matches(entry.hash())
-              || prefix.matches(Envelope.messageId(entry.identity(), i))) {
+          if (prefix.matches(entry, entry.first() + i)) {
             found.add(Delivered.of(entry, entry.first() + i));
           }
         }
@@ -156,11 +158,11 @@ public final class MessageReader {
   }
 
   /** A node cannot notice by itself that its whole disk was set back. */
-  private void requireSameHistory(long position, TxId expected) {
+  private void requireSameHistory(long position, HashPrefix expected) {
     if (rowAt(new MessageSelection(TopicFilter.ALL, true), position)
         .flatMap(Delivered::message)
-        .map(entry -> idOf(entry, position))
-        .filter(id -> !id.equals(expected))
+        .map(entry -> entry.idAt(position))
+        .filter(id -> !expected.matches(id))
         .isPresent()) {
       throw new ApiException(
           ErrorCode.CURSOR_AHEAD,
@@ -217,6 +219,46 @@ public final class MessageReader {
 
   boolean isEnvelope(long sequence, TxId id) {
     return Backend.read(() -> topics.isEnvelope(sequence, id));
+  }
+
+  /**
+   * Returns the entry of a delivered envelope. Lists of transactions must work without the index,
+   * so it is also empty while that cannot be read.
+   */
+  public Optional<IndexEntry> entryOf(long sequence, TxId hash) {
+    try {
+      return topics.isOpen() && topics.lastPosition() > 0
+          ? index().entryAt(sequence).filter(entry -> entry.hash().equals(hash))
+          : Optional.empty();
+    } catch (StoreException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the entry of an envelope, which may have been published only a moment ago.
+   *
+   * @throws ApiException with NOT_FOUND
+   */
+  public IndexEntry awaitEntry(TxId hash) throws InterruptedException {
+    long sequence =
+        Backend.read(() -> backend.store().deliveryOf(hash))
+            .orElseThrow(() -> ApiException.notFound(hash))
+            .sequence();
+    long deadline = System.nanoTime() + INDEXING_TIMEOUT.toNanos();
+    if (isEnvelope(sequence, hash)) {
+      long seen;
+      do {
+        seen = index().last();
+        Optional<IndexEntry> entry = entryOf(sequence, hash);
+        if (entry.isPresent()) {
+          return entry.get();
+        }
+      } while (deadline - System.nanoTime() > 0
+          && index().awaitAfter(seen, deadline - System.nanoTime()));
+    }
+    throw new ApiException(
+        ErrorCode.NOT_FOUND, "this node has delivered no messages of transaction " + hash.hex());
   }
 
   /** Returns the topic of a stored envelope, which need not be in the index yet. */

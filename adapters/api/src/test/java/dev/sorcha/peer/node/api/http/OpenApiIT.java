@@ -278,11 +278,25 @@ final class OpenApiIT {
         .isPresent();
   }
 
+  private String hashFor(Operation operation) throws Exception {
+    return switch (operation.id()) {
+      case "getDeadLetter" -> dead();
+      case "listMessageIds" -> publishEnvelope();
+      default -> HASH;
+    };
+  }
+
+  private String publishEnvelope() throws Exception {
+    Operation publish =
+        Operations.ALL.stream().filter(it -> it.id().equals("publish")).findFirst().orElseThrow();
+    return new JsonMapper().readTree(ask(publish, "tea").body()).required("envelope").asString();
+  }
+
   private HttpResponse<String> ask(Operation operation, String body) throws Exception {
     String path =
         operation
             .path()
-            .replace("{hash}", operation.id().equals("getDeadLetter") ? dead() : HASH)
+            .replace("{hash}", hashFor(operation))
             .replace("{id}", ApiSamples.OTHER.hex())
             .replaceAll("\\{name}/(rejections|failures|move|skip|topics|extend)", "shop/$1")
             .replace("{name}", "orders")

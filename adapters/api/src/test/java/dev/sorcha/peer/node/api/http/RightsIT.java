@@ -99,7 +99,7 @@ final class RightsIT {
         boolean suffices =
             held == needed
                 || held == Right.OPERATE
-                || (held == Right.SUBMIT && route.path().endsWith("{hash}/status"));
+                || (held == Right.SUBMIT && route.path().matches(".*\\{hash}/(status|messages)"));
         assertThat(answer.statusCode() == 403 && !answer.body().contains("READ_ONLY"))
             .as("%s with %s: %s", route, held, answer)
             .isEqualTo(!suffices);

@@ -16,6 +16,8 @@ import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.Feed;
 import dev.sorcha.peer.node.api.service.MessageQuery;
+import dev.sorcha.peer.node.api.service.MessageSearch;
+import dev.sorcha.peer.node.api.service.SearchTerm;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.ShareOwner;
@@ -24,6 +26,7 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.topics.order.KeyValidity;
 import dev.sorcha.peer.node.topics.order.Origin;
@@ -54,6 +57,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
@@ -326,6 +330,95 @@ final class TopicsIT {
         .containsExactly("farm");
     assertThat(codeOf(get("/topics/waiting"))).isEqualTo("MISSING_RIGHT");
     assertThat(codeOf(post("/topics/release", request))).isEqualTo("MISSING_RIGHT");
+  }
+
+  private List<String> search(String query) throws Exception {
+    return get("/messages/search?" + query)
+        .required("messages")
+        .valueStream()
+        .map(it -> it.path("id").asString())
+        .toList();
+  }
+
+  @Test
+  void searchFindsMessageByIdEnvelopeAndContent() throws Exception {
+    String envelope =
+        post(
+                "/topics/sales/batch",
+                """
+                {"messages":[{"text":"Größe 100017"},{"data":"/w==","headers":{"till":"North"}}]}
+                """)
+            .path("envelope")
+            .asString();
+    publish("scans", "x".repeat((2 << 20) - 3) + "needle");
+    List<String> ids =
+        awaitMessages("", 3).valueStream().map(it -> it.path("id").asString()).toList();
+
+    assertThat(search("q=" + ids.get(1))).containsExactly(ids.get(1));
+    assertThat(search("q=" + ids.get(1).substring(0, 10))).containsExactly(ids.get(1));
+    assertThat(search("q=" + envelope.substring(0, 10))).containsExactly(ids.get(1), ids.get(0));
+    assertThat(search("q=100017")).containsExactly(ids.get(0));
+    assertThat(search("q=+GR%C3%96")).containsExactly(ids.get(0));
+    assertThat(search("q=north")).containsExactly(ids.get(1));
+    assertThat(search("q=needle")).containsExactly(ids.get(2));
+    assertThat(search("q=needle&topics=sales")).isEmpty();
+    assertThat(search("")).isEqualTo(ids.reversed());
+    JsonNode newest = get("/messages/search?limit=2");
+    assertThat(newest.findValuesAsString("text")).containsExactly("x".repeat(256));
+    assertThat(search("before=" + newest.path("next"))).containsExactly(ids.get(0));
+    assertThat(codeOf(get("/messages/search?q=" + "x".repeat(257)))).isEqualTo("BAD_PARAMETER");
+    assertThat(codeOf(get("/messages/search?before=x"))).isEqualTo("BAD_CURSOR");
+  }
+
+  @Test
+  void searchThatRunsOutOfTimeContinuesWithoutMissingOrRepeating() throws Exception {
+    for (int i = 0; i < 70; i++) {
+      post("/topics/sales/batch", "{\"messages\":[{\"text\":\"tea\"},{\"text\":\"rice\"}]}");
+    }
+    awaitMessages("limit=140", 140);
+    MessageSearch hurried = new MessageSearch(node.services().messages(), Duration.ZERO);
+    MessageSelection all = MessageSelection.parse("*");
+
+    List<String> found = new ArrayList<>();
+    for (long before = Long.MAX_VALUE; before > 0; ) {
+      var step = hurried.step(all, new SearchTerm("tea"), before, 100, it -> it.id().hex());
+      assertThat(step.matches()).hasSizeLessThan(2);
+      found.addAll(step.matches());
+      before = step.next().orElse(0);
+    }
+
+    assertThat(found).hasSize(70).doesNotHaveDuplicates().isEqualTo(search("q=tea"));
+  }
+
+  @Test
+  void searchAndIdsKeepToTheTopicsOfTheToken() throws Exception {
+    publish("stock.eu", "tea");
+    String wages = publish("wages", "tea").path("envelope").asString();
+    String open = awaitMessages("", 2).at("/0/id").asString();
+    token = SHOP_TOKEN;
+
+    assertThat(search("q=tea")).containsExactly(open);
+    assertThat(search("q=" + wages)).isEmpty();
+    assertThat(codeOf(get("/messages/search?topics=wages"))).isEqualTo("MISSING_RIGHT");
+    assertThat(get("/messages?prefix=" + open).path("messages")).hasSize(1);
+    assertThat(get("/messages?prefix=" + wages).required("messages")).isEmpty();
+    assertThat(codeOf(get("/transactions/" + wages + "/messages"))).isEqualTo("NOT_FOUND");
+    String own = publish("orders", "tea").path("envelope").asString();
+    assertThat(get("/transactions/" + own + "/messages").path("ids")).hasSize(1);
+  }
+
+  @Test
+  void listsNameMessageByItsOwnId() throws Exception {
+    createSubscriber("subscriber=till&topics=sales");
+    post("/topics/sales/batch", "{\"messages\":[{\"text\":\"tea\"},{\"text\":\"rice\"}]}");
+    String id = awaitMessages("", 2).at("/0/id").asString();
+
+    assertThat(get("/transactions?bodies=true").at("/transactions/0/messages").toString())
+        .isEqualTo("{\"topic\":\"sales\",\"count\":2,\"id\":\"%s\",\"text\":\"tea\"}", id);
+    assertThat(get("/subscribers").at("/subscribers/0/next/id").asString()).isEqualTo(id);
+    assertThat(get("/messages?after=1&afterId=" + id.substring(0, 10)).path("messages")).hasSize(1);
+    assertThat(codeOf(get("/messages?after=2&afterId=" + id.substring(0, 10))))
+        .isEqualTo("CURSOR_AHEAD");
   }
 
   @Test

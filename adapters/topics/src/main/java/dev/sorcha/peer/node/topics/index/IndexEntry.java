@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.topics.index;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.topics.order.Placement;
 
@@ -35,5 +36,10 @@ public record IndexEntry(
   /** The position of its first message. */
   public long first() {
     return last - count + 1;
+  }
+
+  /** Returns the ID of its message at a position. */
+  public TxId idAt(long position) {
+    return Envelope.messageId(identity, (int) (position - first()));
   }
 }

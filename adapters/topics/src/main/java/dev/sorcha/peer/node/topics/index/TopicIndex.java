@@ -162,6 +162,36 @@ public final class TopicIndex {
         rows.last(SelectedRows.Table.PRUNED, cursor, first));
   }
 
+  /**
+   * Some selected entries, newest first.
+   *
+   * @param unreadThrough the position up to which there may be others; 0 at the end
+   */
+  public record OlderPage(List<IndexEntry> entries, long unreadThrough) {}
+
+  /** Reads some of the entries that begin at a position or before it. */
+  public OlderPage readBack(MessageSelection asked, long through) throws StoreException {
+    long end = last();
+    MessageSelection selection = resolved(asked);
+    return file.query(on -> {
+      long around = on.number("SELECT min(last) FROM entries WHERE last >= ?", through);
+      long newest =
+          new SelectedRows(on, selection)
+              .last(SelectedRows.Table.ENTRIES, 0, around == 0 ? end : Math.min(around, end));
+      List<IndexEntry> all =
+          IndexRows.select(on, "WHERE last <= ? ORDER BY last DESC LIMIT ?", newest, PAGE_ENTRIES);
+      return new OlderPage(
+          selected(all, selection).stream().filter(entry -> entry.first() <= through).toList(),
+          all.size() < PAGE_ENTRIES ? 0 : all.getLast().first() - 1);
+    });
+  }
+
+  /** Returns the entry of the envelope at a sequence of the log, if it was delivered. */
+  public Optional<IndexEntry> entryAt(long sequence) throws StoreException {
+    return file.query(on -> IndexRows.select(on, "WHERE sequence = ?", sequence)).stream()
+        .findFirst();
+  }
+
   private static List<IndexEntry> selected(List<IndexEntry> entries, MessageSelection selection) {
     return entries.stream().filter(selection::matches).toList();
   }
