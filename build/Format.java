@@ -31,6 +31,7 @@ public final class Format {
           "testkit/src",
           "sinks/src",
           "sim/src",
+          "examples/ledger/src",
           "tests");
 
   private Format() {}

@@ -70,7 +70,7 @@ final class PrunedExamplesIT {
   @Test
   void everyExampleReceivesWhatIsStillStored() throws Exception {
     Path data = network.node(0).dataFolder();
-    compile("examples/ledger/src/main/java");
+    compile("examples/verdicts/src/main/java");
     compile("examples/plain-java/src/main/java");
 
     java("Validator", data.toString());

@@ -268,10 +268,10 @@ final class ReleaseIT {
                 .as(Files.readString(service))
                 .contains("order 1", "order 2", "order 3"));
 
-    Path ledger = copy("examples/ledger");
-    run(ledger, maven("package"));
-    Path register = start(ledger, JAVA, "-cp", "target/*", "Register", data);
-    Path validator = start(ledger, JAVA, "-cp", "target/*", "Validator", data);
+    Path verdicts = copy("examples/verdicts");
+    run(verdicts, maven("package"));
+    Path register = start(verdicts, JAVA, "-cp", "target/*", "Register", data);
+    Path validator = start(verdicts, JAVA, "-cp", "target/*", "Validator", data);
     try (PeerClient peer = PeerClient.builder().dataFolder(Path.of(data)).build()) {
       for (String transfer : List.of("no transfer", "1 alice bob 250")) {
         peer.submit(transfer.getBytes(StandardCharsets.UTF_8)).toCompletableFuture().join();
@@ -281,5 +281,24 @@ final class ReleaseIT {
     assertThat(Files.readString(validator))
         .as("envelopes get no verdict")
         .containsOnlyOnce("rejected ");
+
+    payInLedger(data, awaitLine(embedded, "received order 1 from (\\w+)"));
+  }
+
+  private void payInLedger(String data, String nodeId) throws Exception {
+    Path folder = copy("examples/ledger");
+    run(folder, maven("package"));
+    String key = run(folder, ledger("key")).lines().toList().getLast();
+    Files.write(
+        folder.resolve("genesis.txt"),
+        List.of("ledger trial bank " + nodeId, "bank 100 " + key, "mill 0 " + key));
+    run(folder, ledger("pay", data, "bank", "mill", "80", "loan"));
+    awaitLine(start(folder, ledger("order", data)), "1 paid 80 from bank to mill for loan");
+  }
+
+  private static String[] ledger(String... arguments) {
+    return Stream.concat(
+            Stream.of(JAVA, "-cp", "target/*", "dev.sorcha.peer.ledger.Main"), Stream.of(arguments))
+        .toArray(String[]::new);
   }
 }

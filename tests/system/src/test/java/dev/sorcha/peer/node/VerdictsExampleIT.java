@@ -41,11 +41,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a node and the two programs of {@code examples/ledger} as processes, and kills them. */
+/** Runs a node and the two programs of {@code examples/verdicts} as processes, and kills them. */
 @Tag("system")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("random")
-final class LedgerExampleIT {
+final class VerdictsExampleIT {
 
   private static final String NODE = "node";
   private static final String VALIDATOR = "Validator";
@@ -175,7 +175,7 @@ final class LedgerExampleIT {
   private void compile() throws Exception {
     List<String> arguments =
         new ArrayList<>(List.of("--release", "17", "-d", root.toString(), "-cp", libraries()));
-    try (Stream<Path> sources = Files.list(Checkout.file("examples/ledger/src/main/java"))) {
+    try (Stream<Path> sources = Files.list(Checkout.file("examples/verdicts/src/main/java"))) {
       sources.forEach(source -> arguments.add(source.toString()));
     }
     ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();

@@ -4,8 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * This ledger's only kind of transaction, such as {@code 17 alice bob 250}. The first number tells
- * equal transfers apart, because a node treats identical bytes as one transaction.
+ * The only kind of transaction, such as {@code 17 alice bob 250}. The first number tells equal
+ * transfers apart, because a node treats identical bytes as one transaction. Nobody signs it, so
+ * use examples/ledger for real accounts.
  */
 record Transfer(String payer, String payee, long amount) {
 
