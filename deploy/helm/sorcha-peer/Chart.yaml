@@ -1,6 +1,6 @@
 apiVersion: v2
 name: sorcha-peer
-description: Nodes of a peer-to-peer network that carries ledger transactions
+description: Nodes of a peer-to-peer network that carries signed messages in topics
 type: application
 version: 0.3.0
 appVersion: 0.3.0

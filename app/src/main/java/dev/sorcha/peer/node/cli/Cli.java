@@ -158,7 +158,7 @@ public final class Cli {
                 : null)
         // A file may be called @something.
         .setExpandAtFiles(false)
-        .setParameterExceptionHandler((wrong, _) -> reportUsageError(console, wrong))
+        .setParameterExceptionHandler((wrong, typed) -> reportUsageError(console, wrong, typed))
         .setExecutionExceptionHandler((failure, line, parsed) ->
             failure instanceof UsageException
                 ? reportUsageError(console, new ParameterException(line, failure.getMessage()))
@@ -171,7 +171,7 @@ public final class Cli {
                     parsed.originalArgs().toArray(String[]::new)));
   }
 
-  private static int reportUsageError(Console console, ParameterException wrong) {
+  private static int reportUsageError(Console console, ParameterException wrong, String... arguments) {
     CommandSpec command = wrong.getCommandLine().getCommandSpec();
     if (wrong instanceof UnmatchedArgumentException unmatched) {
       String word = String.join(" ", unmatched.getUnmatched());
@@ -180,6 +180,12 @@ public final class Cli {
               ? "unknown option"
               : command.subcommands().isEmpty() ? "unexpected argument" : "unknown command";
       console.say(what + " '" + word + "'");
+      Optional<String> meant = GuessedCommands.meantBy(arguments);
+      if (meant.isPresent()) {
+        console.err().println("Did you mean 'sorcha-peer " + meant.get() + "'?");
+        console.err().println("See 'sorcha-peer " + meant.get() + " --help'.");
+        return ExitCode.USAGE;
+      }
       List<String> near = Suggestions.near(word, unmatched.getSuggestions());
       if (!near.isEmpty()) {
         console.err().println("Did you mean " + String.join(" or ", near) + "?");

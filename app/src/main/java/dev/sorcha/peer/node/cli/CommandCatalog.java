@@ -77,25 +77,23 @@ final class CommandCatalog {
               List.of(
                   new Entry("publish", PublishCommand.class),
                   new Entry("subscribe", SubscribeCommand.class),
-                  new Entry("list", ListCommand.class),
+                  new Entry("topics", TopicsCommand.class),
+new Entry("list", ListCommand.class),
                   new Entry("get", GetCommand.class),
-                  new Entry("subscribers", SubscribersCommand.class))),
-          new Group(
-              "Plain transactions, which have no topic, origin or order",
-              List.of(
-                  new Entry("submit", SubmitCommand.class),
-                  new Entry("watch", WatchCommand.class))));
+                  new Entry("subscribers", SubscribersCommand.class))));
 
   private static final List<Group> FURTHER =
       List.of(
           new Group(
               "Follow messages and transactions",
               List.of(
-                  new Entry("topics", TopicsCommand.class),
                   new Entry("outbox", OutboxCommand.class),
                   new Entry("dead", DeadCommand.class),
                   new Entry("tx", TxCommand.class),
-                  new Entry("trace", TraceCommand.class),
+                  new Entry("trace", TraceCommand.class))),
+new Group("Plain transactions, which have no topic, origin or order", List.of(
+new Entry("submit", SubmitCommand.class),
+new Entry("watch", WatchCommand.class),
                   new Entry("hash", HashCommand.class))),
           new Group(
               "Diagnose a node",

@@ -100,6 +100,16 @@ final class CliTest {
           """
           sumbit x | Did you mean submit
           stauts | unknown command 'stauts'
+          members --wide | --wide needs --certificates
+          members -o csv | --output csv needs --certificates
+          topics publish orders one --key 1 | Did you mean 'sorcha-peer publish'?
+          topic create orders | Did you mean 'sorcha-peer publish'?
+          members list | Did you mean 'sorcha-peer members'?
+          members remove lab | Did you mean 'sorcha-peer network remove'?
+          messages list --last 3 | Did you mean 'sorcha-peer list'?
+          messages | Did you mean 'sorcha-peer list'?
+          subscribers ls | Did you mean 'sorcha-peer subscribers'?
+          invite --name lab | Did you mean 'sorcha-peer network invite'?
           peer | Did you mean peers?
           help peers kick | unknown command 'kick'
           status --api ftp://x | --api: 'ftp://x' (expected: http://HOST:PORT)

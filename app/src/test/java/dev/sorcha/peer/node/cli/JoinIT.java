@@ -79,6 +79,29 @@ final class JoinIT {
   }
 
   @Test
+  void membersOffersEveryFormOfTheCertificateList() {
+    done("lab", "network", "join", invite("lab"));
+    done("first", "network", "remove", "lab", "--reason", "stolen");
+
+    assertThat(done("first", "members", "--certificates")).containsPattern("lab .* removed: stolen");
+    assertThat(done("first", "members", "--certificates", "--wide")).contains("INVITED BY", first.id().hex());
+    assertThat(done("first", "members", "--certificates", "-o", "json")).contains("\"members/v1\"");
+    assertThat(done("first", "members", "--certificates", "-o", "csv")).startsWith("name,role,id,").contains("stolen");
+  }
+
+  @Test
+  void createAndJoinNameTheNextStepsOnlyOnATerminal() {
+    String hub = root.resolve("hub").toString();
+    String lab = root.resolve("lab").toString();
+
+    assertThat(CommandRun.onTerminal("network", "create", "other", "--data-dir", hub).err())
+        .contains("'sorcha-peer network invite --name NAME --data-dir " + hub + "'");
+    assertThat(CommandRun.onTerminal("network", "join", invite("lab"), "--data-dir", lab).err())
+        .contains("'sorcha-peer publish greetings hello --data-dir " + lab + "'");
+    assertThat(nodes.run("scripted", "network", "join", invite("scripted")).err()).isEmpty();
+  }
+
+  @Test
   void commandUsesTheDataFolderOfTheConfigurationFile() throws Exception {
     Path config = Files.writeString(root.resolve("peer.yaml"), "data-dir: " + root.resolve("lab"));
 

@@ -193,7 +193,7 @@ public enum FindingCode {
       "Members share a name",
       "They all work, but the name no longer identifies one machine. This happens if two nodes"
           + " admitted members without being connected.",
-      "compare them in 'sorcha-peer network members --wide', and run 'sorcha-peer network remove"
+      "compare them in 'sorcha-peer members --certificates --wide', and run 'sorcha-peer network remove"
           + " ID' on the authority for the one that should not have the name",
       List.of()),
   SEVERAL_KEYS(

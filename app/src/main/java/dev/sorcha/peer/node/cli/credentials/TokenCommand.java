@@ -14,9 +14,9 @@ import picocli.CommandLine.Command;
     subcommands = {TokenAddCommand.class, TokenListCommand.class, TokenRemoveCommand.class},
     footerHeading = "%nExamples%n",
     footer = {
-      "  sorcha-peer token add billing --rights read,submit > billing.token",
+      "  sorcha-peer token add till --rights publish:sales,read:prices > till.token",
       "  sorcha-peer token list",
-      "  sorcha-peer token rm billing",
+      "  sorcha-peer token rm till",
       "",
       "A running node applies each change within 2 s."
     })

@@ -21,26 +21,26 @@ import picocli.CommandLine.Mixin;
     name = "network",
     description = "Show a node's network, or create and manage a private one.",
     subcommands = {
-      NetworkStatusCommand.class,
       NetworkCreateCommand.class,
       NetworkInviteCommand.class,
       NetworkJoinCommand.class,
       NetworkInvitationsCommand.class,
       NetworkWithdrawCommand.class,
-      NetworkMembersCommand.class,
       NetworkRightsCommand.class,
       NetworkRemoveCommand.class,
       NetworkChangeKeyCommand.class,
       NetworkTakeOverCommand.class,
       NetworkRenewRootCommand.class,
-      NetworkCloseCommand.class
+      NetworkCloseCommand.class,
+NetworkStatusCommand.class,
+NetworkMembersCommand.class
     },
     footerHeading = "%nExamples%n",
     footer = {
       "  sorcha-peer network create acme             before the first start of the node",
       "  sorcha-peer network invite --name lab-2     print a line for one other node",
       "  sorcha-peer network join 'acme:...'         on that node",
-      "  sorcha-peer network members                 the certificate of each member",
+      "  sorcha-peer members                         see who has joined",
       "  sorcha-peer network remove lab-2            effective on every node within seconds"
     })
 public final class NetworkCommand extends NodeCommand {

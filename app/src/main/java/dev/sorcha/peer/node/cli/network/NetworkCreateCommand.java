@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.network;
 
+import dev.sorcha.peer.node.cli.command.NextSteps;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.command.UsageException;
@@ -93,6 +94,7 @@ final class NetworkCreateCommand extends NodeCommand {
                       created.id().toString(),
                       "keyFile",
                       created.key().toString())));
+NextSteps.print(console(), node().folder(), NextSteps.RUN, NextSteps.PUBLISH, NextSteps.INVITE);
       return ExitCode.OK;
     } catch (IOException refused) {
       throw new CommandFailed(ExitCode.FAILED, String.valueOf(refused.getMessage()));

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.network;
 
+import dev.sorcha.peer.node.cli.command.NextSteps;
 import dev.sorcha.peer.node.cli.client.FolderOwner;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.PathConverter;
@@ -107,6 +108,7 @@ final class NetworkJoinCommand extends NodeCommand {
                       joined.network(),
                       "detail",
                       joined.detail())));
+NextSteps.print(console(), settings.dataDir(), NextSteps.RUN, NextSteps.PUBLISH, NextSteps.SUBSCRIBE);
       return ExitCode.OK;
     } catch (JoinException failed) {
       throw failure(failed);

@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.cli.network;
 
+import java.util.Locale;
+import dev.sorcha.peer.node.cli.command.ListFormat;
+import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.api.model.NetworkStatusJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
@@ -25,7 +28,8 @@ import picocli.CommandLine.Option;
           + " AGE the age of the values in its row. For a leaf, BEHIND counts the messages in its"
           + " topics.",
       "",
-      "'sorcha-peer network members' lists the certificates and the removed members."
+      "'sorcha-peer network' invites and removes members. 'sorcha-peer peers' shows this node's"
+ + " links and the addresses that it dials."
     })
 public final class NetworkStatusCommand extends WatchableCommand {
 
@@ -34,13 +38,45 @@ public final class NetworkStatusCommand extends WatchableCommand {
       description = "List every leaf. Otherwise, more than ten leaves are summed up.")
   private boolean listsLeaves;
 
-  @Mixin private TextOutput output = new TextOutput();
+  @Option(names = "--certificates", description = "Show the signed member list instead: roles, expiry and removed members.")
+  private boolean listsCertificates;
+
+  @Option(names = "--wide", description = "With --certificates, show full names and IDs, who invited each member, and replaced keys.")
+  private boolean wide;
+
+  @Option(names = {"-o", "--output"}, paramLabel = "text|json|csv", description = "Output format (default: text). CSV needs --certificates.")
+  private Format format = Format.TEXT;
+
+  /** The formats of a list, under the names with which this command was released. */
+  private enum Format {
+    TEXT(ListFormat.TABLE),
+    JSON(ListFormat.JSON),
+    CSV(ListFormat.CSV);
+
+    private final ListFormat listFormat;
+
+    Format(ListFormat listFormat) {
+      this.listFormat = listFormat;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
+    if (listsCertificates) {
+      CertificateList.print(client(), console(), format.listFormat, wide);
+      return ExitCode.OK;
+    }
+    if (wide || format == Format.CSV) {
+      throw new UsageException((wide ? "--wide" : "--output csv") + " needs --certificates");
+    }
     Document<NetworkStatusJson.Overview> response =
         client().get("/api/v1/network/status", NetworkStatusJson.Overview.class);
-    if (output.isJson()) {
+    if (format == Format.JSON) {
       console().print(response);
     } else {
       new NetworkStatusText(response.value(), client().now(), listsLeaves)

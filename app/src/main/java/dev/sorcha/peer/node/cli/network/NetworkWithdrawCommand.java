@@ -52,7 +52,7 @@ final class NetworkWithdrawCommand extends AuthorityCommand {
       console()
           .say(
               Formats.count(joined, "node")
-                  + hints().in(" had already joined with it; see 'sorcha-peer network members'"));
+                  + hints().in(" had already joined with it; see 'sorcha-peer members'"));
     }
   }
 }

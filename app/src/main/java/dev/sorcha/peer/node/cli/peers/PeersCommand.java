@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 /** Lists the peers of a node; its subcommands check, remove and ban them. */
 @Command(
     name = "peers",
-    description = "List, check, remove or ban the peers that a node knows.",
+    description = "Show a node's links and peer addresses; check, forget or ban one.",
     subcommands = {
       PeersRemoveCommand.class,
       PeersBanCommand.class,
@@ -50,7 +50,10 @@ import picocli.CommandLine.Option;
       "left        said goodbye when it was stopped",
       "unverified  reported by other peers, but not reached since this node started",
       "",
-      "A name such as \"lab\"? was chosen by the peer, and no authority certified it."
+      "A name such as \"lab\"? was chosen by the peer, and no authority certified it.",
+"",
+"Use this list to diagnose connections. 'sorcha-peer members' shows who belongs to the"
++ " network, and 'sorcha-peer network remove' removes a member."
     })
 public final class PeersCommand extends WatchableCommand {
 
@@ -177,7 +180,7 @@ public final class PeersCommand extends WatchableCommand {
   private static String noPeers(NodeClient client) throws NodeUnreachable, ApiProblem {
     return client.status().value().memberName().isEmpty()
         ? "the node knows no peers: name a first one with 'sorcha-peer run --bootstrap HOST:PORT'"
-        : "the node knows no peers: 'sorcha-peer network members' lists the members of its network";
+        : "the node knows no peers: 'sorcha-peer members' lists the members of its network";
   }
 
   private void print(List<BanRow> bans, Instant now) {

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.run;
 
+import dev.sorcha.peer.node.cli.command.NextSteps;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.Purposes;
 import dev.sorcha.peer.node.StartException;
@@ -241,6 +242,7 @@ public final class RunCommand extends Subcommand {
     }
     service.ready(ServiceStatus.of(node).orElse(""));
     printDashboardAddress(node, settings.dataDir(), lines);
+NextSteps.print(nonBlocking, settings.dataDir(), NextSteps.PUBLISH, NextSteps.SUBSCRIBE);
     Heartbeat.start(
         service,
         () ->

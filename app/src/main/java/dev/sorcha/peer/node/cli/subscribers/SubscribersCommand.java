@@ -50,7 +50,7 @@ import picocli.CommandLine.Option;
       "  sorcha-peer subscribers rewind billing --since 1h   replay the last hour",
       "",
       "A subscriber is an application whose cursor the node keeps. Its first stream creates it, as"
-          + " 'sorcha-peer watch --subscriber NAME' does."
+          + " 'sorcha-peer subscribe TOPIC --subscriber NAME' does."
     })
 public final class SubscribersCommand extends WatchableCommand {
 
