@@ -104,6 +104,9 @@ public final class DemoLedger {
       row.acceptedNanos = nanos;
       submitted++;
       last = id;
+      if (isEverywhere(row)) {
+        everywhere++;
+      }
       measure(row);
     }
   }
@@ -130,10 +133,15 @@ public final class DemoLedger {
     if (from != NOBODY) {
       relayedBytes += sizeBytes;
     }
-    if (row.delivered == living.cardinality()) {
+    if (isEverywhere(row)) {
       everywhere++;
     }
     measure(row);
+  }
+
+  /** What the user publishes at a node is no part of the demo's load, so it does not count. */
+  private boolean isEverywhere(Row row) {
+    return row.origin != NOBODY && row.delivered == living.cardinality();
   }
 
   private Row row(TxId id) {
@@ -157,7 +165,7 @@ public final class DemoLedger {
     everywhere = 0;
     for (Row row : rows.values()) {
       row.delivered = (int) living.stream().filter(node -> row.deliveredNanos[node] != 0).count();
-      if (row.delivered == living.cardinality()) {
+      if (isEverywhere(row)) {
         everywhere++;
       }
       measure(row);

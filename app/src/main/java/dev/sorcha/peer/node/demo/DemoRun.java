@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.demo;
 
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
+import dev.sorcha.peer.node.cli.client.CommandHints;
 import dev.sorcha.peer.node.faults.FaultInjector;
 import java.io.IOException;
 import java.time.Duration;
@@ -135,10 +136,11 @@ final class DemoRun {
             + network.directory()
             + (settings.keep().isEmpty() ? "   (removed at the end)" : ""));
     if (interactive) {
-      screen.say(
-          "  try       ./sorcha-peer members --data-dir "
-              + network.directory().resolve(first.name())
-              + "   (in another terminal)");
+      String folder = " --data-dir " + CommandHints.word(network.directory().resolve(first.name()));
+      screen.say("Try these in another terminal:");
+      screen.say("  ./sorcha-peer publish greetings hello" + folder);
+      screen.say("  ./sorcha-peer subscribe greetings --last 1 --count 1" + folder);
+      screen.say("  ./sorcha-peer members" + folder);
     }
     screen.say("");
   }

@@ -33,6 +33,29 @@ final class DemoLedgerTest {
   }
 
   @Test
+  void messageThatTheUserPublishesDoesNotHideAMissingTransaction() {
+    ledger.accepted(id("missing"), 0, ACCEPTED);
+    for (int node = 0; node < 3; node++) {
+      deliver(id("published by the user"), node, 0, 1);
+    }
+    assertThat(ledger.everywhere()).isZero();
+
+    ledger.killed(2);
+    assertThat(ledger.everywhere()).isZero();
+  }
+
+  @Test
+  void transactionCountsOnceIfItsDeliveriesAreRecordedBeforeItsAcceptance() {
+    for (int node = 0; node < 3; node++) {
+      deliver(id("quick"), node, 0, 1);
+    }
+    ledger.accepted(id("quick"), 0, ACCEPTED);
+    ledger.accepted(id("quick"), 1, ACCEPTED);
+
+    assertThat(ledger.everywhere()).isOne();
+  }
+
+  @Test
   void countsOnlyLivingNodesForEverywhere() {
     TxId id = id("some");
     ledger.accepted(id, 0, ACCEPTED);
