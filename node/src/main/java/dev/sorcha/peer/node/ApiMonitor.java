@@ -80,6 +80,14 @@ final class ApiMonitor implements NodeMonitor {
   }
 
   @Override
+  public boolean isConfiguredAsBranch() {
+    // A member of a private network knows the authority's address from its invitation.
+    boolean hasHub =
+        !node.reloads().settings().bootstrap().isEmpty() || node.setup().network().isPresent();
+    return hasHub && settings.externalHost().isEmpty();
+  }
+
+  @Override
   public String networkName() {
     return node.setup().rules().network();
   }

@@ -171,7 +171,8 @@ public final class Cli {
                     parsed.originalArgs().toArray(String[]::new)));
   }
 
-  private static int reportUsageError(Console console, ParameterException wrong, String... arguments) {
+  private static int reportUsageError(
+      Console console, ParameterException wrong, String... arguments) {
     CommandSpec command = wrong.getCommandLine().getCommandSpec();
     if (wrong instanceof UnmatchedArgumentException unmatched) {
       String word = String.join(" ", unmatched.getUnmatched());

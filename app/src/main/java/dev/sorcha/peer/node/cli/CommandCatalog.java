@@ -78,7 +78,7 @@ final class CommandCatalog {
                   new Entry("publish", PublishCommand.class),
                   new Entry("subscribe", SubscribeCommand.class),
                   new Entry("topics", TopicsCommand.class),
-new Entry("list", ListCommand.class),
+                  new Entry("list", ListCommand.class),
                   new Entry("get", GetCommand.class),
                   new Entry("subscribers", SubscribersCommand.class))));
 
@@ -91,9 +91,11 @@ new Entry("list", ListCommand.class),
                   new Entry("dead", DeadCommand.class),
                   new Entry("tx", TxCommand.class),
                   new Entry("trace", TraceCommand.class))),
-new Group("Plain transactions, which have no topic, origin or order", List.of(
-new Entry("submit", SubmitCommand.class),
-new Entry("watch", WatchCommand.class),
+          new Group(
+              "Plain transactions, which have no topic, origin or order",
+              List.of(
+                  new Entry("submit", SubmitCommand.class),
+                  new Entry("watch", WatchCommand.class),
                   new Entry("hash", HashCommand.class))),
           new Group(
               "Diagnose a node",

@@ -13,30 +13,33 @@ final class GuessedCommands {
    */
   record Guess(String command, String pattern) {}
 
-  static final List<Guess> GUESSES = List.of(
-new Guess("publish", "(topic|message)s? (publish|pub|send|create|add)|send"),
-new Guess("subscribe", "(topic|message)s? (subscribe|sub|read|watch|tail)|subscribers? (create|add)"),
-new Guess("list", "(message|transaction)s?( list| ls)?"),
-new Guess("get", "(message|transaction)s? (get|show)"),
-new Guess("trace", "(message|transaction)s? trace"),
-new Guess("submit", "transactions? (submit|send)"),
-new Guess("watch", "transactions? watch"),
-new Guess("topics", "topics? (list|ls|show)"),
-new Guess("subscribers", "subscribers? (list|ls)"),
-new Guess("members", "members? (list|ls|show|status)|(nodes?|network) (list|ls)"),
-new Guess("network invite", "members? (invite|add)|invite"),
-new Guess("network join", "members? join|join"),
-new Guess("network remove", "members? (remove|rm|delete)"),
-new Guess("peers", "peers? (list|ls|show)"),
-new Guess("peers rm", "peers? (remove|delete|forget)"),
-new Guess("ping", "peers? ping"),
-new Guess("outbox", "outbox (list|ls)"),
-new Guess("dead", "dead (list|ls)"),
-new Guess("events", "events? (list|ls)"),
-new Guess("token add", "tokens? create"),
-new Guess("run", "node (run|start)|start"),
-new Guess("status", "node (status|show)"),
-new Guess("health", "node health"));
+  static final List<Guess> GUESSES =
+      List.of(
+          new Guess("publish", "(topic|message)s? (publish|pub|send|create|add)|send"),
+          new Guess(
+              "subscribe",
+              "(topic|message)s? (subscribe|sub|read|watch|tail)|subscribers? (create|add)"),
+          new Guess("list", "(message|transaction)s?( list| ls)?"),
+          new Guess("get", "(message|transaction)s? (get|show)"),
+          new Guess("trace", "(message|transaction)s? trace"),
+          new Guess("submit", "transactions? (submit|send)"),
+          new Guess("watch", "transactions? watch"),
+          new Guess("topics", "topics? (list|ls|show)"),
+          new Guess("subscribers", "subscribers? (list|ls)"),
+          new Guess("members", "members? (list|ls|show|status)|(nodes?|network) (list|ls)"),
+          new Guess("network invite", "members? (invite|add)|invite"),
+          new Guess("network join", "members? join|join"),
+          new Guess("network remove", "members? (remove|rm|delete)"),
+          new Guess("peers", "peers? (list|ls|show)"),
+          new Guess("peers rm", "peers? (remove|delete|forget)"),
+          new Guess("ping", "peers? ping"),
+          new Guess("outbox", "outbox (list|ls)"),
+          new Guess("dead", "dead (list|ls)"),
+          new Guess("events", "events? (list|ls)"),
+          new Guess("token add", "tokens? create"),
+          new Guess("run", "node (run|start)|start"),
+          new Guess("status", "node (status|show)"),
+          new Guess("health", "node health"));
 
   private GuessedCommands() {}
 
@@ -45,11 +48,15 @@ new Guess("health", "node health"));
     if (arguments.length == 0) {
       return Optional.empty();
     }
-    Optional<String> byNounAndVerb = arguments.length > 1 ? find(arguments[0] + " " + arguments[1]) : Optional.empty();
+    Optional<String> byNounAndVerb =
+        arguments.length > 1 ? find(arguments[0] + " " + arguments[1]) : Optional.empty();
     return byNounAndVerb.or(() -> find(arguments[0]));
   }
 
   private static Optional<String> find(String words) {
-    return GUESSES.stream().filter(guess -> words.matches(guess.pattern())).map(Guess::command).findFirst();
+    return GUESSES.stream()
+        .filter(guess -> words.matches(guess.pattern()))
+        .map(Guess::command)
+        .findFirst();
   }
 }

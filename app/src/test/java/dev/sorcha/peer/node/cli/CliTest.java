@@ -110,6 +110,7 @@ final class CliTest {
           messages | Did you mean 'sorcha-peer list'?
           subscribers ls | Did you mean 'sorcha-peer subscribers'?
           invite --name lab | Did you mean 'sorcha-peer network invite'?
+          netcheck --inbound --outbound | give either --inbound or --outbound
           peer | Did you mean peers?
           help peers kick | unknown command 'kick'
           status --api ftp://x | --api: 'ftp://x' (expected: http://HOST:PORT)

@@ -83,10 +83,14 @@ final class JoinIT {
     done("lab", "network", "join", invite("lab"));
     done("first", "network", "remove", "lab", "--reason", "stolen");
 
-    assertThat(done("first", "members", "--certificates")).containsPattern("lab .* removed: stolen");
-    assertThat(done("first", "members", "--certificates", "--wide")).contains("INVITED BY", first.id().hex());
+    assertThat(done("first", "members", "--certificates"))
+        .containsPattern("lab .* removed: stolen");
+    assertThat(done("first", "members", "--certificates", "--wide"))
+        .contains("INVITED BY", first.id().hex());
     assertThat(done("first", "members", "--certificates", "-o", "json")).contains("\"members/v1\"");
-    assertThat(done("first", "members", "--certificates", "-o", "csv")).startsWith("name,role,id,").contains("stolen");
+    assertThat(done("first", "members", "--certificates", "-o", "csv"))
+        .startsWith("name,role,id,")
+        .contains("stolen");
   }
 
   @Test

@@ -193,8 +193,8 @@ public enum FindingCode {
       "Members share a name",
       "They all work, but the name no longer identifies one machine. This happens if two nodes"
           + " admitted members without being connected.",
-      "compare them in 'sorcha-peer members --certificates --wide', and run 'sorcha-peer network remove"
-          + " ID' on the authority for the one that should not have the name",
+      "compare them in 'sorcha-peer members --certificates --wide', and run 'sorcha-peer network"
+          + " remove ID' on the authority for the one that should not have the name",
       List.of()),
   SEVERAL_KEYS(
       "network.several-keys",
@@ -341,7 +341,7 @@ public enum FindingCode {
       "Peers cannot dial this node",
       "The node takes part over the links that it opens itself. Two such nodes cannot connect"
           + " to each other.",
-      "'sorcha-peer netcheck' says what to change",
+      "'sorcha-peer netcheck --inbound' says what to change",
       List.of("net.offline")),
   ADDR_CHANGED(
       "addr.changed",

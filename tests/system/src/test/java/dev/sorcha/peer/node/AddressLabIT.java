@@ -263,7 +263,10 @@ final class AddressLabIT {
       assertThat(reachable.output()).containsPattern("VERDICT +Probably reachable at ");
       JsonNode carrier = settled(lab, "b1");
       assertThat(carrier.path("good").asBoolean(true)).as(carrier.toString()).isFalse();
-      NetLab.Ended closed = lab.command("b1", "netcheck", root.resolve("b1"));
+      NetLab.Ended branch = lab.command("b1", "netcheck", root.resolve("b1"));
+      assertThat(branch.exitCode()).as(branch.toString()).isZero();
+      assertThat(branch.output()).contains("all that a branch needs").doesNotContain("FIX");
+      NetLab.Ended closed = lab.command("b1", "netcheck", root.resolve("b1"), "--inbound");
       assertThat(closed.exitCode()).as(closed.toString()).isEqualTo(1);
       assertThat(closed.output())
           .containsPattern("VERDICT +Probably outbound only")

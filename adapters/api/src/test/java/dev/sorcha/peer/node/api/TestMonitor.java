@@ -88,6 +88,11 @@ public final class TestMonitor implements NodeMonitor, ApiCallObserver, AutoClos
   }
 
   @Override
+  public boolean isConfiguredAsBranch() {
+    return false;
+  }
+
+  @Override
   public boolean prefersStreams() {
     return true;
   }

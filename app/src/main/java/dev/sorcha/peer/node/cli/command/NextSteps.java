@@ -10,8 +10,10 @@ import java.nio.file.Path;
 public final class NextSteps {
 
   public static final String RUN = "start the node, for example with 'sorcha-peer run'";
-  public static final String INVITE = "invite a member with 'sorcha-peer network invite --name NAME'";
-  public static final String PUBLISH = "publish a message with 'sorcha-peer publish greetings hello'";
+  public static final String INVITE =
+      "invite a member with 'sorcha-peer network invite --name NAME'";
+  public static final String PUBLISH =
+      "publish a message with 'sorcha-peer publish greetings hello'";
   public static final String SUBSCRIBE = "read it with 'sorcha-peer subscribe greetings --after 0'";
 
   private NextSteps() {}

@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.TableOutput;
+import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
@@ -24,9 +25,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "netcheck",
     description = "Check a node's public address, and whether peers can dial it.",
-    footer =
-        "The running node asks its peers to dial its own port. Exit status 0: peers can dial it; 1:"
-            + " they cannot, or no peer could check. The last line says what to do.")
+    footer = {
+      "The running node asks its peers to dial its own port. Peers need not dial a branch, which is"
+          + " a node that has a bootstrap node or has joined a private network, unless it is the"
+          + " authority or has a NetworkAddress.ExternalAddress.",
+      "",
+      "Exit status 0: peers can dial the node, or it is a branch and has opened a stream to a peer;"
+          + " 1: otherwise. The last line says what to do."
+    })
 public final class NetcheckCommand extends NodeCommand {
 
   private static final String PATH = "/api/v1/address";
@@ -55,17 +61,25 @@ public final class NetcheckCommand extends NodeCommand {
               + " to a peer.")
   private boolean outbound;
 
+  @Option(
+      names = "--inbound",
+      description =
+          "Check a hub: an outgoing stream is not enough, and peers must be able to dial it.")
+  private boolean inbound;
+
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     if (timeout < 1 || timeout > 300) {
       throw new CommandFailed(
           ExitCode.USAGE, "--timeout: " + timeout + " (expected: 1..300 seconds)");
     }
+    if (inbound && outbound) {
+      throw new UsageException("give either --inbound or --outbound");
+    }
     try {
       Document<AddressJson.Address> response =
           outbound ? awaitStream(client()) : awaitCheck(client());
-      Verdict verdict =
-          outbound ? outboundVerdict(response.value()) : inboundVerdict(response.value());
+      Verdict verdict = verdict(response.value());
       switch (output.format()) {
         case JSON -> console().print(response);
         case TABLE ->
@@ -107,8 +121,11 @@ public final class NetcheckCommand extends NodeCommand {
     return response.routes().stream().anyMatch(route -> route.path().equals("stream out"));
   }
 
-  private static Verdict inboundVerdict(AddressJson.Address response) {
-    return new Verdict(response.good(), response.advice(), response.fix());
+  private Verdict verdict(AddressJson.Address response) {
+    boolean isStreamEnough = outbound || (!inbound && response.branch() && !response.good());
+    return isStreamEnough
+        ? outboundVerdict(response)
+        : new Verdict(response.good(), response.advice(), response.fix());
   }
 
   private static Verdict outboundVerdict(AddressJson.Address response) {
@@ -153,6 +170,9 @@ public final class NetcheckCommand extends NodeCommand {
     }
     if (!verdict.isGood() && hasOpenedStream(response)) {
       rows.add(List.of("Outbound", "works; if this node is a branch, check it with --outbound"));
+    }
+    if (verdict.isGood() && !response.good()) {
+      rows.add(List.of("Inbound", "not required; if this node is a hub, check it with --inbound"));
     }
     rows.add(List.of("VERDICT", verdict.advice()));
     String fix = verdict.fix();

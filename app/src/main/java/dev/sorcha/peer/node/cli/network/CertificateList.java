@@ -2,23 +2,15 @@ package dev.sorcha.peer.node.cli.network;
 
 import dev.sorcha.peer.node.api.model.NetworkJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
+import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
-import dev.sorcha.peer.node.cli.command.ListOutput;
-import dev.sorcha.peer.node.cli.command.NodeCommand;
+import dev.sorcha.peer.node.cli.command.ListFormat;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
-import dev.sorcha.peer.node.cli.terminal.CommandFailed;
+import dev.sorcha.peer.node.cli.terminal.Console;
 import dev.sorcha.peer.node.cli.terminal.Csv;
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import java.time.Instant;
 import java.util.List;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-
-import dev.sorcha.peer.node.cli.client.NodeClient;
-import dev.sorcha.peer.node.cli.command.ListFormat;
-import dev.sorcha.peer.node.cli.terminal.Console;
 
 /** Fetches the signed member list of a private network, and prints it in the chosen format. */
 final class CertificateList {
@@ -29,7 +21,8 @@ final class CertificateList {
 
   private CertificateList() {}
 
-  static void print(NodeClient client, Console console, ListFormat format, boolean wide) throws NodeUnreachable, ApiProblem {
+  static void print(NodeClient client, Console console, ListFormat format, boolean wide)
+      throws NodeUnreachable, ApiProblem {
     Document<NetworkJson.Members> response =
         client.get("/api/v1/network/members", NetworkJson.Members.class);
     switch (format) {
@@ -44,13 +37,13 @@ final class CertificateList {
     }
   }
 
-  private static void printTable(Console console, NetworkJson.Members list, Instant now, boolean wide) {
+  private static void printTable(
+      Console console, NetworkJson.Members list, Instant now, boolean wide) {
     if (list.members().isEmpty()) {
-      console
-          .say(
-              !Cells.text(list.authority()).isEmpty()
-                  ? "this node has not received the member list yet: ask the authority"
-                  : "this node belongs to no private network");
+      console.say(
+          !Cells.text(list.authority()).isEmpty()
+              ? "this node has not received the member list yet: ask the authority"
+              : "this node belongs to no private network");
       return;
     }
     MemberTable table = new MemberTable(list, now);

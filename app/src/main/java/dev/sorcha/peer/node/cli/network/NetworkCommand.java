@@ -32,8 +32,8 @@ import picocli.CommandLine.Mixin;
       NetworkTakeOverCommand.class,
       NetworkRenewRootCommand.class,
       NetworkCloseCommand.class,
-NetworkStatusCommand.class,
-NetworkMembersCommand.class
+      NetworkStatusCommand.class,
+      NetworkMembersCommand.class
     },
     footerHeading = "%nExamples%n",
     footer = {

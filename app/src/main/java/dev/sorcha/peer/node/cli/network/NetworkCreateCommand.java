@@ -94,7 +94,8 @@ final class NetworkCreateCommand extends NodeCommand {
                       created.id().toString(),
                       "keyFile",
                       created.key().toString())));
-NextSteps.print(console(), node().folder(), NextSteps.RUN, NextSteps.PUBLISH, NextSteps.INVITE);
+      NextSteps.print(
+          console(), node().folder(), NextSteps.RUN, NextSteps.PUBLISH, NextSteps.INVITE);
       return ExitCode.OK;
     } catch (IOException refused) {
       throw new CommandFailed(ExitCode.FAILED, String.valueOf(refused.getMessage()));

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.cli.network;
 
-import dev.sorcha.peer.node.cli.command.NextSteps;
 import dev.sorcha.peer.node.cli.client.FolderOwner;
+import dev.sorcha.peer.node.cli.command.NextSteps;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.PathConverter;
 import dev.sorcha.peer.node.cli.command.TextOutput;
@@ -108,7 +108,8 @@ final class NetworkJoinCommand extends NodeCommand {
                       joined.network(),
                       "detail",
                       joined.detail())));
-NextSteps.print(console(), settings.dataDir(), NextSteps.RUN, NextSteps.PUBLISH, NextSteps.SUBSCRIBE);
+      NextSteps.print(
+          console(), settings.dataDir(), NextSteps.RUN, NextSteps.PUBLISH, NextSteps.SUBSCRIBE);
       return ExitCode.OK;
     } catch (JoinException failed) {
       throw failure(failed);

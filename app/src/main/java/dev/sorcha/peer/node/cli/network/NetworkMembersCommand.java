@@ -1,17 +1,11 @@
 package dev.sorcha.peer.node.cli.network;
 
-import dev.sorcha.peer.node.api.model.NetworkJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.ListOutput;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
-import dev.sorcha.peer.node.cli.json.Document;
-import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
-import dev.sorcha.peer.node.cli.terminal.Csv;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
-import java.time.Instant;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,18 +1,16 @@
 package dev.sorcha.peer.node.cli.network;
 
-import java.util.Locale;
-import dev.sorcha.peer.node.cli.command.ListFormat;
-import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.api.model.NetworkStatusJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
-import dev.sorcha.peer.node.cli.command.TextOutput;
+import dev.sorcha.peer.node.cli.command.ListFormat;
+import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.cli.command.WatchableCommand;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import java.util.Locale;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -29,7 +27,7 @@ import picocli.CommandLine.Option;
           + " topics.",
       "",
       "'sorcha-peer network' invites and removes members. 'sorcha-peer peers' shows this node's"
- + " links and the addresses that it dials."
+          + " links and the addresses that it dials."
     })
 public final class NetworkStatusCommand extends WatchableCommand {
 
@@ -38,13 +36,22 @@ public final class NetworkStatusCommand extends WatchableCommand {
       description = "List every leaf. Otherwise, more than ten leaves are summed up.")
   private boolean listsLeaves;
 
-  @Option(names = "--certificates", description = "Show the signed member list instead: roles, expiry and removed members.")
+  @Option(
+      names = "--certificates",
+      description = "Show the signed member list instead: roles, expiry and removed members.")
   private boolean listsCertificates;
 
-  @Option(names = "--wide", description = "With --certificates, show full names and IDs, who invited each member, and replaced keys.")
+  @Option(
+      names = "--wide",
+      description =
+          "With --certificates, show full names and IDs, who invited each member, and replaced"
+              + " keys.")
   private boolean wide;
 
-  @Option(names = {"-o", "--output"}, paramLabel = "text|json|csv", description = "Output format (default: text). CSV needs --certificates.")
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "text|json|csv",
+      description = "Output format (default: text). CSV needs --certificates.")
   private Format format = Format.TEXT;
 
   /** The formats of a list, under the names with which this command was released. */

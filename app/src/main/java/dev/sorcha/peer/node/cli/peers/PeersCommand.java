@@ -51,9 +51,9 @@ import picocli.CommandLine.Option;
       "unverified  reported by other peers, but not reached since this node started",
       "",
       "A name such as \"lab\"? was chosen by the peer, and no authority certified it.",
-"",
-"Use this list to diagnose connections. 'sorcha-peer members' shows who belongs to the"
-+ " network, and 'sorcha-peer network remove' removes a member."
+      "",
+      "Use this list to diagnose connections. 'sorcha-peer members' shows who belongs to the"
+          + " network, and 'sorcha-peer network remove NAME' removes a member."
     })
 public final class PeersCommand extends WatchableCommand {
 

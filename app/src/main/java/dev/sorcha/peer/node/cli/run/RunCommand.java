@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.cli.run;
 
-import dev.sorcha.peer.node.cli.command.NextSteps;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.Purposes;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.cli.client.FolderOwner;
+import dev.sorcha.peer.node.cli.command.NextSteps;
 import dev.sorcha.peer.node.cli.command.NodeOptions;
 import dev.sorcha.peer.node.cli.command.Subcommand;
 import dev.sorcha.peer.node.cli.network.JoinBackoff;
@@ -242,7 +242,7 @@ public final class RunCommand extends Subcommand {
     }
     service.ready(ServiceStatus.of(node).orElse(""));
     printDashboardAddress(node, settings.dataDir(), lines);
-NextSteps.print(nonBlocking, settings.dataDir(), NextSteps.PUBLISH, NextSteps.SUBSCRIBE);
+    NextSteps.print(nonBlocking, settings.dataDir(), NextSteps.PUBLISH, NextSteps.SUBSCRIBE);
     Heartbeat.start(
         service,
         () ->

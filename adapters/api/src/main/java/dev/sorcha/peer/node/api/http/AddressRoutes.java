@@ -49,6 +49,7 @@ final class AddressRoutes {
             view.asking(),
             PeerRoute.of(admin.status().peers(), monitor.carriers()).stream()
                 .map(route -> AddressJson.PeerConnection.of(route, monitor.prefersStreams()))
-                .toList()));
+                .toList(),
+            monitor.isConfiguredAsBranch() && !admin.network().view().issues()));
   }
 }

@@ -26,6 +26,8 @@ public final class AddressJson {
    * @param fix remedy, or empty
    * @param asking whether an answer of a source or a peer is pending
    * @param routes how each connected peer is reached
+   * @param branch whether peers need not dial this node: it has a hub to dial, has no configured
+   *     external address, and is not the authority
    */
   public record Address(
       String schema,
@@ -41,7 +43,8 @@ public final class AddressJson {
       List<DialBack> dialBacks,
       @Nullable Long lookedUpAt,
       boolean asking,
-      List<PeerConnection> routes) {}
+      List<PeerConnection> routes,
+      boolean branch) {}
 
   /**
    * How a connected peer is reached.

@@ -28,6 +28,9 @@ public interface NodeMonitor {
   /** Whether the settings allow this node to open streams. */
   boolean prefersStreams();
 
+  /** Whether this node was given a peer to dial, and no address at which to be dialled. */
+  boolean isConfiguredAsBranch();
+
   /** Returns the name of the node's network; empty for the unnamed one. */
   String networkName();
 
