@@ -87,7 +87,7 @@ final class HealthIT {
       await()
           .atMost(TestNode.TIMEOUT)
           .untilAsserted(() ->
-              assertThat(readiness(alone)).startsWith("503").contains("1 of 1 submissions wait"));
+              assertThat(readiness(alone)).startsWith("503").contains("1 of 1 transactions wait"));
 
       network.join();
       await().atMost(TestNode.TIMEOUT).until(() -> readiness(alone).startsWith("200"));
@@ -157,7 +157,7 @@ final class HealthIT {
           elm,
           said ->
               said.contains("UNHEALTHY")
-                  .contains("[queue.nearly-full]", "9 of 10 submissions wait in the outbox")
+                  .contains("[queue.nearly-full]", "9 of 10 transactions wait in the outbox")
                   .contains(FindingCode.QUEUE_NEARLY_FULL.remedy())
                   .contains("[net.standalone]", FindingCode.NET_STANDALONE.remedy()));
 
@@ -169,7 +169,7 @@ final class HealthIT {
           elm,
           said ->
               said.contains("DEGRADED")
-                  .contains("[dead-letters.present]", "1 submission did not reach enough peers")
+                  .contains("[dead-letters.present]", "1 transaction did not reach enough peers")
                   .contains("'sorcha-peer dead --data-dir "));
       assertThat(CommandRun.of(elm, "dead").out()).contains("larger than it carries");
       assertThat(CommandRun.of(elm, "dead", "discard", "--all").exitCode()).isZero();

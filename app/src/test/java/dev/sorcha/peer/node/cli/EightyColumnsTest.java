@@ -72,7 +72,7 @@ final class EightyColumnsTest {
       answerWithStuckSubscriber(node);
 
       assertThat(assertFits(run("subscribers")).get(1))
-          .matches("n+\\.\\.\\.n*-17 +9000000000 +8000000 +stuck +50 min +25000/s +12");
+          .matches("n+\\.\\.\\.n*-17 +9000000000 +8000000 tx +stuck +50 min +25000/s +12");
     }
   }
 
@@ -97,7 +97,7 @@ final class EightyColumnsTest {
       assertThat(assertFits(run("status")))
           .contains(
               "member     lab, in the network acme (private)",
-              "           1 subscriber, up to 8000000 behind; stuck:",
+              "           1 subscriber, up to 8000000 transactions behind; stuck:",
               "stored     1000 transactions, 4 MB, covering 12 min; limited by size",
               "disk       70 MB used, 2.0 GB of 9.0 GB free",
               "scrub      running, 50 % checked; 3 damaged, 2 repaired")

@@ -297,12 +297,12 @@ final class TopicCommandsIT {
     ok("subscribe returns --after 0 --count 1");
 
     assertThat(ok("subscribers topics erp orders returns").out())
-        .contains("reads orders,returns after 1, and is 2 behind");
+        .contains("reads orders,returns after 1, and is 2 messages behind");
     assertThat(ok("subscribers -o csv").lines().getFirst())
         .endsWith(",unacknowledged,behind,state,topics,rejected,retrying");
     assertThat(ok("subscribers topics erp returns").err())
         .contains("passes over messages of orders");
-    assertThat(ok("subscribers rm erp").err()).contains("it was 1 behind", "after 1");
+    assertThat(ok("subscribers rm erp").err()).contains("it was 1 message behind", "after 1");
   }
 
   @Test

@@ -64,7 +64,7 @@ public final class TransactionRules {
       found.add(
           new Finding(
               FindingCode.DEAD_LETTERS,
-              Text.count(queue.dead(), "submission") + " did not reach enough peers"));
+              Text.count(queue.dead(), "transaction") + " did not reach enough peers"));
     }
     int suspended = facts.storage().suspended();
     if (suspended > 0) {
@@ -139,7 +139,7 @@ public final class TransactionRules {
                 + " of "
                 + queue.capacityBytes()
                 + " bytes"
-            : queue.counted() + " of " + queue.capacity() + " submissions wait in the outbox");
+            : queue.counted() + " of " + queue.capacity() + " transactions wait in the outbox");
   }
 
   private static Finding tooLarge(NodeEvent.TransactionTooLarge event) {
@@ -167,7 +167,7 @@ public final class TransactionRules {
             new Finding(
                 FindingCode.QUEUE_STUCK,
                 (queue.waiting() == 1 ? "" : "the oldest of ")
-                    + Text.count(queue.waiting(), "submission")
+                    + Text.count(queue.waiting(), "transaction")
                     + " has waited for "
                     + Text.span(age)));
   }

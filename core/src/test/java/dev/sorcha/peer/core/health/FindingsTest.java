@@ -231,14 +231,14 @@ final class FindingsTest {
           on(FindingCode.DEDUP_SATURATED, "4.0 % of new IDs", world -> world.filterRate = 0.04),
           on(
               FindingCode.QUEUE_STUCK,
-              "the oldest of 3 submissions has waited for 20 min",
+              "the oldest of 3 transactions has waited for 20 min",
               world -> {
                 world.waiting = 3;
                 world.oldest = Optional.of(world.now.minus(Duration.ofMinutes(20)));
               }),
           on(
               FindingCode.QUEUE_NEARLY_FULL,
-              "8001 of 10000 submissions",
+              "8001 of 10000 transactions",
               world -> world.waiting = 8_001),
           on(
               FindingCode.TRANSACTION_TOO_LARGE,
@@ -250,7 +250,7 @@ final class FindingsTest {
                               world.now,
                               new NodeEvent.TransactionTooLarge(
                                   Samples.id(1), Samples.peer(1), 2_000, 1_024)))),
-          on(FindingCode.DEAD_LETTERS, "1 submission did not", world -> world.dead = 1),
+          on(FindingCode.DEAD_LETTERS, "1 transaction did not", world -> world.dead = 1),
           on(
               FindingCode.SUBSCRIBER_SUSPENDED,
               "2 subscribers stopped reading",

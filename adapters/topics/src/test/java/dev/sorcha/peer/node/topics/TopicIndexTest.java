@@ -11,12 +11,15 @@ import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
+import dev.sorcha.peer.node.topics.index.EnvelopeCount;
 import dev.sorcha.peer.node.topics.index.IndexScrub;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicBacklog;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,17 @@ final class TopicIndexTest {
     long receivedAt = node.index().read(STOCK, 1).entries().getFirst().receivedAt();
     assertThat(receivedAt).isLessThan(nextYear);
     assertThat(node.index().cursorAt(receivedAt + 1)).isEqualTo(2);
+  }
+
+  @Test
+  void envelopesAreCountedByTheirSequencesInTheLog() throws Exception {
+    node.arrive("1:1 1:2 1:3");
+
+    assertThat(node.index().countAfter(List.of(2L, 0L, 3L, 2L)))
+        .isEqualTo(
+            Map.of(
+                0L, new EnvelopeCount(3, 3), 2L, new EnvelopeCount(1, 1), 3L, EnvelopeCount.NONE));
+    assertThat(node.index().countAt(List.of(1L, 3L, 9L))).isEqualTo(new EnvelopeCount(2, 2));
   }
 
   @Test

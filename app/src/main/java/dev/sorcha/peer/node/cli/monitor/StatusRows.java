@@ -194,7 +194,9 @@ final class StatusRows {
     row(
         "delivered",
         (status.lastSequence() == 0 ? "nothing yet" : "up to sequence " + status.lastSequence())
-            + (pulling == 0 ? "" : "; " + pulling + " being fetched"));
+            + (pulling == 0
+                ? ""
+                : "; " + Formats.count(pulling, "transaction") + " being fetched"));
   }
 
   /** Adds a row if the node takes part in transfers of old transactions. */

@@ -4,10 +4,13 @@ import dev.sorcha.peer.node.api.model.StorageJson;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
+import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -25,7 +28,8 @@ final class StorageRows {
     if (subscribers.isEmpty()) {
       return List.of();
     }
-    long behind = subscribers.stream().mapToLong(SubscriberJson.Row::behind).max().orElse(0);
+    SubscriberJson.Row slowest =
+        Collections.max(subscribers, Comparator.comparingLong(SubscriberJson.Row::behind));
     List<String> stuck =
         subscribers.stream()
             .filter(row -> row.state().equals("stuck"))
@@ -33,7 +37,9 @@ final class StorageRows {
             .toList();
     String text =
         Formats.count(subscribers.size(), "subscriber")
-            + (behind == 0 ? ", none behind" : ", up to " + behind + " behind")
+            + (slowest.behind() == 0
+                ? ", none behind"
+                : ", up to " + Formats.count(slowest.behind(), Counts.unitOf(slowest)) + " behind")
             + (stuck.isEmpty()
                 ? ""
                 : "; stuck: " + stuck.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")))

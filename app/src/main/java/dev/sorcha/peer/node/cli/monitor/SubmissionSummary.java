@@ -4,7 +4,9 @@ import dev.sorcha.peer.node.api.model.NodeJson;
 import dev.sorcha.peer.node.api.model.SubmissionsJson;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
+import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.Formats;
+import dev.sorcha.peer.node.facts.Contents;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,11 +32,16 @@ public final class SubmissionSummary {
     int refused = own == null ? status.deadLetters() : own.refused();
     List<String> parts = new ArrayList<>();
     if (waiting > 0) {
-      parts.add(waiting + (waiting == 1 ? " on its way" : " on their way") + why(status, now));
+      Contents contents =
+          Counts.orTransactions(own == null ? null : own.waitingContents(), waiting);
+      parts.add(
+          Counts.words(contents)
+              + (isOne(contents) ? " on its way" : " on their way")
+              + why(status, now));
     }
     if (refused > 0) {
       parts.add(
-          refused
+          Formats.count(refused, "transaction")
               + (refused == 1 ? " was" : " were")
               + " taken by no peer, see 'sorcha-peer dead'");
     }
@@ -44,9 +51,18 @@ public final class SubmissionSummary {
     if (own == null) {
       return "none waiting";
     }
+    Contents accepted = Counts.orTransactions(own.acceptedContents(), own.accepted());
     return own.accepted() == 0
         ? "none since the start"
-        : "all " + own.accepted() + " confirmed" + absent(status) + speed(own, now);
+        : (isOne(accepted) ? "" : "all ")
+            + Counts.words(accepted)
+            + " confirmed"
+            + absent(status)
+            + speed(own, now);
+  }
+
+  private static boolean isOne(Contents contents) {
+    return contents.messages() + contents.transactions() == 1;
   }
 
   private static String absent(NodeJson.Status status) {

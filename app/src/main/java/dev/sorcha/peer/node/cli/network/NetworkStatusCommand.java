@@ -21,10 +21,10 @@ import picocli.CommandLine.Option;
     name = "status",
     description = "List the members, with their problems and what each lacks.",
     footer = {
-      "BEHIND is the most transactions that a member can still lack, also while it is away; it is"
+      "BEHIND is the most that a member can still lack, also while it is away; it is"
           + " '?' if no online member knows. CERT is the time until its certificate expires, and"
-          + " AGE the age of the values in its row. For a leaf, BEHIND counts the messages in its"
-          + " topics.",
+          + " AGE the age of the values in its row. Counts are in messages (msg) or transactions"
+          + " (tx). For a leaf, BEHIND counts only its topics.",
       "",
       "'sorcha-peer network' invites and removes members. 'sorcha-peer peers' shows this node's"
           + " links and the addresses that it dials."

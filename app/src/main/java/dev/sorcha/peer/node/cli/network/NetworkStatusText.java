@@ -5,8 +5,10 @@ import dev.sorcha.peer.node.api.model.NetworkStatusJson;
 import dev.sorcha.peer.node.api.model.NetworkStatusJson.Member;
 import dev.sorcha.peer.node.api.model.NetworkStatusJson.Summary;
 import dev.sorcha.peer.node.cli.terminal.Cells;
+import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.terminal.Layout;
+import dev.sorcha.peer.node.facts.Contents;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -136,7 +138,7 @@ final class NetworkStatusText {
         Cells.name(name(member), nameWidth),
         Formats.shortId(Cells.text(member.id())),
         Formats.sanitize(health(member), 10),
-        summary == null ? "-" : count(summary.outbox()),
+        summary == null ? "-" : Counts.cell(new Contents(0, summary.outbox())),
         behind(member),
         summary == null ? "-" : bytes(summary.diskFreeBytes()),
         Cells.time(member.certificateUntil()).map(this::timeLeft).orElse("-"),
@@ -155,13 +157,28 @@ final class NetworkStatusText {
 
   private static String behind(Member member) {
     Long behind = member.behind();
-    return behind != null ? count(behind) : member.summary() == null ? "-" : "?";
+    if (behind == null) {
+      return member.summary() == null ? "-" : "?";
+    }
+    return Counts.cell(
+        isLeaf(member)
+            ? new Contents(behind, 0)
+            : Counts.orTransactions(member.behindContents(), behind));
+  }
+
+  private static boolean showsUnits(Member member) {
+    Summary summary = member.summary();
+    return Objects.requireNonNullElse(member.behind(), 0L) > 0
+        || (summary != null && summary.outbox() > 0);
   }
 
   /** Lists what most members have in common once, instead of in every row. */
   private List<List<String>> notes() {
     List<List<String>> rows = new ArrayList<>();
     boolean isAtLeaf = listed.stream().anyMatch(member -> member.self() && isLeaf(member));
+    if (listed.stream().anyMatch(NetworkStatusText::showsUnits)) {
+      rows.add(List.of("units", Counts.LEGEND));
+    }
     if (!summed.isEmpty()) {
       rows.add(List.of("leaves", lagOfLeaves()));
     }
@@ -242,10 +259,6 @@ final class NetworkStatusText {
 
   private static String span(Duration time) {
     return time.toSeconds() == 0 ? "0 s" : Formats.amount(time);
-  }
-
-  private static String count(long number) {
-    return number < 1_000_000 ? Long.toString(number) : Math.min(number / 1_000_000, 9_999) + " M";
   }
 
   private static String bytes(long bytes) {

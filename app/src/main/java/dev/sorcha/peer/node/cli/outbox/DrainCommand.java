@@ -57,7 +57,7 @@ public final class DrainCommand extends NodeCommand {
       for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
         Document<DrainJson.Line> report = Document.parse(line.get(), DrainJson.Line.class);
         if (report.value().state().equals("draining")) {
-          console().say(report.value().waiting() + " wait");
+          console().say(Formats.count(report.value().waiting(), "transaction") + " waiting");
         } else {
           return end(report);
         }
@@ -96,7 +96,8 @@ public final class DrainCommand extends NodeCommand {
                   ? "drained: every transaction was handed over; the node is shutting down"
                   : "time-out: the node is shutting down; "
                       + Formats.count(left, "transaction")
-                      + " stay in its folder until the next start");
+                      + (left == 1 ? " stays" : " stay")
+                      + " in its folder until the next start");
     }
     return left == 0 ? ExitCode.OK : ExitCode.FAILED;
   }

@@ -1,6 +1,8 @@
 package dev.sorcha.peer.node.cli.outbox;
 
+import dev.sorcha.peer.node.api.model.NodeJson;
 import dev.sorcha.peer.node.api.model.OutboxJson;
+import dev.sorcha.peer.node.api.model.SubmissionsJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
@@ -12,9 +14,11 @@ import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.monitor.SubmissionSummary;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
+import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.Csv;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
+import dev.sorcha.peer.node.facts.Contents;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
@@ -92,9 +96,15 @@ public final class OutboxCommand extends WatchableCommand {
   private void print(OutboxClient.Queue queue, NodeClient client)
       throws NodeUnreachable, ApiProblem {
     if (!queue.entries().isEmpty()) {
-      String reason = SubmissionSummary.reason(client.status().value());
+      NodeJson.Status status = client.status().value();
+      String reason = SubmissionSummary.reason(status);
       Formats.table(COLUMNS, queue.entries(), entry -> cells(entry.value(), client.now(), reason))
           .forEach(console()::print);
+      Contents contents =
+          Document.orEmpty(status.submissions(), SubmissionsJson.class).waitingContents();
+      if (contents != null && contents.messages() > 0) {
+        console().say("the outbox holds " + Counts.words(contents));
+      }
     }
     int dead = queue.head().value().deadLetters();
     console()

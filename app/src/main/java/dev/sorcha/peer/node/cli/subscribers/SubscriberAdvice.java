@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.api.model.SubscriberJson;
 import dev.sorcha.peer.node.api.service.HandlerFailure;
 import dev.sorcha.peer.node.cli.client.CommandHints;
 import dev.sorcha.peer.node.cli.terminal.Cells;
+import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import java.time.Instant;
 
@@ -34,7 +35,7 @@ final class SubscriberAdvice {
   }
 
   static String rejections(SubscriberJson.Row row) {
-    return Formats.count(row.rejected(), row.topics().isEmpty() ? "transaction" : "message");
+    return Formats.count(row.rejected(), Counts.unitOf(row));
   }
 
   /** Returns a command for this subscriber, in quotes. */

@@ -183,11 +183,12 @@ public final class SubscribersCommand extends WatchableCommand {
     long acknowledged = row.acknowledged();
     // A node of an earlier release sends neither the state nor the rate, and may not count.
     boolean isMeasured = !row.state().isEmpty();
+    long behind = document.has("behind") ? row.behind() : Math.max(0, last - acknowledged);
     String state = row.suspended() ? "suspended" : row.streaming() ? "connected" : "disconnected";
     return List.of(
         Layout.shorten(Cells.text(row.name()), nameWidth),
         Long.toString(acknowledged),
-        Long.toString(document.has("behind") ? row.behind() : Math.max(0, last - acknowledged)),
+        behind + (row.topics().isEmpty() ? " tx" : " msg"),
         isMeasured ? Cells.text(row.state()) : state,
         Cells.orDash(Formats.amount(Duration.ofMillis(row.waitingMillis()))),
         isMeasured

@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.json.CliJson;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
+import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import java.util.ArrayList;
@@ -72,8 +73,9 @@ final class SubscribersRemoveCommand extends NodeCommand {
     if (last.behind() > 0) {
       console()
           .say(
-              "it was %d behind; to get those items, start a new subscriber after %d"
-                  .formatted(last.behind(), last.acknowledged()));
+              "it was %s behind; to get those items, start a new subscriber after %d"
+                  .formatted(
+                      Formats.count(last.behind(), Counts.unitOf(last)), last.acknowledged()));
     }
     if (rejected > 0) {
       console().say("rejected items that were discarded with it: " + rejected);

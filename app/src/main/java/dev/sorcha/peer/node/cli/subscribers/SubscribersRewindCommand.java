@@ -9,7 +9,9 @@ import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
+import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.transactions.StoredTransactions;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +64,11 @@ final class SubscribersRewindCommand extends SubscriberCommand {
         .print(
             output.isJson()
                 ? response
-                : "moved  %s  continues after %d, and is %d behind"
-                    .formatted(Cells.text(name()), moved.acknowledged(), moved.behind()));
+                : "moved  %s  continues after %d, and is %s behind"
+                    .formatted(
+                        Cells.text(name()),
+                        moved.acknowledged(),
+                        Formats.count(moved.behind(), unit())));
     if (moved.pruned()) {
       console()
           .say(
@@ -76,6 +81,23 @@ final class SubscribersRewindCommand extends SubscriberCommand {
           .say(hints().in("this has passed over waiting items; to get them back, run " + undo));
     }
     return ExitCode.OK;
+  }
+
+  /** The move has already succeeded, so a failure to learn the unit must not fail the command. */
+  private String unit() throws CommandFailed {
+    try {
+      return client()
+          .get("/api/v1/subscribers", SubscriberJson.All.class)
+          .value()
+          .subscribers()
+          .stream()
+          .filter(row -> row.name().equals(name()))
+          .findFirst()
+          .map(Counts::unitOf)
+          .orElse("item");
+    } catch (ApiProblem | NodeUnreachable unknown) {
+      return "item";
+    }
   }
 
   private Document<SubscriberJson.Moved> move(SubscriberJson.Move request)

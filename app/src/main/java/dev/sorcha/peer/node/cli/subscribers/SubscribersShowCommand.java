@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
+import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.terminal.Layout;
@@ -74,7 +75,12 @@ final class SubscribersShowCommand extends SubscriberCommand {
         List.of(
             "state",
             Cells.orDash(row.state()) + ", last seen " + Cells.relative(row.lastSeen(), now)));
-    rows.add(List.of("behind", row.behind() + ", after acknowledging " + row.acknowledged()));
+    rows.add(
+        List.of(
+            "behind",
+            Formats.count(row.behind(), Counts.unitOf(row))
+                + ", after acknowledging "
+                + row.acknowledged()));
     if (row.gap() != null) {
       rows.add(List.of("missed", SubscribersCommand.gap(row.gap())));
     }

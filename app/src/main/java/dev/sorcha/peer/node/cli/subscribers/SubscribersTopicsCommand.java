@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.topics.OriginOptions;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import java.util.ArrayList;
@@ -59,12 +60,12 @@ final class SubscribersTopicsCommand extends SubscriberCommand {
         .print(
             output.isJson()
                 ? response
-                : "changed  %s  reads %s after %d, and is %d behind"
+                : "changed  %s  reads %s after %d, and is %s behind"
                     .formatted(
                         Cells.text(name()),
                         Cells.text(String.join(",", changed.topics())),
                         changed.acknowledged(),
-                        changed.behind()));
+                        Formats.count(changed.behind(), "message")));
     var now = MessageSelection.parse(String.join(",", changed.topics()));
     var before = MessageSelection.parse(String.join(",", changed.previousTopics()));
     if (!before.signers().isAny() && !before.signers().equals(now.signers())) {
@@ -75,8 +76,10 @@ final class SubscribersTopicsCommand extends SubscriberCommand {
     if (!dropped.isEmpty() && changed.previouslyBehind() > 0) {
       console()
           .say(
-              "it was %d behind, and now passes over messages of %s"
-                  .formatted(changed.previouslyBehind(), Cells.text(String.join(",", dropped))));
+              "it was %s behind, and now passes over messages of %s"
+                  .formatted(
+                      Formats.count(changed.previouslyBehind(), "message"),
+                      Cells.text(String.join(",", dropped))));
     }
     return ExitCode.OK;
   }

@@ -31,7 +31,7 @@ public final class Formats {
     if (waiting == 0) {
       return "empty";
     }
-    String places = (waiting - copied) + " of " + capacity + " places in use";
+    String places = (waiting - copied) + " of at most " + count(capacity, "transaction");
     return copied == 0 ? places : places + ", and " + copied + " more that a peer has stored";
   }
 

@@ -19,10 +19,13 @@ final class SubmissionSummaryTest {
       textBlock =
           """
           "accepted":0,"waiting":0,"refused":0 | none since the start
-          "accepted":353,"waiting":0,"refused":0,"p95Ms":24.3,"lastArrived":998000 | all 353 confirmed; 95 % within 24 ms, the last one 2 s ago
-          "accepted":12,"waiting":12,"oldest":880000,"reason":"no peer is connected" | 12 on their way, the oldest 2 min: no peer is connected
-          "accepted":9,"waiting":1,"oldest":999000,"reason":"its turn" | 1 on its way
-          "accepted":9,"waiting":0,"refused":1 | 1 was taken by no peer, see 'sorcha-peer dead'
+          "accepted":353,"waiting":0,"refused":0,"p95Ms":24.3,"lastArrived":998000 | all 353 transactions confirmed; 95 % within 24 ms, the last one 2 s ago
+          "accepted":12,"waiting":12,"oldest":880000,"reason":"no peer is connected" | 12 transactions on their way, the oldest 2 min: no peer is connected
+          "accepted":9,"waiting":1,"oldest":999000,"reason":"its turn" | 1 transaction on its way
+          "waiting":1,"oldest":999000,"waitingContents":{"messages":500,"transactions":0} | 500 messages on their way
+          "accepted":4,"acceptedContents":{"messages":1002,"transactions":1} | all 1002 messages and 1 transaction confirmed
+          "accepted":1,"acceptedContents":{"messages":1,"transactions":0} | 1 message confirmed
+          "accepted":9,"waiting":0,"refused":1 | 1 transaction was taken by no peer, see 'sorcha-peer dead'
           """)
   void sentenceNamesWhatWaitsAndWhy(String submissions, String sentence) {
     assertThat(

@@ -88,11 +88,12 @@ final class NetworkStatusTextTest {
                           no sign of life
 
             NAME    ID          HEALTH   OUTBOX  BEHIND  FREE DISK  CERT  AGE
-            east-1  0123456789  silent   3       3       41 GB      89 d  14 s
+            east-1  0123456789  silent   3 tx    3 tx    41 GB      89 d  14 s
             east-2  0123456789  silent   0       ?       41 GB      89 d  14 s
             lab     0123456789  healthy  0       0       41 GB      89 d  14 s
             old     0123456789  online   -       -       -          89 d  -
 
+            units       msg: messages; tx: transactions, which can hold many messages
             version     1.0: east-2
             version     1.1: east-1, lab
             role        full: all members
@@ -108,7 +109,7 @@ final class NetworkStatusTextTest {
     Problem stuck = new Problem("subscriber.stuck", "warning", "Stuck", "billing", "");
 
     assertThat(lines(member("lab", "online", 0, fetching, stuck)))
-        .contains("lab   0123456789  warning  0       500     49 GB      89 d  14 s");
+        .contains("lab   0123456789  warning  0       500 tx  49 GB      89 d  14 s");
   }
 
   @Test

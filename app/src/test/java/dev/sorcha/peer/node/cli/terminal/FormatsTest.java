@@ -15,9 +15,9 @@ final class FormatsTest {
   @Test
   void entriesThatAPeerHasStoredTakeNoPlacesOfTheOutbox() {
     assertThat(Formats.outbox(0, 0, 10_485_760)).isEqualTo("empty");
-    assertThat(Formats.outbox(3, 0, 200)).isEqualTo("3 of 200 places in use");
+    assertThat(Formats.outbox(3, 0, 200)).isEqualTo("3 of at most 200 transactions");
     assertThat(Formats.outbox(2_003, 2_000, 200))
-        .isEqualTo("3 of 200 places in use, and 2000 more that a peer has stored");
+        .isEqualTo("3 of at most 200 transactions, and 2000 more that a peer has stored");
   }
 
   @ParameterizedTest
