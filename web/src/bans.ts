@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { api } from './session';
-import type { Ban } from './types';
+import type { Ban } from './api';
 
 const EVERY_MILLIS = 5_000;
 
@@ -9,7 +9,7 @@ const EVERY_MILLIS = 5_000;
 export const bans = signal<Ban[]>([]);
 
 export async function loadBans(): Promise<void> {
-  bans.value = (await api<{ bans: Ban[] }>('GET', 'bans')).bans;
+  bans.value = (await api('GET', 'bans')).bans;
 }
 
 /** Refreshes the list while a page shows it, also after failures. */

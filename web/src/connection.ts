@@ -1,12 +1,12 @@
 import { base } from './base';
-import type { Absent, Delivery, NodeEvent, Now, Peer, PeersUpdate } from './types';
+import type { LiveDeliveries, LiveEvents, NodeEvent, Now, Peer, PeersUpdate, StoredTransaction } from './api';
 
 /** Messages of the live stream, from the worker or a direct connection. */
 export type Message =
   | { event: 'now'; data: Now }
   | { event: 'peers'; data: PeersUpdate }
-  | { event: 'deliveries'; data: { rows: Delivery[] } }
-  | { event: 'events'; data: { events: NodeEvent[] } }
+  | { event: 'deliveries'; data: LiveDeliveries }
+  | { event: 'events'; data: LiveEvents }
   | { event: 'link'; data: LinkState };
 
 export type LinkState = 'connecting' | 'live' | 'late' | 'signed-out';
@@ -27,8 +27,8 @@ export class Heard {
   private readonly peers = new Map<string, Peer>();
   private total = 0;
   private failureThreshold = 0;
-  private absent: Absent[] = [];
-  private rows: Delivery[] = [];
+  private absent: Peer[] = [];
+  private rows: StoredTransaction[] = [];
   private events: NodeEvent[] = [];
 
   take(message: Message): void {

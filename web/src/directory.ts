@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { api } from './session';
-import type { Name } from './types';
+import type { Name } from './api';
 
 const EVERY_MILLIS = 15_000;
 
@@ -17,7 +17,7 @@ export function learnNames(names: Name[]): void {
 }
 
 async function load(): Promise<void> {
-  const { names } = await api<{ names: Name[] }>('GET', 'names');
+  const { names } = await api('GET', 'names');
   directory.value = new Map(names.map((one) => [one.id, one]));
 }
 

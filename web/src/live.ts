@@ -4,12 +4,12 @@ import { append, applyPeers, Connection, type LinkState, type Message, UNSEEN_MI
 import { learnNames } from './directory';
 import type { Word } from './live.worker';
 import { api, key, signedOut } from './session';
-import type { Absent, Delivery, Flow, History, NodeEvent, Now, Peer } from './types';
+import type { History, NodeEvent, Now, Peer, StoredTransaction } from './api';
 
 /** Latest state of the node. */
 export const now = signal<Now | undefined>(undefined);
 export const link = signal<LinkState>('connecting');
-export const peers = signal<{ rows: Map<string, Peer>; absent: Absent[]; total: number; failureThreshold: number }>({
+export const peers = signal<{ rows: Map<string, Peer>; absent: Peer[]; total: number; failureThreshold: number }>({
   rows: new Map(),
   absent: [],
   total: 0,
@@ -19,14 +19,10 @@ export const peers = signal<{ rows: Map<string, Peer>; absent: Absent[]; total: 
 export const everyPeer = computed<Map<string, Peer>>(() => {
   const { rows, absent } = peers.value;
   // The table is changed in place, so only a copy notifies the readers.
-  return new Map([...rows, ...absent.filter((one) => !rows.has(one.id)).map((one) => [one.id, departed(one)] as const)]);
+  return new Map([...rows, ...absent.filter((one) => !rows.has(one.id)).map((one) => [one.id, one] as const)]);
 });
 
-function departed({ id, address, state, since, nextCheck, failures }: Absent): Peer {
-  return { id, address, state, presence: state, since, lastSeen: since, nextCheck, failures, path: '', bootstrap: false, verified: true, distributes: true, source: '', firstSeen: 0, reachedAt: since, latencyMs: null, lastFailure: '', ways: [] };
-}
-
-export const deliveries = signal<Delivery[]>([]);
+export const deliveries = signal<StoredTransaction[]>([]);
 export const events = signal<NodeEvent[]>([]);
 
 /** Ticks once a second while the page is visible, to update ages. */
@@ -178,8 +174,8 @@ function empty(): History {
 async function loadHistory(): Promise<void> {
   try {
     const [bySecond, byMinute] = await Promise.all([
-      api<History>('GET', 'history?step=second'),
-      api<History>('GET', 'history?step=minute'),
+      api('GET', 'history?step=second'),
+      api('GET', 'history?step=minute'),
     ]);
     seconds.value = bySecond;
     minutes.value = byMinute;
@@ -217,7 +213,7 @@ function added(columns: History, moment: Now, most: number): History {
   if ((columns.at.at(-1) ?? 0) + 500 > moment.at) {
     return columns;
   }
-  const flow: Flow = moment.flow;
+  const flow = moment.flow;
   const one = (column: number[], value: number) => [...column, value].slice(-most);
   return {
     at: one(columns.at, moment.at),

@@ -3,7 +3,7 @@ import { directory } from './directory';
 import { shortId } from './format';
 import { everyPeer, now } from './live';
 import { visible } from './payload';
-import type { Name, Status } from './types';
+import type { Name, Status } from './api';
 import { confirm } from './ui/bits';
 import { Identicon } from './ui/icons';
 

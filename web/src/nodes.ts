@@ -2,8 +2,8 @@ import { useEffect, useMemo } from 'preact/hooks';
 import { learnNames } from './directory';
 import { brief } from './format';
 import { everyPeer, now } from './live';
-import { type MemberStatus, needsAttention, useNetworkStatus } from './network-status';
-import type { Member, Network, Peer } from './types';
+import { needsAttention, useNetworkStatus } from './network-status';
+import type { Member, MemberStatus, Network, Peer } from './api';
 import type { Tone } from './ui/bits';
 import { useApi } from './ui/use-api';
 
@@ -105,8 +105,8 @@ export function timeLeft({ state, role, behind, retentionShare: share, heardAgeM
 /** Polls what the node knows about its peers and the members of its network, and joins it by ID. */
 export function useNodes(): Nodes {
   const overview = useNetworkStatus().data;
-  const network = useApi<Network>('network', 15_000).data;
-  const members = useApi<{ members: Member[] }>(network?.self ? 'network/members' : '', 3_000).data?.members;
+  const network = useApi('network', 15_000).data;
+  const members = useApi(network?.self ? 'network/members' : '', 3_000).data?.members;
   const table = everyPeer.value;
   useEffect(() => members && learnNames(members.map(({ id, name, displayName }) => ({ id, name, displayName, certified: true }))), [members]);
   const joined = useMemo(() => {

@@ -1,4 +1,4 @@
-import type { Message } from './topic-types';
+import type { Message } from './api';
 
 /** The page keeps and shows no more of a payload. */
 export const MAX_BYTES = 16_384;

@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import { base } from './base';
+import type { Method, Path, ProblemBody, RequestBody, ResponseBody } from './api';
 
 /** The session's key. Other ports cannot read it; nodes behind one proxy have one each. The second secret is a cookie that no script can read. */
 const STORED = `sorcha-peer-session${base}`;
@@ -35,7 +36,7 @@ export function signedOut(note: string): void {
 }
 
 async function fail(answer: Response): Promise<never> {
-  const problem = (await answer.json().catch(() => ({}))) as { code?: string; detail?: string };
+  const problem = (await answer.json().catch(() => ({}))) as Partial<ProblemBody>;
   throw new Problem(answer.status, problem.code ?? '', problem.detail ?? `the node answered ${answer.status}`);
 }
 
@@ -59,9 +60,9 @@ async function ask(method: string, path: string, body?: unknown): Promise<Respon
 }
 
 /** Calls the node's API. */
-export async function api<T>(method: string, path: string, body?: unknown): Promise<T> {
+export async function api<M extends Method, P extends Path<M>>(method: M, path: P, body?: RequestBody<M, P>): Promise<ResponseBody<M, P>> {
   const answer = await ask(method, `/api/v1/${path}`, body);
-  return (answer.status === 204 ? undefined : await answer.json()) as T;
+  return (answer.status === 204 ? undefined : await answer.json()) as ResponseBody<M, P>;
 }
 
 /** Reads the start of an answer, and leaves the rest with the node. */
@@ -102,7 +103,7 @@ async function open(headers: Record<string, string>, body: unknown): Promise<voi
   if (!answer.ok) {
     await fail(answer);
   }
-  const { key: newKey } = (await answer.json()) as { key: string };
+  const { key: newKey } = (await answer.json()) as ResponseBody<'POST', 'session'>;
   signInNote.value = '';
   keep(newKey);
 }

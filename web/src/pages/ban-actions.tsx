@@ -3,7 +3,7 @@ import { loadBans } from '../bans';
 import { labelOf } from '../names';
 import { go, route } from '../router';
 import { api } from '../session';
-import type { Ban } from '../types';
+import type { Ban } from '../api';
 import { attempt, confirm, Tabs } from '../ui/bits';
 
 const LENGTHS = [

@@ -3,7 +3,7 @@ import { ago, exact, NONE, until } from '../format';
 import { nodeTime, now } from '../live';
 import { ownName } from '../names';
 import { kept } from '../router';
-import type { Address, Setting, Status } from '../types';
+import type { Address, Setting, Status } from '../api';
 import { Card, Copy, Empty, Tabs } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { Table, type Column } from '../ui/table';
@@ -49,8 +49,8 @@ function search({ discovery }: Status, time: number): string {
 }
 
 export function ConfigPage() {
-  const address = useApi<Address>('address', 15_000).data;
-  const { data, failure } = useApi<{ settings: Setting[] }>('config', 60_000);
+  const address = useApi('address', 15_000).data;
+  const { data, failure } = useApi('config', 60_000);
   const status = now.value?.status;
   const all = data?.settings ?? [];
   const changed = all.filter((row) => row.origin !== 'default').length;

@@ -7,7 +7,7 @@ import { events, nodeTime } from '../live';
 import { nameOf, PeerName } from '../names';
 import { go, kept } from '../router';
 import { api } from '../session';
-import type { NodeEvent } from '../types';
+import type { NodeEvent } from '../api';
 import { attempt, Card, Chip, Copy, Empty, Tabs, type Tone } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { Table, type Column } from '../ui/table';
@@ -39,7 +39,7 @@ function Value({ name, value, event }: { name: string; value: string; event: Nod
     );
   }
   const { peerName, claimedName } = event.fields;
-  const hint = name === 'peer' ? { id: value, name: peerName ?? claimedName ?? '', certified: peerName !== undefined } : undefined;
+  const hint = name === 'peer' ? { id: value, name: peerName ?? claimedName ?? '', displayName: '', certified: peerName !== undefined } : undefined;
   return (
     <a href={`/admin/peers/${value}`} title={value}>
       <PeerName id={value} hint={hint} />
@@ -95,7 +95,7 @@ const COLUMNS: Column<NodeEvent>[] = [
 
 async function loadOlder(first: number): Promise<void> {
   await attempt(async () => {
-    const page = await api<{ events: NodeEvent[] }>('GET', `events?before=${first}&limit=${MOST_ROWS}`);
+    const page = await api('GET', `events?before=${first}&limit=${MOST_ROWS}`);
     older.value = [...page.events, ...older.value];
     complete.value = page.events.length < MOST_ROWS;
     return page.events.length ? `${count(page.events.length)} older events` : 'There are no older events.';
@@ -127,7 +127,7 @@ export function EventsPage({ sequence }: { sequence: string | undefined }) {
   );
   const wantedOne = /^\d{1,15}$/.test(sequence ?? '') ? Number(sequence) : undefined;
   const loaded = all.find((event) => event.sequence === wantedOne);
-  const asked = useApi<{ events: NodeEvent[] }>(wantedOne === undefined || loaded ? '' : `events?before=${wantedOne + 1}&limit=1`, 60_000);
+  const asked = useApi(wantedOne === undefined || loaded ? '' : `events?before=${wantedOne + 1}&limit=1`, 60_000);
   const one = loaded ?? asked.data?.events.find((event) => event.sequence === wantedOne);
   return (
     <>

@@ -1,5 +1,5 @@
 import { plural } from '../format';
-import type { MemberStatus } from '../network-status';
+import type { MemberStatus } from '../api';
 
 /** A frame around members that belong together. All measures are pixels. */
 export interface Island {

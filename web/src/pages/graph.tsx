@@ -1,7 +1,8 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { plural, shortId } from '../format';
 import { labelOf, nameOf } from '../names';
-import { type MemberLink, type MemberStatus, type NetworkStatus, needsAttention, SEVERITY_TONES } from '../network-status';
+import { needsAttention, SEVERITY_TONES } from '../network-status';
+import type { MemberLink, MemberStatus, NetworkStatus } from '../api';
 import { Card, type Tone } from '../ui/bits';
 import { Icon, Identicon } from '../ui/icons';
 import { type Layout, layOut, type Spot } from './graph-layout';

@@ -1,4 +1,4 @@
-import type { Hops, Trace } from '../types';
+import type { Hops, Trace } from '../api';
 
 /** One node's place in the tree. Times are Unix milliseconds by this node's clock. */
 export interface Hop {

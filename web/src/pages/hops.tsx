@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import { millis, plural } from '../format';
 import { labelOf, nameOf, PeerName } from '../names';
-import type { Hops, Trace } from '../types';
+import type { Hops, Trace } from '../api';
 import { Card } from '../ui/bits';
 import { hopTree, scaleOf, type Hop, type HopTree } from './hop-tree';
 

@@ -1,6 +1,6 @@
 import { type Signal, signal } from '@preact/signals';
 import { word } from '../commands';
-import type { Rights } from '../types';
+import type { Rights } from '../api';
 
 /** The two lists of patterns as an operator has typed them. */
 export type RightsDraft = Record<keyof Rights, Signal<string>>;

@@ -2,7 +2,6 @@ import { signal } from '@preact/signals';
 import { until } from '../format';
 import { nodeTime } from '../live';
 import { api } from '../session';
-import type { LogLevel } from '../types';
 import { attempt, confirm, Tabs } from '../ui/bits';
 import { useApi } from '../ui/use-api';
 
@@ -40,7 +39,7 @@ function Choices({ usual }: { usual: string }) {
 
 /** Shows the log level and changes it for a limited time. */
 export function LogLevelSetting() {
-  const { data, again } = useApi<LogLevel>('log-level', 10_000);
+  const { data, again } = useApi('log-level', 10_000);
   if (!data) {
     return null;
   }
@@ -52,8 +51,8 @@ export function LogLevelSetting() {
       action: 'Change',
       act: () =>
         attempt(async () => {
-          const seconds = SPANS.find((one) => one.id === time.value)?.seconds;
-          const { level: now } = await api<LogLevel>('POST', 'log-level', { level: level.value, seconds });
+          const { seconds } = SPANS.find((one) => one.id === time.value) ?? SPANS[0];
+          const { level: now } = await api('POST', 'log-level', { level: level.value, seconds });
           again();
           return `The log level is ${now}.`;
         }),

@@ -5,7 +5,7 @@ import { nodeTime, now } from '../live';
 import { nameOf, PeerName, WithDisplayName } from '../names';
 import { type Format, type Preview, previewOf, visible } from '../payload';
 import { api } from '../session';
-import type { Message, Origin } from '../topic-types';
+import type { Origin } from '../api';
 import { Chip } from '../ui/bits';
 import { useLoaded } from '../ui/use-loaded';
 import { Payload } from './content';
@@ -93,7 +93,7 @@ export function MessageItem({ message, format, children }: { message: Preview; f
 }
 
 export async function readMessages(query: string): Promise<Preview[]> {
-  return (await api<{ messages: Message[] }>('GET', `messages?${query}`)).messages.map(previewOf);
+  return (await api('GET', `messages?${query}`)).messages.map(previewOf);
 }
 
 /** Loads and shows the messages that a query selects, also those of strangers. */

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import { word } from '../commands';
 import { count } from '../format';
 import { api } from '../session';
-import type { Invitation, Member, Rights } from '../types';
+import type { Invitation, Invited, Member, Rights } from '../api';
 import { AsCommand, attempt, confirm, say, Tabs } from '../ui/bits';
 import { draftOf, optionsOf, RightsFields, rightsOf } from './leaf-rights';
 
@@ -113,20 +113,13 @@ export function invite(members: Member[], done: () => void): void {
         const { seconds, words } = TIMES.find((one) => one.id === time.value) ?? TIMES[0];
         const guest = name.value;
         const terms = role.value === 'leaf' ? { uses: uses(), ...rightsOf(topics) } : {};
-        const invited = await api<Invited>('POST', 'network/invitations', { name: guest, role: role.value, seconds, by: by(), ...terms });
+        const invited = await api('POST', 'network/invitations', { name: guest, role: role.value, seconds, by: by(), ...terms });
         name.value = '';
         done();
         show(guest, words, invited);
         return `${guest} is invited.`;
       }),
   });
-}
-
-interface Invited {
-  invitation: string;
-  uses: number;
-  /** The members that are not known to support leaves. */
-  notUpgraded: string[];
 }
 
 function show(guest: string, words: string, { invitation, uses, notUpgraded }: Invited): void {

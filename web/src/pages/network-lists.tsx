@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { ago, exact, NONE, shortId, until, when } from '../format';
 import { nodeTime } from '../live';
 import { PeerLink } from '../names';
-import type { Invitation, Member } from '../types';
+import type { Invitation, Member } from '../api';
 import { Chip } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import type { Column } from '../ui/table';

@@ -1,7 +1,7 @@
 import { ago, exact, until } from '../format';
 import { everyPeer, nodeTime } from '../live';
 import { PeerLink } from '../names';
-import type { Network } from '../types';
+import type { Network } from '../api';
 import { AsCommand, Card, Pending } from '../ui/bits';
 import { useApi } from '../ui/use-api';
 
@@ -22,7 +22,7 @@ function trust({ trust, name, self }: Network): string {
 
 /** Shows the network that this node belongs to, and its certificate. */
 export function NetworkFacts() {
-  const { data, failure } = useApi<Network>('network', 3_000);
+  const { data, failure } = useApi('network', 3_000);
   if (!data) {
     return (
       <Card>

@@ -1,6 +1,7 @@
 import { brief, count, NONE } from '../format';
 import { nodeTime, peers } from '../live';
-import { lagUnit, type MemberStatus } from '../network-status';
+import { lagUnit } from '../network-status';
+import type { MemberStatus } from '../api';
 import { type KnownNode, STATES, stateOfNode, timeLeft } from '../nodes';
 import { Chip } from '../ui/bits';
 

@@ -3,7 +3,7 @@ import { count, millis, plural, span } from '../format';
 import { nodeTime, now } from '../live';
 import { nameOf } from '../names';
 import { isLeaf, isOnline, isTroubled, type KnownNode, type Nodes, timeLeft, useNodes } from '../nodes';
-import type { Status, Submissions } from '../types';
+import type { Status, Submissions } from '../api';
 import { Tile, type Tone } from '../ui/bits';
 import { answering, stateOf } from '../ui/shell';
 import { PeerList } from './peers';

@@ -2,20 +2,13 @@ import { millis, path } from '../format';
 import { labelOf } from '../names';
 import { go, route } from '../router';
 import { api } from '../session';
-import type { Peer } from '../types';
-
-interface Ping {
-  reply: boolean;
-  latencyMs: number | null;
-  path: string;
-  failure: string;
-}
+import type { Peer } from '../api';
 import { attempt, confirm, say } from '../ui/bits';
 
 /** Dials the bootstrap nodes and checks every peer. */
 export function checkAll(): Promise<void> {
   return attempt(async () => {
-    const begun = await api<{ checks: number; bootstrapDials: number }>('POST', 'peers/refresh', {});
+    const begun = await api('POST', 'peers/refresh');
     return `Checking ${begun.checks} peers and ${begun.bootstrapDials} bootstrap nodes.`;
   });
 }
@@ -24,7 +17,7 @@ export function checkAll(): Promise<void> {
 export function pingPeer(peer: Peer): Promise<void> {
   say(`Pinging ${labelOf(peer.id)} …`, 'idle');
   return attempt(async () => {
-    const ping = await api<Ping>('POST', `peers/${peer.id}/ping`, {});
+    const ping = await api('POST', `peers/${peer.id}/ping`);
     if (!ping.reply) {
       throw new Error(`No reply from ${labelOf(peer.id)}: ${ping.failure || 'no answer'}`);
     }

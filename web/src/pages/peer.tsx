@@ -4,7 +4,7 @@ import { deliveries, events, nodeTime, now, peers } from '../live';
 import { labelOf, namePeer, nameOf, WithDisplayName } from '../names';
 import { type KnownNode, useNodes } from '../nodes';
 import { go } from '../router';
-import type { Ban, Peer } from '../types';
+import type { Ban, Peer } from '../api';
 import { Card, Chip, Copy, Empty } from '../ui/bits';
 import { Icon, Identicon } from '../ui/icons';
 import { banPeer, unbanPeer } from './ban-actions';

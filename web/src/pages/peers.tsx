@@ -6,7 +6,7 @@ import { displayNameOf, labelOf, nameOf, PeerName } from '../names';
 import { needsAttention } from '../network-status';
 import { isOnline, isOtherLeaf, isTroubled, type KnownNode, type Nodes, STATES, stateOfNode } from '../nodes';
 import { go, kept } from '../router';
-import type { Address, Ban, Invitation, Peer, Rights } from '../types';
+import type { Ban, Peer, Rights } from '../api';
 import { AsCommand, Card, Empty, Tabs } from '../ui/bits';
 import { Icon, Identicon } from '../ui/icons';
 import { type Column, Table } from '../ui/table';
@@ -134,7 +134,7 @@ const BANNED: Column<Ban>[] = [
 
 /** Shows how to connect another node to this one. */
 function NoPeers() {
-  const address = useApi<Address>('address', 15_000).data?.advertised || now.value?.status.peerAddress;
+  const address = useApi('address', 15_000).data?.advertised || now.value?.status.peerAddress;
   return (
     <Empty icon="peers" title="No peers">
       Start another node with this one as its bootstrap node, or set BootstrapNodes here.
@@ -162,7 +162,7 @@ export function PeerList({ nodes: { all, removed, network, sharing } }: { nodes:
   const table = peers.value;
   const isPrivate = Boolean(network?.self);
   const issues = network?.issues ?? false;
-  const invited = useApi<{ invitations: Invitation[] }>(isPrivate ? 'network/invitations' : '', 3_000);
+  const invited = useApi(isPrivate ? 'network/invitations' : '', 3_000);
   const invitations = invited.data?.invitations ?? [];
   const banned = useBans();
   const wanted = filter.value.trim().toLowerCase();

@@ -4,7 +4,7 @@ import { ago, bytes, count, exact, plural, span, until } from '../format';
 import { nodeTime, now } from '../live';
 import { kept } from '../router';
 import { api, download } from '../session';
-import type { DeadLetter, DeadLetters, Queue, QueueEntry } from '../types';
+import type { DeadLetter, Queue, QueueEntry } from '../api';
 import { attempt, Card, Chip, confirm, Empty, say, Tabs, Tile, unsay, type Tone } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { Table, type Column } from '../ui/table';
@@ -94,7 +94,7 @@ function retry(match: Match, many: number, again: () => void): void {
     action: 'Retry',
     act: () =>
       attempt(async () => {
-        const { count: done } = await api<{ count: number }>('POST', 'dead-letters/retry', match);
+        const { count: done } = await api('POST', 'dead-letters/retry', match);
         chosen.value = new Set();
         again();
         return `${plural(done, 'dead letter')} returned to the outbox.`;
@@ -118,7 +118,7 @@ function discard(rows: DeadLetter[], match: Match, many: number, again: () => vo
         unsay(toast);
         void attempt(async () => {
           try {
-            const { count: done } = await api<{ count: number }>('POST', 'dead-letters/discard', match);
+            const { count: done } = await api('POST', 'dead-letters/discard', match);
             chosen.value = new Set();
             return `${plural(done, 'dead letter')} ${done === 1 ? 'was' : 'were'} discarded.`;
           } finally {
@@ -150,7 +150,7 @@ function Waiting({ queue, rows, failure }: { queue: Queue | undefined; rows: Que
 }
 
 function Dead() {
-  const { data, failure, again } = useApi<DeadLetters>('dead-letters?limit=200', 3_000);
+  const { data, failure, again } = useApi('dead-letters?limit=200', 3_000);
   const rows = useMemo(() => (data?.deadLetters ?? []).filter((row) => !leaving.value.has(row.hash)), [data, leaving.value]);
   const groups = useMemo(() => {
     const sums = new Map<string, number>();
@@ -208,7 +208,7 @@ function Dead() {
 
 export function QueuePage() {
   const status = now.value?.status;
-  const { data: queue, failure } = useApi<Queue>('queue?limit=200', 2_000);
+  const { data: queue, failure } = useApi('queue?limit=200', 2_000);
   // Entries that a peer has stored do not count against the capacity.
   const copied = queue?.copied ?? 0;
   const share = queue ? (queue.waiting - copied) / queue.capacity : 0;

@@ -4,8 +4,7 @@ import { nodeTime } from '../live';
 import { previewOf, visible } from '../payload';
 import { kept } from '../router';
 import { api } from '../session';
-import type { Subscriber } from '../storage-types';
-import type { Rejection } from '../topic-types';
+import type { Subscriber } from '../api';
 import { Card, Chip, Pending, Tabs } from '../ui/bits';
 import { Pager } from '../ui/browse';
 import { Icon } from '../ui/icons';
@@ -21,7 +20,7 @@ function total({ rejected, retrying }: Subscriber): number {
 }
 
 async function page(name: string, after: number) {
-  const { rejections } = await api<{ rejections: Rejection[] }>('GET', `subscribers/${name}/rejections?after=${after}`);
+  const { rejections } = await api('GET', `subscribers/${name}/rejections?after=${after}`);
   return rejections.map((one) => ({ ...one, message: one.message && previewOf(one.message), transaction: one.transaction && previewOf(one.transaction) }));
 }
 

@@ -1,17 +1,7 @@
 import { Card, Chip, Empty, type Tone } from '../ui/bits';
 import type { IconName } from '../ui/icons';
 import { useApi } from '../ui/use-api';
-
-interface Criterion {
-  code: string;
-  title: string;
-  target: string;
-  verdict: 'pass' | 'fail' | 'unknown';
-  /** False if the target cannot apply to this node or network. */
-  applicable?: boolean;
-  measured: string;
-  how: string;
-}
+import type { Criterion } from '../api';
 
 const VERDICTS: Record<Criterion['verdict'], { tone: Tone; icon: IconName; word: string }> = {
   pass: { tone: 'ok', icon: 'ok', word: 'Met' },
@@ -32,7 +22,7 @@ export function TargetsPage() {
 
 /** Compares the service's targets with this node's measurements. A missed target is not a finding. */
 function Scoreboard() {
-  const { data, failure } = useApi<{ criteria: Criterion[] }>('scoreboard', 5_000);
+  const { data, failure } = useApi('scoreboard', 5_000);
   const rows = data?.criteria ?? [];
   return (
     <Card flush title="Performance targets" aside={<span class="muted">measured by this node since its start</span>}>

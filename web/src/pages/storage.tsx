@@ -1,7 +1,7 @@
 import { ago, bytes, count, exact, percent, plural, span, when } from '../format';
 import { nodeTime } from '../live';
 import { PeerLink } from '../names';
-import type { Disk, HistoryFetch, Retention, Storage } from '../storage-types';
+import type { Disk, HistoryFetch, Retention, Storage } from '../api';
 import { Card, Chip, Meter, Pending, Tile } from '../ui/bits';
 import { useApi } from '../ui/use-api';
 
@@ -147,7 +147,7 @@ function RepairCard({ storage: { scrub, repairs } }: { storage: Storage }) {
 }
 
 export function StoragePage() {
-  const { data, failure } = useApi<Storage>('storage', 3_000);
+  const { data, failure } = useApi('storage', 3_000);
   return (
     <>
       <h1 class="unseen">Storage</h1>

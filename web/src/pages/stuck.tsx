@@ -1,7 +1,7 @@
 import { ago, bytes, exact, plural, shortId, when } from '../format';
 import { nodeTime } from '../live';
 import { visible } from '../payload';
-import type { NextItem, Subscriber } from '../storage-types';
+import type { NextItem, Subscriber } from '../api';
 import { Card } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { TransactionContent } from './content';

@@ -3,7 +3,7 @@ import { word } from '../commands';
 import { plural } from '../format';
 import { nodeTime } from '../live';
 import { api } from '../session';
-import type { Subscriber } from '../storage-types';
+import type { Subscriber } from '../api';
 import { attempt, confirm, Tabs } from '../ui/bits';
 
 const PLACES = [
@@ -57,7 +57,7 @@ export function rewind({ name }: Subscriber): void {
     action: 'Rewind',
     act: () =>
       attempt(async () => {
-        const { behind } = await api<{ behind: number }>('POST', `subscribers/${name}/move`, destination().body);
+        const { behind } = await api('POST', `subscribers/${name}/move`, destination().body);
         return `${name} was moved, and is ${plural(behind, 'item')} behind.`;
       }),
   });
@@ -82,7 +82,7 @@ export function skip({ name }: Subscriber, sequence: number, done: () => void): 
 /** Delivers the rejected item at a position again, or all of them. */
 export function retry({ name }: Subscriber, position: number | undefined, done: () => void): Promise<void> {
   return attempt(async () => {
-    const { count } = await api<{ count: number }>('POST', `subscribers/${name}/rejections/retry`, position === undefined ? { all: true } : { positions: [position] });
+    const { count } = await api('POST', `subscribers/${name}/rejections/retry`, position === undefined ? { all: true } : { positions: [position] });
     done();
     return `${name} gets ${plural(count, 'rejected item')} again.`;
   });
@@ -105,7 +105,7 @@ export function discard({ name, rejected, retrying }: Subscriber, position: numb
     ...(all && { typed: String(many) }),
     act: () =>
       attempt(async () => {
-        const { count } = await api<{ count: number }>('POST', `subscribers/${name}/rejections/discard`, all ? { all } : { positions: [position] });
+        const { count } = await api('POST', `subscribers/${name}/rejections/discard`, all ? { all } : { positions: [position] });
         done();
         return `${plural(count, 'rejected item')} ${count === 1 ? 'was' : 'were'} discarded.`;
       }),

@@ -1,6 +1,6 @@
 import { ago, count, exact, NONE, rate, span } from '../format';
 import { nodeTime } from '../live';
-import type { Subscriber } from '../storage-types';
+import type { Subscriber } from '../api';
 import { AsCommand, Card, Chip, Empty, Pending, type Tone } from '../ui/bits';
 import { type Column, Table } from '../ui/table';
 import { useApi } from '../ui/use-api';
@@ -77,7 +77,7 @@ const COLUMNS: Column<Subscriber>[] = [
 
 /** Lists the applications that read from this node under a name. */
 export function SubscribersPage() {
-  const { data, failure, again } = useApi<{ subscribers: Subscriber[] }>('subscribers', 2_000);
+  const { data, failure, again } = useApi('subscribers', 2_000);
   const rows = data?.subscribers ?? [];
   const suspended = rows.find((row) => row.suspended);
   return (

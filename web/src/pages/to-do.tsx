@@ -2,12 +2,11 @@ import type { ComponentChildren } from 'preact';
 import { exact, plural, span } from '../format';
 import { nodeTime, now } from '../live';
 import { PeerLink } from '../names';
-import { type MemberProblem, type MemberStatus, nameHint, needsAttention, SEVERITY_TONES } from '../network-status';
+import { nameHint, needsAttention, SEVERITY_TONES } from '../network-status';
+import type { Finding, MemberProblem, MemberStatus, Subscriber } from '../api';
 import type { KnownNode } from '../nodes';
 import { visible } from '../payload';
 import { api } from '../session';
-import type { Subscriber } from '../storage-types';
-import type { Finding, Health } from '../types';
 import { attempt, Card, confirm, Copy } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { useApi } from '../ui/use-api';
@@ -42,7 +41,7 @@ function Dismiss({ finding: { code } }: { finding: Finding }) {
       action: 'Dismiss',
       act: () =>
         attempt(async () => {
-          const { dismissed } = await api<{ dismissed: boolean }>('POST', 'health/dismiss', { code });
+          const { dismissed } = await api('POST', 'health/dismiss', { code });
           return dismissed ? 'The loss was dismissed.' : 'The node no longer reports this loss.';
         }),
     });
@@ -134,8 +133,8 @@ function SharedProblem({ affected }: { affected: Affected[] }) {
 
 /** Lists each problem of this node and of the other members once, with its remedy. */
 export function ToDo({ nodes }: { nodes: KnownNode[] }) {
-  const { data, failure } = useApi<Health>('health', 2_000);
-  const subscribers = useApi<{ subscribers: Subscriber[] }>('subscribers', 2_000).data?.subscribers ?? [];
+  const { data, failure } = useApi('health', 2_000);
+  const subscribers = useApi('subscribers', 2_000).data?.subscribers ?? [];
   if (!data) {
     return failure ? <p class="banner warn">The node's health is unknown: {failure}</p> : null;
   }

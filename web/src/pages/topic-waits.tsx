@@ -1,7 +1,7 @@
 import { word } from '../commands';
 import { count, plural, span } from '../format';
 import { api } from '../session';
-import type { Wait } from '../topic-types';
+import type { Wait } from '../api';
 import { attempt, Card, confirm } from '../ui/bits';
 import { type Column, Table } from '../ui/table';
 import { useApi } from '../ui/use-api';
@@ -26,7 +26,7 @@ function release(wait: Wait, done: () => void): void {
     action: 'Release',
     act: () =>
       attempt(async () => {
-        const { messages } = await api<{ messages: number }>('POST', 'topics/release', { topics: wait.topic, origin: wait.origin.id });
+        const { messages } = await api('POST', 'topics/release', { topics: wait.topic, origin: wait.origin.id });
         done();
         return `The node has released ${plural(messages, 'message')}.`;
       }),
@@ -56,7 +56,7 @@ const COLUMNS: Column<Wait>[] = [
 
 /** Lists the longest waits for earlier messages, each with a button that ends it. */
 export function Waits({ topics }: { topics: string }) {
-  const { data, again } = useApi<{ waits: Wait[]; truncated: boolean }>(`topics/waiting?topics=${encodeURIComponent(topics)}&limit=${MAX_WAITS}`, 2_000);
+  const { data, again } = useApi(`topics/waiting?topics=${encodeURIComponent(topics)}&limit=${MAX_WAITS}`, 2_000);
   const action: Column<Wait> = {
     id: 'action',
     title: 'Action',

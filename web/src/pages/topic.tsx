@@ -4,7 +4,7 @@ import { ago, bytes, count, plural } from '../format';
 import { nodeTime } from '../live';
 import { FORMATS, type Format, type Preview } from '../payload';
 import { kept } from '../router';
-import type { Topic, Topics } from '../topic-types';
+import type { Topic } from '../api';
 import { AsCommand, Card, Empty, Pending, Tile } from '../ui/bits';
 import { BrowseBar, browsing, Pager, useBrowsing } from '../ui/browse';
 import { Icon } from '../ui/icons';
@@ -111,7 +111,7 @@ function Figures({ topic }: { topic: Topic }) {
 
 /** Shows the figures and the messages of one topic. */
 export function TopicPage({ name }: { name: string }) {
-  const { data, failure } = useApi<Topics>(`topics?topics=${encodeURIComponent(name)}&limit=1`, 2_000);
+  const { data, failure } = useApi(`topics?topics=${encodeURIComponent(name)}&limit=1`, 2_000);
   const topic = data?.topics.find((one) => one.name === name);
   return (
     <>

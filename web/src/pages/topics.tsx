@@ -1,7 +1,7 @@
 import { ago, bytes, count, exact, NONE, plural } from '../format';
 import { nodeTime } from '../live';
 import { go, kept } from '../router';
-import type { Topic, Topics } from '../topic-types';
+import type { Topic } from '../api';
 import { AsCommand, Card, Empty, Pending, Tile } from '../ui/bits';
 import { Pager } from '../ui/browse';
 import { Icon } from '../ui/icons';
@@ -76,7 +76,7 @@ function NoTopics() {
 /** Lists the topics of which this node has messages. */
 export function TopicsPage() {
   const filter = filterOf(search.value);
-  const { data, failure } = useApi<Topics>(`topics?${new URLSearchParams({ topics: filter, after: after.value, limit: String(PAGE_TOPICS) })}`, 2_000);
+  const { data, failure } = useApi(`topics?${new URLSearchParams({ topics: filter, after: after.value, limit: String(PAGE_TOPICS) })}`, 2_000);
   const { topics = [], waiting = 0, invalid = 0, next } = data ?? {};
   const strangers = topics.reduce((sum, row) => sum + row.fromStrangers, 0);
   return (

@@ -4,7 +4,7 @@ import { now, peers } from '../live';
 import { labelOf, nameOf, ownName, PeerName } from '../names';
 import { useNetworkStatus } from '../network-status';
 import { kept } from '../router';
-import type { Peer } from '../types';
+import type { Peer } from '../api';
 import { Card, Chip, Empty, Pending, Tabs } from '../ui/bits';
 import { Identicon } from '../ui/icons';
 import { NetworkGraph } from './graph';

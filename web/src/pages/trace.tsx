@@ -1,6 +1,6 @@
 import { millis, plural } from '../format';
 import { PeerName } from '../names';
-import type { Hops, Trace } from '../types';
+import type { Hops, Trace } from '../api';
 import { Card, Empty } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { HopsCard } from './hops';

@@ -2,7 +2,7 @@ import { useMemo } from 'preact/hooks';
 import { bytes, rate } from '../format';
 import { minutes, seconds, thinned } from '../live';
 import { kept } from '../router';
-import type { History } from '../types';
+import type { History } from '../api';
 import { Card, Tabs } from '../ui/bits';
 import { Chart, rates } from '../ui/chart';
 

@@ -4,7 +4,7 @@ import { nodeTime } from '../live';
 import { PeerName } from '../names';
 import { FORMATS, type Format } from '../payload';
 import { kept } from '../router';
-import type { Hops, StoredTransaction, Trace, TransactionStatus } from '../types';
+import type { StoredTransaction, Trace } from '../api';
 import { Card, Chip, Copy, Empty, Pending, type Tone } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { useApi } from '../ui/use-api';
@@ -26,7 +26,7 @@ const STAGES: Record<string, { tone: Tone; word: string }> = {
 
 /** Shows the transaction whose hash begins with a prefix. One that is no longer stored needs its whole hash. */
 export function Transaction({ prefix }: { prefix: string }) {
-  const { data, failure } = useApi<{ transactions: StoredTransaction[] }>(`transactions?prefix=${encodeURIComponent(prefix)}`, 30_000);
+  const { data, failure } = useApi(`transactions?prefix=${encodeURIComponent(prefix)}`, 30_000);
   const [row, other] = data?.transactions ?? [];
   const hash = prefix.length === 64 ? prefix : other ? undefined : row?.hash;
   if (hash && (data || failure)) {
@@ -46,10 +46,10 @@ export function Transaction({ prefix }: { prefix: string }) {
 }
 
 function Details({ hash, row }: { hash: string; row: StoredTransaction | undefined }) {
-  const { data: status, failure } = useApi<TransactionStatus>(`transactions/${hash}/status`, 2_000);
-  const { data: trace, failure: traceFailure } = useApi<Trace>(`transactions/${hash}/trace`, 2_000);
+  const { data: status, failure } = useApi(`transactions/${hash}/status`, 2_000);
+  const { data: trace, failure: traceFailure } = useApi(`transactions/${hash}/trace`, 2_000);
   const [settled, setSettled] = useState(false);
-  const { data: hops } = useApi<Hops>(`transactions/${hash}/hops`, settled ? 30_000 : 5_000);
+  const { data: hops } = useApi(`transactions/${hash}/hops`, settled ? 30_000 : 5_000);
   const has = useMemo(() => holders(trace, hops), [trace, hops]);
   useEffect(() => setSettled(!!hops && !hops.hops.some((hop) => hop.state === 'lacks')), [hops]);
   const time = nodeTime.value;

@@ -5,7 +5,7 @@ import { PeerName } from '../names';
 import { visible } from '../payload';
 import { go } from '../router';
 import { api } from '../session';
-import type { StoredTransaction } from '../types';
+import type { StoredTransaction } from '../api';
 import { Card, Empty, Pending } from '../ui/bits';
 import { BrowseBar, browsing, Pager, useBrowsing } from '../ui/browse';
 import { Identicon } from '../ui/icons';
@@ -63,7 +63,7 @@ const COLUMNS: Column<StoredTransaction>[] = [
 ];
 
 async function read(range: string): Promise<StoredTransaction[]> {
-  return (await api<{ transactions: StoredTransaction[] }>('GET', `transactions?${range}&bodies=true&bodyBytes=${PREVIEW_BYTES}`)).transactions;
+  return (await api('GET', `transactions?${range}&bodies=true&bodyBytes=${PREVIEW_BYTES}`)).transactions;
 }
 
 function List({ chosen }: { chosen: string | undefined }) {

@@ -8,7 +8,7 @@ import { ownName, WithDisplayName } from '../names';
 import { go, route } from '../router';
 import { key, signOut } from '../session';
 import { nextTheme, theme } from '../theme';
-import type { Finding, Status } from '../types';
+import type { Finding, Status } from '../api';
 import { Confirmation, Copy, Toasts, type Tone } from './bits';
 import { Icon, Identicon, type IconName } from './icons';
 import { Nav, PAGES } from './nav';

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api } from '../session';
+import type { Path, ResponseBody } from '../api';
 
 /** Outdated answers by path, with the time of the data and the reason. */
 export const overdue = signal<Map<string, { since: number; failure: string }>>(new Map());
@@ -20,8 +21,8 @@ interface Answer<T> {
 }
 
 /** Polls a path while the page is visible. An empty path disables it. */
-export function useApi<T>(path: string, everyMillis: number): Answer<T> {
-  const [answer, setAnswer] = useState<{ path: string; data?: T; failure: string }>({ path, failure: '' });
+export function useApi<P extends Path<'GET'>>(path: P | '', everyMillis: number): Answer<ResponseBody<'GET', P>> {
+  const [answer, setAnswer] = useState<{ path: string; data?: ResponseBody<'GET', P>; failure: string }>({ path, failure: '' });
   const ask = useRef<() => void>(() => undefined);
   useEffect(() => {
     let over = false;
@@ -30,7 +31,7 @@ export function useApi<T>(path: string, everyMillis: number): Answer<T> {
       if (!path) {
         return;
       }
-      api<T>('GET', path)
+      api<'GET', P>('GET', path)
         .then((data) => {
           if (!over) {
             heard = Date.now();

@@ -67,7 +67,7 @@ final class FirstPageIT {
             "\"state\":\"failing\"",
             "\"state\":\"online\",\"presence\":\"silent\",\"since\":" + (now - 12_000));
     String gone =
-        "],\"absent\":[{\"id\":\"%s\",\"address\":\"10.9.9.9:5001\",\"state\":\"gone\",\"since\":%d,\"nextCheck\":%d,\"failures\":5}],\"removed\":[]"
+        "],\"absent\":[{\"id\":\"%s\",\"address\":\"10.9.9.9:5001\",\"state\":\"gone\",\"presence\":\"gone\",\"lastFailure\":\"\",\"since\":%d,\"nextCheck\":%d,\"failures\":5}],\"removed\":[]"
             .formatted(MockedNode.id(77), now - 180_000, now + 40_000);
     String live =
         MockedNode.with(MockedNode.live("alder", silent), "answering", "2")

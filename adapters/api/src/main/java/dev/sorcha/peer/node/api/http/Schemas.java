@@ -110,6 +110,8 @@ final class Schemas {
     Set<String> nullables = NullableComponents.of(type);
     for (RecordComponent part : type.getRecordComponents()) {
       Map<String, Object> schema = of(part.getGenericType());
+      KnownValues.of(name(type), part.getName())
+          .ifPresent(values -> schema.put(KnownValues.KEYWORD, values));
       boolean nullable = nullables.contains(part.getName());
       boolean optional = nullable && (isRequest || isLeftOut(part, type));
       if (!optional) {
