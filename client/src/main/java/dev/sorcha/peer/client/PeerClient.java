@@ -240,7 +240,6 @@ public final class PeerClient implements Peer {
   ResumingSource source(Transport.Query query) {
     return new ResumingSource(
         transport,
-        retrier,
         query,
         sequence ->
             query

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import dev.sorcha.peer.client.internal.FailedAttempt;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ public class PeerException extends RuntimeException {
    * accepted the transaction. Submitting the same bytes again is always safe.
    */
   public final boolean isTemporary() {
-    return status == 0 || status == 408 || status == 429 || status >= 500;
+    return attempt().isTemporary();
   }
 
   /**
@@ -59,8 +60,8 @@ public class PeerException extends RuntimeException {
     return Optional.ofNullable(gap);
   }
 
-  final long retryAfterMillis() {
-    return retryAfterMillis;
+  final FailedAttempt attempt() {
+    return new FailedAttempt(status, code, retryAfterMillis);
   }
 
   /** The node did not answer. */

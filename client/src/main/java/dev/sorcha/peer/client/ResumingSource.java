@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import dev.sorcha.peer.client.internal.Resumption;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -24,13 +25,10 @@ final class ResumingSource implements Transport.Source {
   private static final int CONFIRMED_AT_ONCE = 4_096;
 
   private final Transport transport;
-  private final Retrier retrier;
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final Resumption resumption;
   private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
-  private Transport.Query query;
+  private final Transport.Query query;
   private volatile Transport.@Nullable Source connection;
-  private int failures;
-  private boolean hasConnected;
 
   /** Deliveries up to this sequence may come without bytes. */
   private long explainedThrough;
@@ -48,11 +46,10 @@ final class ResumingSource implements Transport.Source {
   /**
    * @param onRetry gets the sequence of each retry before the reader does
    */
-  ResumingSource(
-      Transport transport, Retrier retrier, Transport.Query query, LongConsumer onRetry) {
+  ResumingSource(Transport transport, Transport.Query query, LongConsumer onRetry) {
     this.onRetry = onRetry;
     this.transport = transport;
-    this.retrier = retrier;
+    this.resumption = new Resumption(query.subscriber().isPresent(), query.after() >= 0);
     this.query = query;
   }
 
@@ -81,7 +78,7 @@ final class ResumingSource implements Transport.Source {
   public List<Delivery> next(long max) {
     try {
       Transport.Source open = connect();
-      if (closed.isDone()) {
+      if (resumption.isClosed()) {
         disconnect();
         return List.of();
       }
@@ -91,15 +88,15 @@ final class ResumingSource implements Transport.Source {
         onGap.accept(gap.get());
       }
       List<Delivery> deliveries = open.next(max);
-      failures = 0;
-      if (!deliveries.isEmpty() && query.subscriber().isEmpty()) {
+      resumption.onProgress();
+      if (!deliveries.isEmpty()) {
         Delivery last = deliveries.get(deliveries.size() - 1);
-        query = query.startingAfter(last.sequence(), last.hash());
+        resumption.advanceTo(new Resumption.Cursor(last.sequence(), last.hash()));
       }
       return query.subscriber().isEmpty() ? deliveries : announced(confirmed(deliveries));
     } catch (PeerException refusal) {
       disconnect();
-      if (!closed.isDone()) {
+      if (!resumption.isClosed()) {
         recover(refusal);
       }
       return List.of();
@@ -144,11 +141,11 @@ final class ResumingSource implements Transport.Source {
       connect().requireOpen();
     } catch (PeerException refusal) {
       disconnect();
-      if (!closed.isDone()) {
+      if (!resumption.isClosed()) {
         recover(refusal);
       }
     }
-    if (closed.isDone()) {
+    if (resumption.isClosed()) {
       disconnect();
     }
   }
@@ -160,12 +157,17 @@ final class ResumingSource implements Transport.Source {
     Transport.Source open = connection;
     if (open == null) {
       try {
-        if (hasConnected && query.after() < 0) {
+        if (resumption.mustCheckSubscriber()) {
           query.subscriber().ifPresent(this::requireKnown);
         }
-        open = transport.open(query);
+        open =
+            transport.open(
+                resumption
+                    .cursor()
+                    .map(at -> query.startingAfter(at.sequence(), at.id()))
+                    .orElse(query));
         connection = open;
-        hasConnected = true;
+        resumption.onConnected();
       } finally {
         firstAttempt.complete(null);
       }
@@ -173,20 +175,15 @@ final class ResumingSource implements Transport.Source {
     return open;
   }
 
-  /**
-   * Fails if the node has lost the subscriber, which a new stream would create again after the
-   * newest transaction. Releasing sequence 0 asks that without changing anything.
-   */
+  /** Fails if the node has lost the subscriber. Releasing sequence 0 changes nothing. */
   private void requireKnown(String name) {
     CompletableFuture<?> response = transport.release(name, 0, Duration.ZERO);
     try {
-      CompletableFuture.anyOf(response, closed).join();
+      resumption.await(response);
     } catch (CompletionException failure) {
       PeerException refusal = Api.refusal(failure);
       if (refusal instanceof PeerException.NoSuchSubscriber) {
-        String detail =
-            "subscriber '%s' was removed, or the node's data was replaced; transactions may have been missed"
-                .formatted(name);
+        String detail = Resumption.describeLoss(name);
         throw new Refusal(refusal.code(), refusal.status(), detail, -1).exception();
       }
       if (refusal.isTemporary()) {
@@ -198,25 +195,32 @@ final class ResumingSource implements Transport.Source {
   private void recover(PeerException refusal) {
     if (refusal instanceof PeerException.SubscriberSuspended && query.subscriber().isPresent()) {
       resume(query.subscriber().get(), refusal);
-    } else if (refusal instanceof PeerException.SubscriberMoved) {
-      LOG.log(Level.INFO, "{0}", refusal.getMessage());
-      isMoved = true;
-      onMoved.run();
     } else {
-      pause(refusal);
+      awaitRetry(refusal);
     }
   }
 
-  private void pause(PeerException refusal) {
-    if (!refusal.isTemporary()) {
+  private void awaitRetry(PeerException refusal) {
+    var listener =
+        new Resumption.Listener() {
+          @Override
+          public void onMoved() {
+            LOG.log(Level.INFO, "{0}", refusal.getMessage());
+            isMoved = true;
+            onMoved.run();
+          }
+
+          @Override
+          public void onInterrupted() {
+            LOG.log(
+                Level.WARNING,
+                "deliveries are interrupted, trying again: {0}",
+                refusal.getMessage());
+          }
+        };
+    if (!resumption.recover(refusal.attempt(), listener)) {
       throw refusal;
     }
-    if (failures == 0) {
-      LOG.log(Level.WARNING, "deliveries are interrupted, trying again: {0}", refusal.getMessage());
-    }
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    retrier.later(Retrier.pauseMillis(refusal, failures++), () -> over.complete(null));
-    CompletableFuture.anyOf(over, closed).join();
   }
 
   /** Accepts the gap, which the next delivery reports. */
@@ -226,7 +230,7 @@ final class ResumingSource implements Transport.Source {
       transport.resume(name).join();
     } catch (CompletionException failure) {
       PeerException refusal = Api.refusal(failure);
-      pause(refusal instanceof PeerException.MissingRight ? suspended : refusal);
+      awaitRetry(refusal instanceof PeerException.MissingRight ? suspended : refusal);
     }
   }
 
@@ -240,7 +244,7 @@ final class ResumingSource implements Transport.Source {
 
   @Override
   public void close() {
-    closed.complete(null);
+    resumption.close();
     Transport.Source open = connection;
     if (open != null) {
       open.close();

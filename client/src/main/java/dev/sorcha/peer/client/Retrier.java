@@ -18,9 +18,6 @@ final class Retrier {
 
   static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final long MAX_PAUSE_MILLIS = 5_000;
-
   private final Duration timeout;
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
   private final ThreadPoolExecutor threads =
@@ -61,13 +58,6 @@ final class Retrier {
   /** Runs a task after a pause. */
   void later(long millis, Runnable task) {
     CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, threads).execute(task);
-  }
-
-  /** Returns the pause before a further attempt: what the node asks for, or twice the last one. */
-  static long pauseMillis(PeerException refusal, int failures) {
-    return refusal.retryAfterMillis() >= 0
-        ? refusal.retryAfterMillis()
-        : Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(failures, 10));
   }
 
   /** Repeats a call until its outcome is known, the time is over, or the result is cancelled. */
@@ -115,7 +105,7 @@ final class Retrier {
                     return;
                   }
                   PeerException refusal = Api.refusal(failure);
-                  long pause = pauseMillis(refusal, failures);
+                  long pause = refusal.attempt().pauseMillis(failures);
                   if (refusal.isTemporary()
                       && TimeUnit.MILLISECONDS.toNanos(pause) < deadlineNanos - System.nanoTime()) {
                     later(pause, () -> attempt(call, result, deadlineNanos, failures + 1));

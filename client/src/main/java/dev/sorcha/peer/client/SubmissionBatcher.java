@@ -167,7 +167,7 @@ final class SubmissionBatcher {
       if (reason == null) {
         failures = 0;
       } else {
-        long pauseMillis = Retrier.pauseMillis(reason, failures);
+        long pauseMillis = reason.attempt().pauseMillis(failures);
         long retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
         for (Waiting late : queue.removeWhile(each -> each.deadlineNanos - retryNanos < 0)) {
           known.put(late, reason);

@@ -284,7 +284,7 @@ final class ClientCommandsIT {
   void watchWithoutACursorShowsNewTransactions() throws Exception {
     submitted("old");
     CompletableFuture<CommandRun> watch = inBackground("watch", "--count", "1");
-    await().atMost(SOON).until(() -> node.lastEventIds().size() == 1);
+    await().atMost(SOON).until(() -> node.streamCursors().size() == 1);
 
     submitted("new");
 
@@ -321,7 +321,7 @@ final class ClientCommandsIT {
   void watchResumesAfterTheNodeRestarts() throws Exception {
     submitted("one");
     CompletableFuture<CommandRun> watch = inBackground("watch", "--after", "0", "--count", "3");
-    await().atMost(SOON).until(() -> node.lastEventIds().size() == 1);
+    await().atMost(SOON).until(() -> node.streamCursors().size() == 1);
 
     node.crash();
     submitted("two");
@@ -332,8 +332,8 @@ final class ClientCommandsIT {
     assertThat(run.exitCode()).isZero();
     assertThat(run.lines()).extracting(line -> line.charAt(0)).containsExactly('1', '2', '3');
     assertThat(run.err()).contains("the connection to the node was lost; continuing after ");
-    assertThat(node.lastEventIds()).first().isEqualTo("0");
-    assertThat(node.lastEventIds()).last().isIn("0", "1");
+    assertThat(node.streamCursors()).first().isEqualTo("0");
+    assertThat(node.streamCursors()).last().isIn("0", "1");
   }
 
   @Test

@@ -38,7 +38,7 @@ public final class FakeNode implements AutoCloseable {
 
   private final Path folder;
   private final List<byte[]> delivered = new ArrayList<>();
-  private final List<String> lastEventIds = new ArrayList<>();
+  private final List<String> streamCursors = new ArrayList<>();
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Deque<String>> answers = new ConcurrentHashMap<>();
   private Optional<String> refusal = Optional.empty();
@@ -111,8 +111,8 @@ public final class FakeNode implements AutoCloseable {
   }
 
   /** Returns the cursors of all opened streams. */
-  synchronized List<String> lastEventIds() {
-    return List.copyOf(lastEventIds);
+  synchronized List<String> streamCursors() {
+    return List.copyOf(streamCursors);
   }
 
   /** Ends all streams but leaves node.json, as after kill -9. */
@@ -258,7 +258,7 @@ public final class FakeNode implements AutoCloseable {
   }
 
   private void stream(HttpExchange exchange) throws IOException {
-    String cursor = exchange.getRequestHeaders().getFirst("Last-Event-ID");
+    String cursor = exchange.getRequestURI().getQuery().replaceFirst("^after=(\\d+).*", "$1");
     if (cursor.equals("99")) {
       problem(exchange, 410, "CURSOR_TOO_OLD");
       return;
@@ -270,7 +270,7 @@ public final class FakeNode implements AutoCloseable {
       synchronized (this) {
         // Recorded after the start of the answer, because an earlier crash would mean that the
         // stream never opened.
-        lastEventIds.add(cursor);
+        streamCursors.add(cursor);
       }
       if (cursor.equals("98")) {
         write(out, "event: lagged\ndata: {\"code\":\"CURSOR_TOO_OLD\",\"detail\":\"pruned\"}\n\n");

@@ -106,6 +106,30 @@ final class TopicCommandsIT {
   }
 
   @Test
+  void watchDetectsARollback() throws Exception {
+    // The second node stands for the first after a rollback: their histories differ at sequence 2.
+    nodes.start("two", _ -> {});
+    feed("a\nb\n", "submit", "--lines", "-");
+    feed("a\nc\nd\n", "submit", "--lines", "-", "--data-dir", root.resolve("two").toString());
+    Path link = Files.createSymbolicLink(root.resolve("current"), root.resolve("one"));
+    Path inbox = root.resolve("inbox");
+    String[] arguments = {
+      "watch", "--after=1", "--count=2", "--save=" + inbox, "--data-dir=" + link
+    };
+    FutureTask<CommandRun> watch = new FutureTask<>(() -> run(arguments));
+    Thread.ofVirtual().start(watch);
+    await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(inbox));
+
+    Files.delete(link);
+    Files.createSymbolicLink(link, root.resolve("two"));
+    node.close();
+
+    assertThat(watch.get().err()).contains("CURSOR_AHEAD", "the disk was set back");
+    assertThat(watch.get().exitCode()).isNotZero();
+    assertThat(watch.get().lines()).hasSize(1);
+  }
+
+  @Test
   void keyMakesARepeatedCommandHarmless() {
     ok("publish orders one --key k");
     feed("a\nb\n", "publish", "orders", "--lines", "--key", "k");

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.client;
 
+import dev.sorcha.peer.client.internal.FailedAttempt;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import java.util.OptionalLong;
@@ -46,6 +47,19 @@ public final class ApiProblem extends Exception {
   /** Time to wait before the next attempt; empty if the node gave none. */
   public OptionalLong retryAfterSeconds() {
     return retryAfterSeconds < 0 ? OptionalLong.empty() : OptionalLong.of(retryAfterSeconds);
+  }
+
+  /** Whether something in front of the node has answered, so that there is no code of the node. */
+  public boolean isFromProxy() {
+    return code.equals("HTTP_" + status);
+  }
+
+  /**
+   * Returns this failure for the library's retry rules. It leaves out Retry-After, because five
+   * seconds for each full outbox would slow a pipeline down and use up a command's retries.
+   */
+  public FailedAttempt attempt() {
+    return new FailedAttempt(status, code, -1);
   }
 
   public int exitCode() {

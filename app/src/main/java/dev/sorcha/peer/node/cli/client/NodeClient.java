@@ -7,7 +7,6 @@ import dev.sorcha.peer.node.api.model.ProblemJson;
 import dev.sorcha.peer.node.api.model.RequestJson;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
 import dev.sorcha.peer.node.api.model.TransactionJson;
-import dev.sorcha.peer.node.cli.http.EventStream;
 import dev.sorcha.peer.node.cli.http.HttpConnection.Content;
 import dev.sorcha.peer.node.cli.http.HttpConnection.Head;
 import dev.sorcha.peer.node.cli.http.HttpConnection.Request;
@@ -70,7 +69,7 @@ public final class NodeClient implements AutoCloseable {
   /** How far the node's clock is ahead of this one. */
   private volatile Duration clockSkew = Duration.ZERO;
 
-  private String submitPath = "/api/v1/transactions";
+  private String custodyQuery = "";
 
   private final String token;
   private final String source;
@@ -105,9 +104,14 @@ public final class NodeClient implements AutoCloseable {
     }
   }
 
-  /** Makes later submissions ask peers to store and acknowledge them at once. */
+  /** Makes later submissions and messages ask peers to store and acknowledge them at once. */
   public void requestCustody() {
-    submitPath = "/api/v1/transactions?wait=custody&seconds=0";
+    custodyQuery = "?wait=custody&seconds=0";
+  }
+
+  /** Returns the query with which a request asks for that, or an empty text. */
+  public String custodyQuery() {
+    return custodyQuery;
   }
 
   /** Submits a transaction. When this returns, it is on the node's disk. */
@@ -121,7 +125,7 @@ public final class NodeClient implements AutoCloseable {
   }
 
   private Accepted submit(TxId id, Content body) throws NodeUnreachable, ApiProblem {
-    return accepted(id, json(send("POST", submitPath, BYTES, body)));
+    return accepted(id, json(send("POST", "/api/v1/transactions" + custodyQuery, BYTES, body)));
   }
 
   /** Submits transactions in one request. The outcome of each is empty unless it was accepted. */
@@ -242,32 +246,40 @@ public final class NodeClient implements AutoCloseable {
   }
 
   /**
-   * Streams the deliveries after this sequence.
-   *
-   * @param options further parameters, each with a leading ampersand
+   * Opens a stream of transactions or messages. The node sends a line every ten seconds, so a read
+   * fails if the connection stays silent for as long as a response may take.
    */
-  public EventStream deliveries(long after, String options) throws NodeUnreachable, ApiProblem {
-    return events("?after=" + after + options, Map.of("Last-Event-ID", Long.toString(after)));
+  public InputStream deliveries(String path) throws NodeUnreachable, ApiProblem {
+    return open("GET", path, Map.of("Accept", "text/event-stream"), null, false);
   }
 
-  /** Streams the deliveries that a query selects. */
-  public EventStream deliveries(String query) throws NodeUnreachable, ApiProblem {
-    return events("?" + query, Map.of());
-  }
-
-  private EventStream events(String query, Map<String, String> headers)
+  /**
+   * Moves a subscriber's cursor. When this returns, the node has saved it.
+   *
+   * @param rewoundAt as in the delivery, so that the acknowledgement cannot undo a later rewind
+   */
+  public void acknowledge(String subscriber, long sequence, long rewoundAt)
       throws NodeUnreachable, ApiProblem {
-    Map<String, String> all = new HashMap<>(headers);
-    all.put("Accept", "text/event-stream");
-    return new EventStream(open("GET", "/api/v1/transactions/stream" + query, all, null, true));
-  }
-
-  /** Moves a subscriber's cursor. When this returns, the node has saved it. */
-  public void acknowledge(String subscriber, long sequence) throws NodeUnreachable, ApiProblem {
     post(
-        "/api/v1/subscribers/" + encoded(subscriber) + "/ack",
+        "/api/v1/subscribers/" + encoded(subscriber) + "/ack?rewoundAt=" + rewoundAt,
         new RequestJson.AcknowledgeRequest(sequence, null),
         SubscriberJson.Acknowledgement.class);
+  }
+
+  /** Whether the node says that it has no such subscriber. Releasing sequence 0 changes nothing. */
+  public boolean lacksSubscriber(String subscriber) throws NodeUnreachable, ApiProblem {
+    try {
+      post(
+          "/api/v1/subscribers/" + encoded(subscriber) + "/release",
+          new RequestJson.ReleaseRequest(List.of(0L), null),
+          SubscriberJson.Release.class);
+      return false;
+    } catch (ApiProblem problem) {
+      if (problem.attempt().isTemporary()) {
+        throw problem;
+      }
+      return problem.code().equals("NO_SUCH_SUBSCRIBER");
+    }
   }
 
   public static String encoded(String name) {

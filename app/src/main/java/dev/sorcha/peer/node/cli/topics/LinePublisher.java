@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.command.Sender;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.Formats;
@@ -12,6 +13,7 @@ import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,9 @@ final class LinePublisher {
 
   private record Line(long number, ByteString bytes) {}
 
-  private final RetryingPublisher publisher;
+  private final Sender sender;
+  private final String topic;
+  private final Map<String, String> headers;
   private final @Nullable String key;
   private final Listener listener;
   private int maxLines;
@@ -50,8 +54,15 @@ final class LinePublisher {
    * @param key the user's key. Batches differ from run to run, so each line then has a request and
    *     a key of its own
    */
-  LinePublisher(RetryingPublisher publisher, @Nullable String key, Listener listener) {
-    this.publisher = publisher;
+  LinePublisher(
+      Sender sender,
+      String topic,
+      Map<String, String> headers,
+      @Nullable String key,
+      Listener listener) {
+    this.sender = sender;
+    this.topic = topic;
+    this.headers = headers;
     this.key = key;
     this.listener = listener;
     this.maxLines = key == null ? TopicLimits.MAX_MESSAGES : 1;
@@ -77,16 +88,15 @@ final class LinePublisher {
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     resumeLine = batch.getFirst().number();
     lastSentLine = batch.getLast().number();
+    List<byte[]> payloads = batch.stream().map(line -> line.bytes().toByteArray()).toList();
+    String batchKey = key == null ? UUID.randomUUID().toString() : key + ":" + resumeLine;
     Document<TopicJson.Published> response;
     try {
       response =
-          publisher.publish(
-              batch.stream().map(line -> line.bytes().toByteArray()).toList(),
-              key == null ? UUID.randomUUID().toString() : key + ":" + resumeLine);
+          sender.publish(
+              client -> new TopicClient(client).publish(topic, payloads, headers, batchKey));
     } catch (ApiProblem refusal) {
-      if (batch.size() == 1
-          || !refusal.code().equals("TOO_LARGE")
-          || publisher.isOutcomeUnknown()) {
+      if (batch.size() == 1 || !refusal.code().equals("TOO_LARGE") || sender.isOutcomeUnknown()) {
         throw refusal;
       }
       int half = batch.size() / 2;
@@ -115,7 +125,7 @@ final class LinePublisher {
     }
     String resume =
         "stopped at line %d; resume with --from-line %d".formatted(resumeLine, resumeLine);
-    if (!publisher.isOutcomeUnknown()) {
+    if (!sender.isOutcomeUnknown()) {
       return Optional.of(resume);
     }
     return Optional.of(

@@ -6,6 +6,7 @@ import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
+import dev.sorcha.peer.node.cli.command.Sender;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.command.TimeConverter;
 import dev.sorcha.peer.node.cli.command.UsageException;
@@ -148,20 +149,19 @@ public final class PublishCommand extends NodeCommand {
     }
     WaitTarget wanted = WaitTarget.withCopies(target, copies);
     boolean isUrgent = wanted != null && wanted.isCustody();
-    try (RetryingPublisher publisher =
-        new RetryingPublisher(node(), topic, parsedHeaders, isUrgent)) {
+    try (Sender sender = new Sender(node(), isUrgent)) {
       if (wanted != null) {
-        SubmitWait.requireRight(publisher.client());
+        SubmitWait.requireRight(sender.client());
       }
       if (lines) {
-        publishLines(publisher);
+        publishLines(sender, parsedHeaders);
       } else {
-        publishOne(publisher, readPayload());
+        publishOne(sender, parsedHeaders, readPayload());
       }
       return wanted == null
           ? ExitCode.OK
           : new SubmitWait(console(), wanted, timeout, output, hints())
-              .await(publisher.client(), envelopes);
+              .await(sender.client(), envelopes);
     }
   }
 
@@ -233,13 +233,15 @@ public final class PublishCommand extends NodeCommand {
     }
   }
 
-  private void publishOne(RetryingPublisher publisher, byte[] bytes)
+  private void publishOne(Sender sender, Map<String, String> parsedHeaders, byte[] bytes)
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     String used = key != null ? key : UUID.randomUUID().toString();
     try {
-      onPublished(publisher.publish(List.of(bytes), used));
+      onPublished(
+          sender.publish(client ->
+              new TopicClient(client).publish(topic, List.of(bytes), parsedHeaders, used)));
     } finally {
-      if (publisher.isOutcomeUnknown()) {
+      if (sender.isOutcomeUnknown()) {
         console()
             .say(
                 "the outcome is unknown: repeat the command within ten minutes with --key " + used);
@@ -247,18 +249,19 @@ public final class PublishCommand extends NodeCommand {
     }
   }
 
-  private void publishLines(RetryingPublisher publisher)
+  private void publishLines(Sender sender, Map<String, String> parsedHeaders)
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
-    LinePublisher sender = new LinePublisher(publisher, key, this::onPublished);
+    LinePublisher linePublisher =
+        new LinePublisher(sender, topic, parsedHeaders, key, this::onPublished);
     boolean isComplete = false;
     try (InputStream in = InputFiles.open(console(), inputName())) {
       TransactionLines reader = new TransactionLines(in, inputName(), fromLine);
-      sender.publishAll(reader);
+      linePublisher.publishAll(reader);
       isComplete = true;
       reader.unseen().map(note -> note.replace("transaction", "message")).ifPresent(console()::say);
       console()
           .say(
-              sender.summary()
+              linePublisher.summary()
                   + (reader.blank() == 0
                       ? ""
                       : ", " + Formats.count(reader.blank(), "blank line") + " skipped"));
@@ -270,7 +273,9 @@ public final class PublishCommand extends NodeCommand {
       throw InputFiles.unreadable(inputName(), unreadable);
     } finally {
       if (!isComplete) {
-        sender.remedy().ifPresent(remedy -> console().say(sender.summary() + "; " + remedy));
+        linePublisher
+            .remedy()
+            .ifPresent(remedy -> console().say(linePublisher.summary() + "; " + remedy));
       }
     }
   }

@@ -5,10 +5,12 @@ import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.command.DeliveryPrinter;
+import dev.sorcha.peer.node.cli.command.DeliveryPrinter.Place;
+import dev.sorcha.peer.node.cli.command.DeliveryPrinter.Start;
 import dev.sorcha.peer.node.cli.command.Moment;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.StartOptions;
-import dev.sorcha.peer.node.cli.command.StreamFollower;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.command.TimeConverter;
 import dev.sorcha.peer.node.cli.command.UsageException;
@@ -16,15 +18,12 @@ import dev.sorcha.peer.node.cli.http.EventStream;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.PayloadText;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,14 +50,6 @@ import picocli.CommandLine.Parameters;
           + " passed before that; 130: ^C."
     })
 public final class SubscribeCommand extends NodeCommand {
-
-  /** The position of the last message, or the start; unknown before the node has named it. */
-  private OptionalLong cursor = OptionalLong.empty();
-
-  /** The ID of the message at the cursor, by which the node notices a cursor of another history. */
-  private String cursorId = "";
-
-  private String startQuery = "";
 
   private @Nullable GapJson reportedGap;
 
@@ -129,8 +120,8 @@ public final class SubscribeCommand extends NodeCommand {
       throw new UsageException("--raw, --output json: both given (expected: at most one)");
     }
     try {
-      return new StreamFollower(
-              console(), node(), new Selection(selectionQuery()), subscriber, count)
+      return new DeliveryPrinter<>(
+              console(), node(), new Selection(selectionQuery()), subscriber, after, count)
           .run(timeout);
     } catch (ApiProblem problem) {
       if (problem.code().startsWith("CURSOR_")) {
@@ -146,14 +137,13 @@ public final class SubscribeCommand extends NodeCommand {
       var selection = MessageSelection.parse(String.join(",", signers.addedTo(topics)), strangers);
       return "topics="
           + NodeClient.encoded(String.join(",", selection.terms()))
-          + (strangers ? "&strangers=true" : "")
-          + (subscriber == null ? "" : "&subscriber=" + NodeClient.encoded(subscriber));
+          + (strangers ? "&strangers=true" : "");
     } catch (IllegalArgumentException invalid) {
       throw new UsageException(String.valueOf(invalid.getMessage()));
     }
   }
 
-  private final class Selection implements StreamFollower.Source {
+  private final class Selection implements DeliveryPrinter.Source<Document<TopicJson.Message>> {
 
     private final String query;
 
@@ -167,66 +157,49 @@ public final class SubscribeCommand extends NodeCommand {
     }
 
     @Override
-    public EventStream open(NodeClient client, boolean isFirst)
-        throws IOException, CommandFailed, NodeUnreachable, ApiProblem {
-      if (isFirst) {
-        startQuery = start(client);
-      }
-      TopicClient messages = new TopicClient(client);
-      if (subscriber != null) {
-        return messages.messages(query + startQuery);
-      }
-      if (cursor.isPresent()) {
-        return messages.messages(
-            query + "&after=" + cursor.getAsLong() + "&afterId=" + NodeClient.encoded(cursorId));
-      }
-      // Knowing the cursor before the first message, it misses nothing during a restart.
-      EventStream stream = messages.messages(query + startQuery);
-      cursor = stream.readInitialId();
-      return stream;
+    public String idParameter() {
+      return "afterId";
     }
 
     @Override
-    public boolean show(NodeClient client, EventStream.Event event, boolean mayRepeat)
-        throws CommandFailed {
-      try {
-        Document<TopicJson.Message> message = event.parse(TopicJson.Message.class);
-        if (!message.json().path("origin").isObject()) {
-          throw new IllegalArgumentException("it has no origin");
-        }
-        if (mayRepeat && message.value().position() == cursor()) {
-          return false;
-        }
-        print(message);
-        cursor = OptionalLong.of(message.value().position());
-        cursorId = message.value().id();
-        return true;
-      } catch (IllegalArgumentException malformed) {
-        throw invalidEvent(malformed);
+    public Start start(NodeClient client) throws CommandFailed, NodeUnreachable, ApiProblem {
+      if (since != null) {
+        return new Start.ChosenByNode("&since=" + since.millis(new TopicClient(client).now()));
       }
+      return new Start.ChosenByNode(last != null ? "&last=" + last : "");
     }
 
     @Override
-    public void showGap(EventStream.Event event) throws CommandFailed {
-      try {
-        reportGap(event.parse(GapJson.class).value());
-      } catch (IllegalArgumentException malformed) {
-        throw invalidEvent(malformed);
-      }
+    public EventStream open(NodeClient client, String parameters)
+        throws CommandFailed, NodeUnreachable, ApiProblem {
+      return new TopicClient(client).messages(query + parameters);
     }
 
     @Override
-    public long cursor() {
-      return cursor.orElse(0);
-    }
-  }
-
-  private String start(NodeClient client) throws CommandFailed, NodeUnreachable, ApiProblem {
-    if (since == null) {
-      return after != null ? "&after=" + after : last != null ? "&last=" + last : "";
+    public Document<TopicJson.Message> parse(EventStream.Event event) {
+      Document<TopicJson.Message> message = event.parse(TopicJson.Message.class);
+      if (!message.json().path("origin").isObject()) {
+        throw new IllegalArgumentException("it has no origin");
+      }
+      return message;
     }
 
-    return "&since=" + since.millis(new TopicClient(client).now());
+    @Override
+    public Place placeOf(Document<TopicJson.Message> document) {
+      TopicJson.Message message = document.value();
+      return Place.of(message.position(), message.id(), message.rewoundAt());
+    }
+
+    @Override
+    public boolean show(NodeClient client, Document<TopicJson.Message> message) {
+      print(message);
+      return true;
+    }
+
+    @Override
+    public void showGap(EventStream.Event event) {
+      reportGap(event.parse(GapJson.class).value());
+    }
   }
 
   private void print(Document<TopicJson.Message> document) {
@@ -281,10 +254,5 @@ public final class SubscribeCommand extends NodeCommand {
                           + MessageText.numbers(range.first(), range.last()),
                       Cells.text(range.epoch())));
     }
-  }
-
-  private static CommandFailed invalidEvent(IllegalArgumentException malformed) {
-    return new CommandFailed(
-        ExitCode.FAILED, "the node sent an invalid event: " + malformed.getMessage());
   }
 }

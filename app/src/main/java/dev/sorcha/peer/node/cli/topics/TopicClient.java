@@ -38,14 +38,9 @@ public final class TopicClient {
    * Publishes messages with the same headers, all or none.
    *
    * @param key the idempotency key
-   * @param isUrgent whether peers should store and acknowledge the envelope at once
    */
   Document<TopicJson.Published> publish(
-      String topic,
-      List<byte[]> payloads,
-      Map<String, String> headers,
-      String key,
-      boolean isUrgent)
+      String topic, List<byte[]> payloads, Map<String, String> headers, String key)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     boolean isBatch = payloads.size() > 1;
     Map<String, String> fields = new HashMap<>();
@@ -56,10 +51,7 @@ public final class TopicClient {
           (name, value) -> fields.put("Sorcha-Header-" + name, NodeClient.encoded(value)));
     }
     String path =
-        "/api/v1/topics/"
-            + topic
-            + (isBatch ? "/batch" : "/messages")
-            + (isUrgent ? "?wait=custody&seconds=0" : "");
+        "/api/v1/topics/" + topic + (isBatch ? "/batch" : "/messages") + client.custodyQuery();
     byte[] body = isBatch ? batch(payloads, headers) : payloads.getFirst();
     JsonNode response = call(() -> client.post(path, fields, body));
     if (response instanceof ObjectNode object) {
@@ -103,7 +95,7 @@ public final class TopicClient {
   /** Streams the messages that a query selects. */
   EventStream messages(String query) throws CommandFailed, NodeUnreachable, ApiProblem {
     return new EventStream(
-        call(() -> client.stream("/api/v1/messages/stream?" + query + "&gaps=true")),
+        call(() -> client.deliveries("/api/v1/messages/stream?" + query + "&gaps=true")),
         CliJson.MAX_DOCUMENT_BYTES);
   }
 

@@ -1,18 +1,16 @@
 package dev.sorcha.peer.node.cli.transactions;
 
 import dev.sorcha.peer.node.cli.client.ApiProblem;
-import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeClient.Accepted;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.command.Sender;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.input.TransactionLines;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /** Submits lines. Those that have already arrived share a request, and so an fsync. */
 final class LineSubmitter {
@@ -22,30 +20,25 @@ final class LineSubmitter {
   /** With the lines that the reader has buffered, this stays below the API's limit of 1 MiB. */
   private static final int MAX_FIRST_LINE_BYTES = 512 << 10;
 
-  /** Batches can outrun the peers, which acknowledge about once a second. */
-  private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final Duration ROOM_PAUSE = Duration.ofMillis(200);
-
   /** Receives the accepted lines in the order of the input. */
   interface Listener {
     void onAccepted(Accepted line) throws CommandFailed;
   }
 
-  private final NodeClient client;
+  private final Sender sender;
   private final Listener listener;
   private boolean usesBatches;
   private int longestAccepted;
   private long resumeLine;
 
-  LineSubmitter(NodeClient client, boolean usesBatches, Listener listener) {
-    this.client = client;
+  LineSubmitter(Sender sender, boolean usesBatches, Listener listener) {
+    this.sender = sender;
     this.usesBatches = usesBatches;
     this.listener = listener;
   }
 
   void submitAll(TransactionLines reader)
-      throws IOException, CommandFailed, NodeUnreachable, ApiProblem {
+      throws IOException, CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     for (Optional<byte[]> line = reader.next(); line.isPresent(); line = reader.next()) {
       List<byte[]> batch = new ArrayList<>();
       List<Long> numbers = new ArrayList<>();
@@ -73,7 +66,7 @@ final class LineSubmitter {
   }
 
   private void submit(List<byte[]> batch, List<Long> numbers)
-      throws CommandFailed, NodeUnreachable, ApiProblem {
+      throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     resumeLine = numbers.getFirst();
     List<Optional<Accepted>> outcomes = tryTogether(batch);
     for (int i = 0; i < batch.size(); i++) {
@@ -95,10 +88,10 @@ final class LineSubmitter {
 
   /** Returns an empty outcome for each line that still has to be submitted. */
   private List<Optional<Accepted>> tryTogether(List<byte[]> batch)
-      throws NodeUnreachable, ApiProblem {
+      throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     if (batch.size() > 1) {
       try {
-        return client.submitBatch(batch);
+        return sender.submit(client -> client.submitBatch(batch));
       } catch (ApiProblem refusal) {
         if (refusal.status() != 404 && refusal.status() != 405) {
           throw refusal;
@@ -110,21 +103,8 @@ final class LineSubmitter {
     return Collections.nCopies(batch.size(), Optional.empty());
   }
 
-  /** Waits for room in the outbox, unless it was full before the first line. */
-  private Accepted submitAlone(byte[] line) throws NodeUnreachable, ApiProblem {
-    long start = System.nanoTime();
-    while (true) {
-      try {
-        return client.submit(line);
-      } catch (ApiProblem refusal) {
-        if (!refusal.code().equals("QUEUE_FULL")
-            || longestAccepted == 0
-            || Thread.currentThread().isInterrupted()
-            || System.nanoTime() - start > ROOM_TIMEOUT.toNanos()) {
-          throw refusal;
-        }
-        LockSupport.parkNanos(ROOM_PAUSE.toNanos());
-      }
-    }
+  private Accepted submitAlone(byte[] line)
+      throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
+    return sender.submit(client -> client.submit(line));
   }
 }

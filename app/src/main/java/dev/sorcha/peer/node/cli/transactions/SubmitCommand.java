@@ -6,6 +6,7 @@ import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.CommandContext;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
+import dev.sorcha.peer.node.cli.command.Sender;
 import dev.sorcha.peer.node.cli.command.TextOrJson;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.command.TimeConverter;
@@ -132,7 +133,7 @@ public final class SubmitCommand extends NodeCommand {
   }
 
   @Override
-  protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
+  protected int run() throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     if (lines && exported) {
       throw new CommandFailed(
           ExitCode.USAGE, "--lines, --exported: both given (expected: at most one)");
@@ -145,13 +146,10 @@ public final class SubmitCommand extends NodeCommand {
     WaitTarget wanted = WaitTarget.withCopies(target, copies);
     String at = "";
     boolean complete = false;
-    try {
-      NodeClient client = client();
-      if (wanted != null && wanted.isCustody()) {
-        client.requestCustody();
-      }
+    try (Sender sender = new Sender(node(), wanted != null && wanted.isCustody())) {
+      NodeClient client = sender.client();
       // A batch cannot ask peers to acknowledge at once, which keeps a wait short.
-      LineSubmitter lineSubmitter = new LineSubmitter(client, wanted == null, this::accepted);
+      LineSubmitter lineSubmitter = new LineSubmitter(sender, wanted == null, this::accepted);
       for (Path path : files) {
         at = path.toString();
         try (InputStream in = InputFiles.open(console(), at)) {
@@ -180,7 +178,8 @@ public final class SubmitCommand extends NodeCommand {
       complete = true;
       return wanted == null
           ? ExitCode.OK
-          : new SubmitWait(console(), wanted, timeout, output, hints()).await(client, submitted);
+          : new SubmitWait(console(), wanted, timeout, output, hints())
+              .await(sender.client(), submitted);
     } finally {
       summary(complete, at);
     }
@@ -195,7 +194,7 @@ public final class SubmitCommand extends NodeCommand {
   }
 
   private void submitLines(LineSubmitter submitter, String file, InputStream in)
-      throws IOException, CommandFailed, NodeUnreachable, ApiProblem {
+      throws IOException, CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     TransactionLines reader = new TransactionLines(in, file, fromLine);
     fromLine = 1;
     try {

@@ -6,27 +6,26 @@ import dev.sorcha.peer.node.api.model.GapJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.command.DeliveryPrinter;
+import dev.sorcha.peer.node.cli.command.DeliveryPrinter.Place;
+import dev.sorcha.peer.node.cli.command.DeliveryPrinter.Start;
 import dev.sorcha.peer.node.cli.command.Moment;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.PathConverter;
 import dev.sorcha.peer.node.cli.command.StartOptions;
-import dev.sorcha.peer.node.cli.command.StreamFollower;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.command.TimeConverter;
 import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.cli.http.EventStream;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.terminal.PayloadText;
 import dev.sorcha.peer.node.cli.terminal.StandardStreams;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,11 +57,6 @@ import tools.jackson.databind.node.ObjectNode;
           + " passed; 130: ^C."
     })
 public final class WatchCommand extends NodeCommand {
-
-  /** The sequence of the last delivery, or the start; unknown before the node has named it. */
-  private OptionalLong cursor = OptionalLong.empty();
-
-  private String startQuery = "";
 
   /** Present if a person reads the output. */
   private @Nullable ItemTable table;
@@ -149,12 +143,12 @@ public final class WatchCommand extends NodeCommand {
       table = new ItemTable(console());
     }
     try (TransferProgress _ = progress ? TransferProgress.start(console(), node()) : null) {
-      return new StreamFollower(console(), node(), new Transactions(), subscriber, count)
+      return new DeliveryPrinter<>(console(), node(), new Transactions(), subscriber, after, count)
           .run(timeout);
     }
   }
 
-  private final class Transactions implements StreamFollower.Source {
+  private final class Transactions implements DeliveryPrinter.Source<DeliveryJson.Row> {
 
     @Override
     public String eventType() {
@@ -162,73 +156,59 @@ public final class WatchCommand extends NodeCommand {
     }
 
     @Override
-    public EventStream open(NodeClient client, boolean isFirst)
-        throws IOException, CommandFailed, NodeUnreachable, ApiProblem {
-      if (isFirst) {
-        start(client);
+    public String idParameter() {
+      return "afterHash";
+    }
+
+    @Override
+    public Start start(NodeClient client) throws CommandFailed, NodeUnreachable, ApiProblem {
+      if (since != null || last != null) {
+        // This also fails for a node of an earlier release, which would ignore both parameters.
+        Instant now = new StoredTransactions(client).now();
+        return new Start.ChosenByNode(
+            since != null ? "&since=" + since.millis(now) : "&last=" + last);
       }
-      EventStream stream = deliveries(client);
-      if (subscriber == null && cursor.isEmpty()) {
-        cursor = stream.readInitialId();
-      }
+      // A node of 0.1.0 does not say where it has begun a stream.
+      return subscriber == null
+          ? new Start.After(client.status().value().lastSequence())
+          : new Start.ChosenByNode("");
+    }
+
+    @Override
+    public EventStream open(NodeClient client, String parameters)
+        throws NodeUnreachable, ApiProblem {
+      String query = parameters.substring(1) + (table == null ? "" : StoredTransactions.PREVIEWS);
+      EventStream stream =
+          new EventStream(client.deliveries("/api/v1/transactions/stream?" + query));
+      boolean isFirst = stored == null;
       if (isFirst && table != null) {
         table.printHeading("VIA");
       }
+      stored = new StoredTransactions(client);
       return stream;
     }
 
     @Override
-    public boolean show(NodeClient client, EventStream.Event event, boolean mayRepeat)
-        throws CommandFailed, NodeUnreachable, ApiProblem {
-      return print(client, event, mayRepeat);
+    public DeliveryJson.Row parse(EventStream.Event event) {
+      return event.parse(DeliveryJson.Row.class).value();
     }
 
     @Override
-    public long cursor() {
-      return cursor.orElse(0);
+    public Place placeOf(DeliveryJson.Row row) {
+      return Place.of(row.sequence(), row.hash(), row.rewoundAt());
+    }
+
+    @Override
+    public boolean show(NodeClient client, DeliveryJson.Row row)
+        throws CommandFailed, NodeUnreachable, ApiProblem {
+      return print(client, row);
     }
   }
 
-  private void start(NodeClient client) throws CommandFailed, NodeUnreachable, ApiProblem {
-    if (since != null || last != null) {
-      // This also fails for a node of an earlier release, which would ignore both parameters.
-      Instant now = new StoredTransactions(client).now();
-      startQuery = since != null ? "since=" + since.millis(now) : "last=" + last;
-    } else if (subscriber == null) {
-      cursor = OptionalLong.of(after != null ? after : client.status().value().lastSequence());
-    } else if (after != null) {
-      startQuery = "after=" + after;
-    }
-  }
-
-  private EventStream deliveries(NodeClient client) throws NodeUnreachable, ApiProblem {
-    stored = new StoredTransactions(client);
-    String bodies = table == null ? "" : StoredTransactions.PREVIEWS;
-    if (subscriber != null) {
-      String start = startQuery.isEmpty() ? "" : "&" + startQuery;
-      return client.deliveries("subscriber=" + NodeClient.encoded(subscriber) + start + bodies);
-    }
-    return cursor.isPresent()
-        ? client.deliveries(cursor.getAsLong(), bodies)
-        : client.deliveries(startQuery + bodies);
-  }
-
-  /** Prints a delivery. Returns false for an unwanted envelope, and for a repeated delivery. */
-  private boolean print(NodeClient client, EventStream.Event event, boolean mayRepeat)
+  /** Prints a delivery. Returns false for an unwanted envelope. */
+  private boolean print(NodeClient client, DeliveryJson.Row data)
       throws CommandFailed, NodeUnreachable, ApiProblem {
-    DeliveryJson.Row data;
-    TxId id;
-    try {
-      data = event.parse(DeliveryJson.Row.class).value();
-      id = TxId.parse(data.hash());
-    } catch (IllegalArgumentException malformed) {
-      throw new CommandFailed(
-          ExitCode.FAILED, "the node sent an invalid event: " + malformed.getMessage());
-    }
-    long sequence = data.sequence();
-    if (mayRepeat && cursor.equals(OptionalLong.of(sequence))) {
-      return false;
-    }
+    TxId id = TxId.parse(data.hash());
     GapJson gap = data.gap();
     if (gap != null) {
       console()
@@ -237,7 +217,6 @@ public final class WatchCommand extends NodeCommand {
                   .formatted(gap.after(), Cells.text(gap.cause())));
     }
     if (noEnvelopes && isEnvelope(data)) {
-      cursor = OptionalLong.of(sequence);
       return false;
     }
     boolean needsBody = raw || save != null || (content && table == null);
@@ -257,7 +236,6 @@ public final class WatchCommand extends NodeCommand {
     } else {
       console().print(output.isJson() ? json(id, data, body) : line(id, data, body));
     }
-    cursor = OptionalLong.of(sequence);
     return true;
   }
 
