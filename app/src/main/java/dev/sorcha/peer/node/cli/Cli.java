@@ -16,7 +16,6 @@ import dev.sorcha.peer.node.cli.terminal.OutputPipe;
 import dev.sorcha.peer.node.input.Digits;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -103,12 +102,7 @@ public final class Cli {
   public static int run(Console console, String... args) {
     // Programs parse the output: Arabic and Persian locales would print other digits.
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-    // A payload stays as it is, even if it looks like a hash.
-    String[] arguments =
-        args.length > 0 && args[0].equals("publish")
-            ? args
-            : Arrays.stream(args).map(Digits::asArgument).toArray(String[]::new);
-    int code = execute(console, arguments);
+    int code = execute(console, withHashesAsArguments(args));
     // A node flushes its own output, because a stopped reader would block the end of the process.
     if (args.length == 0 || !args[0].equals("run")) {
       console.eraseProgress();
@@ -120,6 +114,21 @@ public final class Cli {
       console.err().flush();
     }
     return code;
+  }
+
+  /**
+   * Keeps hashes from being read as options. A payload stays as it is, even if it looks like one.
+   */
+  private static String[] withHashesAsArguments(String... args) {
+    String[] arguments = new String[args.length];
+    for (int i = 0; i < args.length; i++) {
+      boolean mayBePayload =
+          args[0].equals("publish")
+              || args[i].startsWith("--text=")
+              || (i > 0 && args[i - 1].equals("--text"));
+      arguments[i] = mayBePayload ? args[i] : Digits.asArgument(args[i]);
+    }
+    return arguments;
   }
 
   private static int execute(Console console, String... arguments) {

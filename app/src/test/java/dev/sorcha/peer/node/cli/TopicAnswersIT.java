@@ -62,6 +62,12 @@ final class TopicAnswersIT {
           publish or/ders a                           | topic:
           publish orders a --file b                   | both given
           publish orders a.txt --lines --file b       | both given
+          publish orders a --text b                   | both given
+          publish orders --lines tea                  | put --text before it
+          submit tea                                  | put --text before it
+          submit                                      | no transaction
+          submit a --text b                           | several given
+          submit --text gr\ufffde                     | the locale's encoding
           publish orders a --header b                 | NAME=VALUE
           publish orders a --header b=1 --header B=2  | given twice
           publish orders a --header b_c=1             | header name

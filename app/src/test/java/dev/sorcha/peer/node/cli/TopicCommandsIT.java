@@ -130,6 +130,32 @@ final class TopicCommandsIT {
   }
 
   @Test
+  void publishAndSubmitNameFilesAndTextInTheSameWay() throws IOException {
+    String file = Files.writeString(root.resolve("price.txt"), "tea").toString();
+    String likeAHash = "-ICa_01pvs552r41vgxwi4kNfq-4QfEhMwZnt30uJZA";
+    String[] expected = {"tea", file, "-", likeAHash, "a", "b"};
+
+    for (String command : List.of("submit", "publish prices")) {
+      ok(command + " --file " + file);
+      assertThat(ok(command + " --text " + file).err()).isEmpty();
+      ok(command + " --text -");
+      ok(command + " --text " + likeAHash);
+      ok(command + " --lines --text a\nb");
+    }
+
+    assertThat(ok("watch --after 0 --count 6 --raw --lines").lines()).containsExactly(expected);
+    assertThat(payloads(ok("subscribe prices --after 0 --count 6"))).containsExactly(expected);
+  }
+
+  @Test
+  void payloadThatNamesAFileIsPublishedWithAHint() throws IOException {
+    String file = Files.writeString(root.resolve("price.txt"), "tea").toString();
+
+    assertThat(ok("publish prices " + file).err()).contains("use --file for the file");
+    assertThat(ok("subscribe prices --after 0 --count 1 --raw").out()).isEqualTo(file);
+  }
+
+  @Test
   void keyMakesARepeatedCommandHarmless() {
     ok("publish orders one --key k");
     feed("a\nb\n", "publish", "orders", "--lines", "--key", "k");

@@ -6,6 +6,7 @@ import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
+import dev.sorcha.peer.node.cli.command.PayloadInput;
 import dev.sorcha.peer.node.cli.command.Sender;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.command.TimeConverter;
@@ -23,9 +24,9 @@ import dev.sorcha.peer.node.cli.transactions.WaitTarget;
 import dev.sorcha.peer.node.input.TransactionLines;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,9 +59,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class PublishCommand extends NodeCommand {
 
-  /** Java puts this in place of the bytes of an argument that it cannot decode. */
-  private static final char REPLACEMENT = 0xfffd;
-
   /** The envelopes that {@code --wait} waits for. */
   private final List<TxId> envelopes = new ArrayList<>();
 
@@ -84,6 +82,12 @@ public final class PublishCommand extends NodeCommand {
       paramLabel = "FILE",
       description = "Read the payload from this file, - for standard input.")
   private @Nullable Path file;
+
+  @Option(
+      names = "--text",
+      paramLabel = "TEXT",
+      description = "Send this text, even if it is - or the name of a file.")
+  private @Nullable String text;
 
   @Option(
       names = "--lines",
@@ -166,11 +170,15 @@ public final class PublishCommand extends NodeCommand {
   }
 
   private void checkInput() {
-    if (payload == null && file == null && !lines) {
-      throw new UsageException("no message (expected: PAYLOAD, --file or --lines)");
+    if (payload == null && file == null && text == null && !lines) {
+      throw new UsageException("no message (expected: PAYLOAD, --text, --file or --lines)");
     }
     if (payload != null && file != null) {
       throw new UsageException("PAYLOAD, --file: both given (expected: only one)");
+    }
+    if (text != null && (payload != null || file != null)) {
+      throw new UsageException(
+          (file != null ? "--file" : "PAYLOAD") + ", --text: both given (expected: only one)");
     }
     if (fromLine < 1 || (fromLine > 1 && !lines)) {
       throw new UsageException("--from-line: " + fromLine + " (expected: 1 or more, with --lines)");
@@ -187,7 +195,7 @@ public final class PublishCommand extends NodeCommand {
   private Map<String, String> parseHeaders() {
     Map<String, String> parsed = new TreeMap<>();
     for (String header : headers) {
-      int equals = requireDecoded("--header", header).indexOf('=');
+      int equals = PayloadInput.Text.requireDecoded("--header", header).indexOf('=');
       if (equals < 0) {
         throw new UsageException("--header: '" + Cells.text(header) + "' (expected: NAME=VALUE)");
       }
@@ -199,37 +207,38 @@ public final class PublishCommand extends NodeCommand {
     return new MessageContent(ByteString.EMPTY, parsed).headers();
   }
 
-  private static String requireDecoded(String what, String argument) {
-    if (argument.indexOf(REPLACEMENT) >= 0) {
-      throw new UsageException(
-          "%s: it has bytes that are not text in the locale's encoding, %s. Use a UTF-8 locale (LC_ALL=C.UTF-8), or --file for a payload of any bytes"
-              .formatted(what, System.getProperty("native.encoding")));
+  private PayloadInput input() {
+    if (text != null) {
+      return new PayloadInput.Text("--text", text);
     }
-    return argument;
-  }
-
-  private String inputName() {
     if (file != null) {
-      return file.toString();
+      return new PayloadInput.NamedFile(file.toString());
     }
-    return lines && payload != null ? payload : StandardStreams.NAME;
+    if (payload == null || payload.equals(StandardStreams.NAME)) {
+      return new PayloadInput.NamedFile(StandardStreams.NAME);
+    }
+    return lines ? new PayloadInput.BareFile(payload) : new PayloadInput.Text("PAYLOAD", payload);
   }
 
   private byte[] readPayload() throws CommandFailed {
-    if (payload != null && !payload.equals(StandardStreams.NAME)) {
-      return requireDecoded("PAYLOAD", payload).getBytes(StandardCharsets.UTF_8);
+    PayloadInput input = input();
+    if (payload != null && input instanceof PayloadInput.Text && new File(payload).isFile()) {
+      console()
+          .say(
+              "sending the text '%s', not the file of that name; use --file for the file, or --text to hide this note"
+                  .formatted(Cells.text(payload)));
     }
-    try (InputStream in = InputFiles.open(console(), inputName())) {
+    try (InputStream in = input.open(console())) {
       byte[] bytes = in.readNBytes(SubmissionBuffer.MAX_BYTES + 1);
       if (bytes.length > SubmissionBuffer.MAX_BYTES) {
         throw new CommandFailed(
             ExitCode.REFUSED,
             "TOO_LARGE: %s has more than %d bytes, the most that any node accepts"
-                .formatted(inputName(), SubmissionBuffer.MAX_BYTES));
+                .formatted(input.name(), SubmissionBuffer.MAX_BYTES));
       }
       return bytes;
     } catch (IOException unreadable) {
-      throw InputFiles.unreadable(inputName(), unreadable);
+      throw InputFiles.unreadable(input.name(), unreadable);
     }
   }
 
@@ -253,9 +262,10 @@ public final class PublishCommand extends NodeCommand {
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     LinePublisher linePublisher =
         new LinePublisher(sender, topic, parsedHeaders, key, this::onPublished);
+    PayloadInput input = input();
     boolean isComplete = false;
-    try (InputStream in = InputFiles.open(console(), inputName())) {
-      TransactionLines reader = new TransactionLines(in, inputName(), fromLine);
+    try (InputStream in = input.open(console())) {
+      TransactionLines reader = new TransactionLines(in, input.name(), fromLine);
       linePublisher.publishAll(reader);
       isComplete = true;
       reader.unseen().map(note -> note.replace("transaction", "message")).ifPresent(console()::say);
@@ -270,7 +280,7 @@ public final class PublishCommand extends NodeCommand {
       throw new CommandFailed(
           message.startsWith("TOO_LARGE") ? ExitCode.REFUSED : ExitCode.USAGE, message);
     } catch (IOException unreadable) {
-      throw InputFiles.unreadable(inputName(), unreadable);
+      throw InputFiles.unreadable(input.name(), unreadable);
     } finally {
       if (!isComplete) {
         linePublisher

@@ -6,10 +6,12 @@ import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.CommandContext;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
+import dev.sorcha.peer.node.cli.command.PayloadInput;
 import dev.sorcha.peer.node.cli.command.Sender;
 import dev.sorcha.peer.node.cli.command.TextOrJson;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.command.TimeConverter;
+import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.cli.json.CliJson;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
@@ -37,6 +39,7 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples%n",
     footer = {
       "  sorcha-peer submit order.json invoice.pdf     each file is a transaction",
+      "  sorcha-peer submit --text 'order 1'           the text is a transaction",
       "  seq 1000 | sorcha-peer submit --lines -       each line is a transaction",
       "  sorcha-peer submit --exported dead.jsonl      submit the output of 'dead export' again",
       "  sorcha-peer submit --wait all order.json      wait until every linked peer has it",
@@ -110,8 +113,20 @@ public final class SubmitCommand extends NodeCommand {
       description = "Time limit of --wait for all transactions together (default: 60s).")
   private Duration timeout = Duration.ofSeconds(60);
 
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Read this file, like the parameter FILE. May be repeated.")
+  private List<Path> namedFiles = new ArrayList<>();
+
+  @Option(
+      names = "--text",
+      paramLabel = "TEXT",
+      description = "Submit this text as UTF-8 instead of a file. May be repeated.")
+  private List<String> texts = new ArrayList<>();
+
   @Parameters(
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "FILE",
       description = "Files to read, - for standard input.")
   private List<Path> files = new ArrayList<>();
@@ -143,6 +158,7 @@ public final class SubmitCommand extends NodeCommand {
           ExitCode.USAGE,
           "--from-line: " + fromLine + " (expected: 1 or more, with --lines or --exported)");
     }
+    List<PayloadInput> inputs = inputs();
     WaitTarget wanted = WaitTarget.withCopies(target, copies);
     String at = "";
     boolean complete = false;
@@ -150,9 +166,9 @@ public final class SubmitCommand extends NodeCommand {
       NodeClient client = sender.client();
       // A batch cannot ask peers to acknowledge at once, which keeps a wait short.
       LineSubmitter lineSubmitter = new LineSubmitter(sender, wanted == null, this::accepted);
-      for (Path path : files) {
-        at = path.toString();
-        try (InputStream in = InputFiles.open(console(), at)) {
+      for (PayloadInput input : inputs) {
+        at = input.name();
+        try (InputStream in = input.open(console())) {
           if (lines) {
             submitLines(lineSubmitter, at, in);
           } else if (exported) {
@@ -181,8 +197,30 @@ public final class SubmitCommand extends NodeCommand {
           : new SubmitWait(console(), wanted, timeout, output, hints())
               .await(sender.client(), submitted);
     } finally {
-      summary(complete, at);
+      summary(complete, at, inputs.size());
     }
+  }
+
+  /** Accepts one form only, because the parser does not keep the order between different ones. */
+  private List<PayloadInput> inputs() {
+    List<PayloadInput> inputs = new ArrayList<>();
+    for (Path file : files) {
+      inputs.add(new PayloadInput.BareFile(file.toString()));
+    }
+    for (Path file : namedFiles) {
+      inputs.add(new PayloadInput.NamedFile(file.toString()));
+    }
+    for (String text : texts) {
+      inputs.add(new PayloadInput.Text("--text", text));
+    }
+    if (inputs.isEmpty()) {
+      throw new UsageException(
+          "no transaction (expected: FILE, - for standard input, --file or --text)");
+    }
+    if (inputs.size() > Math.max(files.size(), Math.max(namedFiles.size(), texts.size()))) {
+      throw new UsageException("FILE, --file, --text: several given (expected: only one of them)");
+    }
+    return inputs;
   }
 
   private void submitWhole(NodeClient client, InputStream in)
@@ -264,7 +302,7 @@ public final class SubmitCommand extends NodeCommand {
     submitted.add(id);
   }
 
-  private void summary(boolean complete, String at) {
+  private void summary(boolean complete, String at, int inputCount) {
     boolean skipsLaterLine = isLineTooLarge && resumeLine > 1;
     if (accepted == 0
         ? !complete && !skipsLaterLine
@@ -285,7 +323,7 @@ public final class SubmitCommand extends NodeCommand {
         text.append(", line ").append(resumeLine);
         text.append(isLineTooLarge ? "; split that line or submit it separately, then" : ";");
         text.append(" resume with --from-line ").append(resumeLine + (isLineTooLarge ? 1 : 0));
-        text.append(files.size() > 1 ? ", without the files before it" : "");
+        text.append(inputCount > 1 ? ", without the files before it" : "");
       }
     }
     console().say(text.toString());
