@@ -138,6 +138,7 @@ final class PageCommandsTest {
 
   private static String otherPrograms() throws IOException {
     StringBuilder all = new StringBuilder(Checkout.read("verify")).append(simulatorHelp());
+    all.append(Checkout.read("build/package"));
     try (Stream<Path> files = Files.walk(Checkout.file("bench"))) {
       for (Path file :
           files
