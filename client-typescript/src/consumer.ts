@@ -323,7 +323,7 @@ export class Consumer {
           signal.throwIfAborted();
           if (error instanceof Unwanted) {
             await this.#reject(delivery, error);
-            this.#warn(`rejected ${delivery.hash} as ${error.message}`);
+            this.#warn(`rejected ${nameOf(delivery)} as ${error.message}`);
             return true;
           }
           return await this.#followPolicy(error, delivery, attempt);
@@ -368,7 +368,7 @@ export class Consumer {
     if (this.#options.onError) {
       await this.#options.onError(error, delivery, attempt);
     } else {
-      this.#warn(`failed on ${hash}, attempt ${attempt}: ${JSON.stringify(messageOf(error))}`);
+      this.#warn(`failed on ${nameOf(delivery)}, attempt ${attempt}: ${JSON.stringify(messageOf(error))}`);
     }
     const counted = (this.#failures.get(hash)?.counted ?? 0) + (this.#policy.counts(error) ? 1 : 0);
     const isHeldBack = this.#policy.rejects(counted) && !this.#policy.allowsRejectionAfter(this.#rejections);
@@ -424,6 +424,15 @@ export function warn(subscriber: string, text: string): void {
   // JSON leaves some characters that control a terminal or the direction of text.
   const plain = text.replace(/[\p{Cc}\p{Cf}]/gu, (it) => `\\u{${it.codePointAt(0)?.toString(16)}}`);
   console.warn(`sorcha-peer-client: the consumer ${JSON.stringify(subscriber)} ${plain}`);
+}
+
+/** Returns the short ID of a message, which commands and the dashboard show too. */
+export function shortId(id: string): string {
+  return id.slice(0, 10);
+}
+
+function nameOf(delivery: Delivery): string {
+  return "message" in delivery ? shortId(delivery.hash) : delivery.hash;
 }
 
 function reasonOf(error: unknown): string {

@@ -1,4 +1,4 @@
-import { type ConsumeOptions, type Consumer, type Handler, Unwanted, warn } from "./consumer.js";
+import { type ConsumeOptions, type Consumer, type Handler, shortId, Unwanted, warn } from "./consumer.js";
 import type { FailurePolicy } from "./failure-policy.js";
 import { type Message, messageIn } from "./messages.js";
 import type { CallOptions } from "./signals.js";
@@ -72,7 +72,7 @@ export class TopicSubscriber {
     const dispatch: Handler = (delivery, context) => {
       const message = messageIn(delivery);
       if (message.missing.length > 0) {
-        warn(this.name, `lacks messages of ${message.topic} before ${message.id}: ${JSON.stringify(message.missing)}`);
+        warn(this.name, `lacks messages of ${message.topic} before ${shortId(message.id)}: ${JSON.stringify(message.missing)}`);
       }
       // An operator who retries a late message wants it handled.
       const chosen = message.order === "next" || (delivery.retry && !onLate) ? handler : onLate;

@@ -46,6 +46,14 @@ async function subscriberOf(t, events) {
   return { shop: new PeerClient(node).topic("stock.*").subscriber("shop"), posted, node };
 }
 
+test("the log names a message by its short ID", async (t) => {
+  const { shop, posted } = await subscriberOf(t, event(1, { id: "1032ab75da".padEnd(64, "f") }));
+  consume(t, shop, () => Promise.reject(new Error("no such article")), { onError: undefined });
+  await until(() => posted.failures.length > 0);
+
+  assert.match(console.warn.mock.calls[0].arguments[0], /failed on 1032ab75da, attempt 1/);
+});
+
 test("a retry repeats the same messages with the same key, and later ones wait for it", async (t) => {
   let later;
   const { peer, posts, sent } = await publisherOf(t, (accept, response, _, count) => {

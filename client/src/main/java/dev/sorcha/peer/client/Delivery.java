@@ -223,6 +223,11 @@ public final class Delivery {
 
   @Override
   public String toString() {
-    return sequence + " " + hash + " (" + bytes.length + " bytes)";
+    return sequence
+        + " "
+        + message().map(Message::shortId).orElse(hash)
+        + " ("
+        + bytes.length
+        + " bytes)";
   }
 }

@@ -219,8 +219,13 @@ public record Message(
         Json.text(origin, "standing", ""));
   }
 
+  /** Returns the first ten digits of the ID, which commands, logs and the dashboard show. */
+  public String shortId() {
+    return id.substring(0, Math.min(10, id.length()));
+  }
+
   @Override
   public String toString() {
-    return position + " " + topic + " " + id + " (" + bytes.length + " bytes)";
+    return position + " " + topic + " " + shortId() + " (" + bytes.length + " bytes)";
   }
 }

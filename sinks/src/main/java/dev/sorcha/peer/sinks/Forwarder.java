@@ -265,11 +265,11 @@ final class Forwarder {
     }
     if (rejections == maxRejections && refusals == maxAttempts.getAsInt()) {
       LOG.error(
-          "rejected {} transactions in a row, so the destination may be broken; transaction {} is"
+          "rejected {} transactions in a row, so the destination may be broken; {} is"
               + " retried instead. Check the destination and its credentials. If the transactions"
               + " are really invalid, raise max-consecutive-rejections",
           rejections,
-          hash);
+          Item.name(tried.getFirst()));
     }
     return rejections < maxRejections && refusals >= maxAttempts.getAsInt();
   }

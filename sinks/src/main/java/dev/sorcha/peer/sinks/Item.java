@@ -37,7 +37,10 @@ record Item(Delivery delivery, Optional<Gap> gap) {
   }
 
   static String name(Delivery delivery) {
-    return (delivery.message().isPresent() ? "message " : "transaction ") + delivery.hash();
+    return delivery
+        .message()
+        .map(it -> "message " + it.shortId())
+        .orElse("transaction " + delivery.hash());
   }
 
   /** Returns the headers that all destinations get, for transactions and messages alike. */

@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
+import dev.sorcha.peer.node.cli.json.CliJson;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -157,6 +159,23 @@ final class OutboxCommandsIT {
 
     assertThat(alder("submit", "--exported", exported.toString()).out())
         .contains(first + "  ", second + "  ");
+  }
+
+  @Test
+  void deadLetterIsFoundByItsMessageButNotDiscardedWithOthers() throws IOException {
+    String envelope =
+        alder("publish", "sales", "--lines", file("tea\nrice\n").toString(), "--wait", "custody")
+            .out()
+            .substring(0, 64);
+    List<String> ids =
+        alder("subscribe", "sales", "--after", "0", "--count", "2", "-o", "json").lines().stream()
+            .map(line -> CliJson.parse(bytes(line)).path("id").asString().substring(0, 10))
+            .toList();
+
+    assertThat(alder("dead").out()).contains(ids.getFirst() + " and 1 more in sales");
+    assertThat(alder("dead", "show", ids.getLast()).out()).contains(envelope);
+    assertThat(alder("dead", "discard", ids.getLast()).err()).contains("with 1 other message");
+    assertThat(alder("dead", "discard", envelope).exitCode()).isZero();
   }
 
   @Test

@@ -101,6 +101,32 @@ final class OperatorTasksIT {
   }
 
   @Test
+  void messageHasOneShortIdInAllCommands() {
+    ok("publish orders rice");
+    ok("subscribe orders --subscriber till --after 0 --count 1");
+
+    List<String> lines = onTerminal("publish orders tea --wait strict --timeout 1ms").lines();
+    String id = lines.getFirst().split(" ", -1)[0];
+
+    assertThat(id).hasSize(10);
+    assertThat(lines).hasSize(2).allMatch(line -> line.startsWith(id));
+    String fullId = json(ok("get " + id + " -o json")).path("id").asString();
+    for (String command :
+        List.of(
+            "list",
+            "outbox",
+            "tx " + id,
+            "tx " + fullId,
+            "trace " + fullId,
+            "subscribers show till",
+            "subscribers skip till",
+            "subscribers rejected till",
+            "events")) {
+      assertThat(ok(command).out()).as(command).contains(id).doesNotContain(fullId);
+    }
+  }
+
+  @Test
   void listReadsAllPagesAndShortensLargeBodies() {
     submit(
         IntStream.range(0, 300)

@@ -49,7 +49,7 @@ public record PeerId(String hex) implements Comparable<PeerId> {
 
   /** The first ten digits, for lines that people read. */
   public String shortHex() {
-    return hex.substring(0, 10);
+    return TxId.shorten(hex);
   }
 
   @Override

@@ -113,7 +113,12 @@ public record TxId(long a, long b, long c, long d) implements Comparable<TxId> {
 
   /** The first ten hex digits, for lines that people read. */
   public String shortHex() {
-    return hex().substring(0, 10);
+    return shorten(hex());
+  }
+
+  /** Returns the short form of the ID of a transaction, a message or a peer. */
+  public static String shorten(String hex) {
+    return hex.substring(0, Math.min(10, hex.length()));
   }
 
   @Override

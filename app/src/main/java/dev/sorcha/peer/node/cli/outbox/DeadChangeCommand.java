@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
+import dev.sorcha.peer.node.cli.transactions.TransactionLookup;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,7 +73,8 @@ abstract sealed class DeadChangeCommand extends NodeCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "HASH",
-      description = "Hashes of dead letters, or at least their first six digits.")
+      description =
+          "Hashes of dead letters or IDs of their messages, or at least their first six digits.")
   private List<String> hashes = new ArrayList<>();
 
   private DeadChangeCommand(String verb, String done) {
@@ -97,15 +99,35 @@ abstract sealed class DeadChangeCommand extends NodeCommand {
     return changed == targets.size() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private List<String> targets(List<Document<OutboxJson.Letter>> letters) throws CommandFailed {
+  private List<String> targets(List<Document<OutboxJson.Letter>> letters)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
     Set<String> targets = new LinkedHashSet<>();
     if (hashes.isEmpty()) {
       letters.forEach(letter -> targets.add(Cells.text(letter.value().hash())));
     }
     for (String hash : hashes) {
-      targets.add(Cells.text(DeadLetterLookup.beginningWith(hash, letters).value().hash()));
+      OutboxJson.Letter letter = DeadLetterLookup.beginningWith(client(), hash, letters).value();
+      if (this instanceof Discard) {
+        requireNoOtherMessages(letter, TransactionLookup.checked(hash));
+      }
+      targets.add(Cells.text(letter.hash()));
     }
     return List.copyOf(targets);
+  }
+
+  /** Someone who names one message must not lose others with it. */
+  private static void requireNoOtherMessages(OutboxJson.Letter letter, String digits)
+      throws CommandFailed {
+    int others = letter.messages() == null ? 0 : letter.messages().count() - 1;
+    if (others > 0 && !letter.hash().startsWith(digits)) {
+      throw new CommandFailed(
+          ExitCode.USAGE,
+          "message %s shares its envelope with %s; to discard them all, name the envelope %s"
+              .formatted(
+                  digits,
+                  Formats.count(others, "other message"),
+                  Formats.shortId(Cells.text(letter.hash()))));
+    }
   }
 
   private void print(int changed) {

@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.Csv;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
+import dev.sorcha.peer.node.cli.transactions.EnvelopeMessages;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,12 @@ public final class DeadCommand extends WatchableCommand {
           .say(reason.isEmpty() ? "there are no dead letters" : "no dead letter has this reason");
       return;
     }
-    Formats.table(COLUMNS, letters, letter -> cells(letter.value(), now)).forEach(console()::print);
+    EnvelopeMessages.table(
+            COLUMNS,
+            letters,
+            letter -> cells(letter.value(), now),
+            letter -> letter.value().messages())
+        .forEach(console()::print);
   }
 
   private static List<String> cells(OutboxJson.Letter letter, Instant now) {

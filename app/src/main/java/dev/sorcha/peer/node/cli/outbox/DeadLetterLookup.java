@@ -1,6 +1,9 @@
 package dev.sorcha.peer.node.cli.outbox;
 
 import dev.sorcha.peer.node.api.model.OutboxJson;
+import dev.sorcha.peer.node.cli.client.ApiProblem;
+import dev.sorcha.peer.node.cli.client.NodeClient;
+import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
@@ -13,15 +16,24 @@ final class DeadLetterLookup {
   private DeadLetterLookup() {}
 
   /**
-   * Finds the only dead letter whose hash begins with this text.
+   * Finds the only dead letter whose hash, or the ID of one of whose messages, begins with this
+   * text.
    *
    * @throws CommandFailed if none or several match, or the text is not the beginning of a hash
    */
   static Document<OutboxJson.Letter> beginningWith(
-      String text, List<Document<OutboxJson.Letter>> letters) throws CommandFailed {
+      NodeClient client, String text, List<Document<OutboxJson.Letter>> letters)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
     String prefix = TransactionLookup.checked(text);
     List<Document<OutboxJson.Letter>> found =
         letters.stream().filter(letter -> letter.value().hash().startsWith(prefix)).toList();
+    if (found.isEmpty() && letters.stream().anyMatch(letter -> letter.value().messages() != null)) {
+      List<String> envelopes =
+          TransactionLookup.messages(client, prefix).stream()
+              .map(message -> message.value().envelope())
+              .toList();
+      found = letters.stream().filter(letter -> envelopes.contains(letter.value().hash())).toList();
+    }
     if (found.isEmpty()) {
       throw new CommandFailed(
           ExitCode.NOT_FOUND, "no dead letter " + prefix + "; nothing was changed");

@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
+import dev.sorcha.peer.node.cli.transactions.EnvelopeMessages;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +29,15 @@ final class DeadShowCommand extends NodeCommand {
 
   @Parameters(
       paramLabel = "HASH",
-      description = "Hash of the dead letter, or at least its first six digits.")
+      description =
+          "Hash of the dead letter or ID of its message, or at least its first six digits.")
   private String hash = "";
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     NodeClient client = client();
     List<Document<OutboxJson.Letter>> letters = new OutboxClient(client).deadLetters("");
-    Document<OutboxJson.Letter> letter = DeadLetterLookup.beginningWith(hash, letters);
+    Document<OutboxJson.Letter> letter = DeadLetterLookup.beginningWith(client, hash, letters);
     if (output.isJson()) {
       console()
           .print(CliJson.line(Map.of("schema", "dead-letter/v1", "deadLetter", letter.json())));
@@ -55,7 +57,8 @@ final class DeadShowCommand extends NodeCommand {
         List.of("accepted", at(letter.acceptedAt(), now)),
         List.of("retried", String.valueOf(letter.retried())),
         List.of("sequence", String.valueOf(letter.sequence())),
-        List.of("size", letter.size() + " bytes"));
+        List.of("size", letter.size() + " bytes"),
+        List.of("messages", EnvelopeMessages.describe(letter.messages())));
   }
 
   private static String at(long millis, Instant now) {

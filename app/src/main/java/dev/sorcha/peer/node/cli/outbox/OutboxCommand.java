@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.Csv;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
+import dev.sorcha.peer.node.cli.transactions.EnvelopeMessages;
 import dev.sorcha.peer.node.facts.Contents;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -98,7 +99,11 @@ public final class OutboxCommand extends WatchableCommand {
     if (!queue.entries().isEmpty()) {
       NodeJson.Status status = client.status().value();
       String reason = SubmissionSummary.reason(status);
-      Formats.table(COLUMNS, queue.entries(), entry -> cells(entry.value(), client.now(), reason))
+      EnvelopeMessages.table(
+              COLUMNS,
+              queue.entries(),
+              entry -> cells(entry.value(), client.now(), reason),
+              entry -> entry.value().messages())
           .forEach(console()::print);
       Contents contents =
           Document.orEmpty(status.submissions(), SubmissionsJson.class).waitingContents();

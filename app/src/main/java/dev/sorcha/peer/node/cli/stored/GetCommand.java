@@ -62,11 +62,14 @@ public final class GetCommand extends NodeCommand {
     if (digits.length() == Digits.ALL) {
       found.add(digits);
     } else {
-      found.addAll(TransactionLookup.transactions(client(), digits));
+      Optional<ApiProblem> refusal = TransactionLookup.addTransactions(client(), digits, found);
       messages.stream()
           .map(one -> one.value().id())
           .filter(id -> id.startsWith(digits))
           .forEach(found::add);
+      if (found.isEmpty() && refusal.isPresent()) {
+        throw refusal.get();
+      }
     }
     String id = TransactionLookup.only(found, digits);
     Optional<Document<TopicJson.Message>> message =

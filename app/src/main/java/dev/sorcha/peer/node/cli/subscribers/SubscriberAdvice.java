@@ -19,11 +19,13 @@ final class SubscriberAdvice {
     return row.next() != null && (row.state().equals("stuck") || row.failure() != null);
   }
 
-  /** {@code 4fc51a9e02 (sequence 7)}, or {@code position 7 of orders}. */
+  /** {@code 4fc51a9e02 (sequence 7)}, or {@code 1032ab75da (position 7 of orders)}. */
   static String item(SubscriberJson.Item next) {
-    return next.topic().isEmpty()
-        ? Formats.shortId(Cells.text(next.hash())) + " (sequence " + next.sequence() + ")"
-        : "position " + next.sequence() + " of " + Cells.text(next.topic());
+    if (next.topic().isEmpty()) {
+      return Formats.shortId(Cells.text(next.hash())) + " (sequence " + next.sequence() + ")";
+    }
+    String place = "position " + next.sequence() + " of " + Cells.text(next.topic());
+    return next.id() == null ? place : Formats.shortId(Cells.text(next.id())) + " (" + place + ")";
   }
 
   static String error(HandlerFailure failure, Instant now) {

@@ -65,7 +65,12 @@ final class SubscribersRejectedCommand extends SubscriberCommand {
                         : PayloadText.escape(rejection.reason())));
     DeliveryJson.Row transaction = rejection.transaction();
     if (rejection.message() != null) {
-      console().print("  " + MessageText.line(rejection.message()));
+      console()
+          .print(
+              "  "
+                  + Formats.shortId(Cells.text(rejection.message().id()))
+                  + "  "
+                  + MessageText.line(rejection.message()));
     } else if (transaction != null) {
       console()
           .print(

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.cli.terminal;
 
 import dev.sorcha.peer.core.model.PrintableText;
 import dev.sorcha.peer.core.model.TextWidth;
+import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -23,7 +24,7 @@ public final class Formats {
 
   /** Returns the first ten digits of an ID, the short form in all text output. */
   public static String shortId(String id) {
-    return id.length() > 10 ? id.substring(0, 10) : id;
+    return TxId.shorten(id);
   }
 
   /** How full the outbox is. Entries that a peer has stored take none of its places. */

@@ -31,7 +31,7 @@ final class LinePublisher {
 
   /** Receives the responses in the order of the input. */
   interface Listener {
-    void onPublished(Document<TopicJson.Published> response) throws CommandFailed;
+    void onPublished(Document<TopicJson.Published> response) throws CommandFailed, NodeUnreachable;
   }
 
   private record Line(long number, ByteString bytes) {}

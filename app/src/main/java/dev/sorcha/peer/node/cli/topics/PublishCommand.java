@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.terminal.InputFiles;
 import dev.sorcha.peer.node.cli.terminal.StandardStreams;
+import dev.sorcha.peer.node.cli.transactions.EnvelopeMessages;
 import dev.sorcha.peer.node.cli.transactions.SubmissionBuffer;
 import dev.sorcha.peer.node.cli.transactions.SubmitWait;
 import dev.sorcha.peer.node.cli.transactions.WaitTarget;
@@ -30,6 +31,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -61,6 +63,9 @@ public final class PublishCommand extends NodeCommand {
 
   /** The envelopes that {@code --wait} waits for. */
   private final List<TxId> envelopes = new ArrayList<>();
+
+  /** How the lines about these envelopes begin. */
+  private final Map<TxId, String> names = new HashMap<>();
 
   @Parameters(
       index = "0",
@@ -165,7 +170,7 @@ public final class PublishCommand extends NodeCommand {
       return wanted == null
           ? ExitCode.OK
           : new SubmitWait(console(), wanted, timeout, output, hints())
-              .await(sender.client(), envelopes);
+              .await(sender.client(), envelopes, names);
     }
   }
 
@@ -247,6 +252,7 @@ public final class PublishCommand extends NodeCommand {
     String used = key != null ? key : UUID.randomUUID().toString();
     try {
       onPublished(
+          sender,
           sender.publish(client ->
               new TopicClient(client).publish(topic, List.of(bytes), parsedHeaders, used)));
     } finally {
@@ -261,7 +267,8 @@ public final class PublishCommand extends NodeCommand {
   private void publishLines(Sender sender, Map<String, String> parsedHeaders)
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     LinePublisher linePublisher =
-        new LinePublisher(sender, topic, parsedHeaders, key, this::onPublished);
+        new LinePublisher(
+            sender, topic, parsedHeaders, key, response -> onPublished(sender, response));
     PayloadInput input = input();
     boolean isComplete = false;
     try (InputStream in = input.open(console())) {
@@ -290,15 +297,21 @@ public final class PublishCommand extends NodeCommand {
     }
   }
 
-  private void onPublished(Document<TopicJson.Published> response) throws CommandFailed {
+  private void onPublished(Sender sender, Document<TopicJson.Published> response)
+      throws CommandFailed, NodeUnreachable {
     TopicJson.Published published = response.value();
+    String name =
+        output.isJson()
+            ? ""
+            : EnvelopeMessages.firstCell(
+                console(), sender.client(), published.envelope(), published.firstNumber());
     console()
         .print(
             output.isJson()
                 ? response
                 : String.join(
                     "  ",
-                    Cells.text(published.envelope()),
+                    name,
                     topic,
                     MessageText.numbers(
                         published.firstNumber(), published.firstNumber() + published.count() - 1),
@@ -309,7 +322,9 @@ public final class PublishCommand extends NodeCommand {
             ExitCode.USAGE,
             "--wait: more than " + SubmitWait.MAX_AWAITED + " envelopes; publish fewer at a time");
       }
-      envelopes.add(TxId.parse(published.envelope()));
+      TxId envelope = TxId.parse(published.envelope());
+      envelopes.add(envelope);
+      names.put(envelope, name);
     }
   }
 }

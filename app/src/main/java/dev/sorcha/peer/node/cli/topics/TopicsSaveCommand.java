@@ -28,12 +28,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "save",
     description = "Write an envelope to a file, as proof of who signed its messages.",
-    footer =
-        "The command publish prints the hash, and the JSON output of subscribe has it as"
-            + " \"envelope\". The file has all messages that share the envelope.")
+    footer = "The file has all messages that share the envelope.")
 final class TopicsSaveCommand extends NodeCommand {
 
-  @Parameters(index = "0", paramLabel = "HASH", description = "Hash of the envelope.")
+  @Parameters(
+      index = "0",
+      paramLabel = "HASH",
+      description = "ID of a message, or hash of its envelope.")
   private String hash = "";
 
   @Parameters(

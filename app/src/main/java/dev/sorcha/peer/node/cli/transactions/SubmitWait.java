@@ -58,6 +58,12 @@ public final class SubmitWait {
    *     spread in time
    */
   public int await(NodeClient client, List<TxId> submitted) throws NodeUnreachable, ApiProblem {
+    return await(client, submitted, Map.of());
+  }
+
+  /** Waits in the same way, and begins a line with the given name in place of the hash. */
+  public int await(NodeClient client, List<TxId> submitted, Map<TxId, String> names)
+      throws NodeUnreachable, ApiProblem {
     OutboxClient outbox = new OutboxClient(client);
     long end = System.nanoTime() + timeout.toNanos();
     int reached = 0;
@@ -70,7 +76,7 @@ public final class SubmitWait {
       }
       reached += target.isReached(status.value()) ? 1 : 0;
       dead += WaitTarget.isDeadLetter(status.value()) ? 1 : 0;
-      print(status);
+      print(status, names.getOrDefault(id, Cells.text(status.value().hash())));
     }
     if (reached == submitted.size()) {
       return ExitCode.OK;
@@ -125,7 +131,7 @@ public final class SubmitWait {
     }
   }
 
-  private void print(Document<StatusJson> document) {
+  private void print(Document<StatusJson> document, String name) {
     if (output.isJson()) {
       Map<String, JsonNode> members = new LinkedHashMap<>();
       document
@@ -135,12 +141,7 @@ public final class SubmitWait {
       console.print(CliJson.line(members));
     } else {
       StatusJson status = document.value();
-      console.print(
-          Cells.text(status.hash())
-              + "  "
-              + Cells.text(status.stage())
-              + "  "
-              + TxRows.seen(status));
+      console.print(name + "  " + Cells.text(status.stage()) + "  " + TxRows.seen(status));
     }
   }
 }

@@ -61,7 +61,9 @@ public final class TraceCommand extends NodeCommand {
 
   @Parameters(
       paramLabel = "HASH",
-      description = "Hash in hex, Base64 or Base64url, or at least its first 6 hex digits.")
+      description =
+          "ID of a message, or hash in hex, Base64 or Base64url. The first 6 hex digits are"
+              + " enough.")
   private String hash = "";
 
   /** One node's part of the tree, and its trace if it knows the transaction. */
@@ -105,7 +107,11 @@ public final class TraceCommand extends NodeCommand {
       return;
     }
     PeerNames names = OptionalDetails.names(client());
-    TraceRows.of(trace.value(), names).forEach(console()::print);
+    TraceRows.of(
+            trace.value(),
+            EnvelopeMessages.rows(client(), id.hex(), TransactionLookup.checked(hash)),
+            names)
+        .forEach(console()::print);
     TraceHops hops = new TraceHops(hops(id).value(), names);
     List<TraceTree.Part> parts = new ArrayList<>(List.of(own));
     parts.addAll(hops.parts());

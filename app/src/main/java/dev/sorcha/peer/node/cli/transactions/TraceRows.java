@@ -17,9 +17,10 @@ final class TraceRows {
   private TraceRows() {}
 
   /** Formats a {@code trace/v1}. */
-  static List<String> of(TraceJson trace, PeerNames names) {
+  static List<String> of(TraceJson trace, List<List<String>> messages, PeerNames names) {
     List<List<String>> head = new ArrayList<>();
     head.add(List.of("hash", Cells.text(trace.hash())));
+    head.addAll(messages);
     head.add(List.of("node", Cells.text(trace.name()) + " " + Cells.text(trace.node())));
     head.add(
         List.of(

@@ -2,11 +2,13 @@ package dev.sorcha.peer.node.cli.transactions;
 
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.model.EventJson;
+import dev.sorcha.peer.node.api.model.StatusJson;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.LargeDocuments;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.cli.client.OutboxClient;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
@@ -14,6 +16,7 @@ import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.input.Digits;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -42,19 +45,60 @@ public final class TransactionLookup {
   public static TxId find(NodeClient client, String digits)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     if (digits.length() == Digits.ALL) {
-      return TxId.parse(digits);
+      return TxId.parse(isUnknown(client, digits) ? envelopeOf(client, digits) : digits);
     }
-    Set<String> found = transactions(client, digits);
+    Set<String> found = new TreeSet<>();
+    Optional<ApiProblem> refusal = addTransactions(client, digits, found);
     if (found.isEmpty()) {
       messages(client, digits).forEach(message -> found.add(message.value().envelope()));
+    }
+    if (found.isEmpty() && refusal.isPresent()) {
+      throw refusal.get();
     }
     return TxId.parse(only(found, digits));
   }
 
   /**
+   * Adds the hashes with this beginning. If the token may read only topics, it returns that error,
+   * which matters only if no message matches either.
+   */
+  public static Optional<ApiProblem> addTransactions(
+      NodeClient client, String digits, Set<String> found) throws NodeUnreachable, ApiProblem {
+    try {
+      found.addAll(transactions(client, digits));
+      return Optional.empty();
+    } catch (ApiProblem problem) {
+      if (problem.status() != 403) {
+        throw problem;
+      }
+      return Optional.of(problem);
+    }
+  }
+
+  private static boolean isUnknown(NodeClient client, String hash) throws NodeUnreachable {
+    return OptionalDetails.get(client, "/api/v1/transactions/" + hash + "/status", StatusJson.class)
+        .isEmpty();
+  }
+
+  /** Returns the ID itself if it is no message's, so that the command reports what is wrong. */
+  private static String envelopeOf(NodeClient client, String id)
+      throws CommandFailed, NodeUnreachable {
+    try {
+      return messages(client, id).stream()
+          .map(Document::value)
+          .filter(message -> message.id().equals(id))
+          .map(TopicJson.Message::envelope)
+          .findFirst()
+          .orElse(id);
+    } catch (ApiProblem unavailable) {
+      return id;
+    }
+  }
+
+  /**
    * Returns the hashes with this beginning of the transactions that the node stores or remembers.
    */
-  public static Set<String> transactions(NodeClient client, String digits)
+  private static Set<String> transactions(NodeClient client, String digits)
       throws NodeUnreachable, ApiProblem {
     Set<String> found = new TreeSet<>();
     new StoredTransactions(client)

@@ -30,7 +30,9 @@ public final class TxCommand extends NodeCommand {
 
   @Parameters(
       paramLabel = "HASH",
-      description = "Hash in hex, Base64 or Base64url, or at least its first 6 hex digits.")
+      description =
+          "ID of a message, or hash in hex, Base64 or Base64url. The first 6 hex digits are"
+              + " enough.")
   private String hash = "";
 
   @Override
@@ -41,7 +43,11 @@ public final class TxCommand extends NodeCommand {
     if (output.isJson()) {
       console().print(status);
     } else {
-      TxRows.of(status.value(), OptionalDetails.names(client), client.now())
+      TxRows.of(
+              status.value(),
+              EnvelopeMessages.rows(client, status.value().hash(), digits),
+              OptionalDetails.names(client),
+              client.now())
           .forEach(console()::print);
     }
     return ExitCode.OK;

@@ -18,9 +18,11 @@ final class TxRows {
   private TxRows() {}
 
   /** Returns the lines, without a heading. */
-  static List<String> of(StatusJson status, PeerNames names, Instant now) {
+  static List<String> of(
+      StatusJson status, List<List<String>> messages, PeerNames names, Instant now) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("hash", Cells.text(status.hash())));
+    rows.addAll(messages);
     rows.add(List.of("stage", stage(status, now)));
     Cells.time(status.acceptedAt())
         .ifPresent(

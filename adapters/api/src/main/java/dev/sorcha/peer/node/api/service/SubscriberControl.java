@@ -196,7 +196,14 @@ public final class SubscriberControl {
         row,
         cut("skipped by an operator" + error, Verdicts.MAX_REASON),
         Rejection.Cause.SKIPPED);
-    actions.accept("subscribers skip", name + " " + row.sequence());
+    actions.accept(
+        "subscribers skip",
+        name
+            + " "
+            + row.sequence()
+            + row.message()
+                .map(it -> " (message " + it.idAt(row.sequence()).shortHex() + ")")
+                .orElse(""));
     live.retriesOf(name).forget(List.of(row.sequence()));
     boolean isOldest =
         oldestOpen(subscriber).filter(it -> it.sequence() == row.sequence()).isPresent();
