@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.health.MachineRules;
@@ -33,6 +34,9 @@ import java.util.function.Consumer;
 /**
  * A running node. One process can run several, as the demo and tests do. Its futures never complete
  * on a thread of the node, so their callbacks may block.
+ *
+ * <p>An application should start an {@link dev.sorcha.peer.node.embed.EmbeddedNode} instead, and
+ * use it through {@link Peer}.
  */
 public final class PeerNode implements AutoCloseable, EarlierSignatures {
 
@@ -194,7 +198,10 @@ public final class PeerNode implements AutoCloseable, EarlierSignatures {
    * @return the deliveries; empty after the time-out
    * @throws CursorTooOldException if deliveries after the cursor were pruned or are lost
    * @throws StoreException if the deliveries cannot be read
+   * @deprecated Use {@link Peer#deliveriesAfter(long)}. Both {@code EmbeddedNode} and {@code
+   *     TestNode} return a peer from {@code connect()}.
    */
+  @Deprecated(since = "0.3.0")
   public List<Delivery> deliveriesAfter(long cursor, int max, Duration timeout)
       throws CursorTooOldException, StoreException, InterruptedException {
     return reads.after(cursor, max, timeout);
@@ -203,7 +210,11 @@ public final class PeerNode implements AutoCloseable, EarlierSignatures {
   /**
    * Returns the gap between a cursor and the delivery that follows it. After a restore or a long
    * absence the node may lack transactions there, although {@link #deliveriesAfter} continues.
+   *
+   * @deprecated Use {@link Peer#deliveriesAfter(long)}, whose deliveries report their {@linkplain
+   *     dev.sorcha.peer.client.Delivery#gap gap}.
    */
+  @Deprecated(since = "0.3.0")
   public Optional<Gap> gapBetween(long cursor, long nextSequence) {
     return reads.gapBetween(cursor, nextSequence);
   }
@@ -216,7 +227,7 @@ public final class PeerNode implements AutoCloseable, EarlierSignatures {
   /**
    * Adds a listener for newly committed transactions. It runs on the store's thread and must return
    * quickly. Bodies up to 1 MiB are still in memory, so {@link #find} returns them at once. Earlier
-   * transactions come from {@link #deliveriesAfter}.
+   * transactions come from {@link Peer#deliveriesAfter(long)}.
    */
   public void onDelivered(Consumer<List<Delivery>> listener) {
     deliveries.add(listener);

@@ -98,6 +98,7 @@ final class ArchiveNodesIT {
     network.await(() -> node.status().history().phase() == HistoryPhase.COMPLETE);
   }
 
+  @SuppressWarnings("deprecation")
   private static List<String> hashesAt(TestNode node) throws Exception {
     List<String> hashes = new ArrayList<>();
     long cursor = 0;

@@ -86,6 +86,7 @@ final class EmbeddedCallbacksIT {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void errorInOnNextReachesOnError() throws Exception {
     Error defect = new StackOverflowError();
     try (EmbeddedNode node = start()) {

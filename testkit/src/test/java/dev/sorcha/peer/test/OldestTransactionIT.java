@@ -108,6 +108,7 @@ final class OldestTransactionIT {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void lowLevelReaderGetsWhatIsStoredAndEachGap() throws Exception {
     var node = network.node(0).peer();
     assertThatThrownBy(() -> node.deliveriesAfter(2, 1, Duration.ZERO))

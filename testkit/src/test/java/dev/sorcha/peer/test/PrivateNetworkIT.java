@@ -160,6 +160,7 @@ final class PrivateNetworkIT {
     refuseOldKey(before);
   }
 
+  @SuppressWarnings("deprecation")
   private static List<Long> firstDeliveries(TestNode node) throws Exception {
     return node.peer().deliveriesAfter(0, COMPARED, TestNode.TIMEOUT).stream()
         .map(Delivery::sequence)

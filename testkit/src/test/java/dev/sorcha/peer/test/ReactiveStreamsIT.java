@@ -72,6 +72,7 @@ final class ReactiveStreamsIT {
   }
 
   @TestFactory
+  @SuppressWarnings("deprecation")
   Stream<DynamicTest> embeddedPublisher() {
     return rules(embedded.deliveriesAfter(0), embedded.deliveriesAfter(1_000_000_000));
   }

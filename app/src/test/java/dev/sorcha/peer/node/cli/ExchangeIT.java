@@ -77,6 +77,7 @@ final class ExchangeIT {
   }
 
   /** All deliveries to an application, in order. */
+  @SuppressWarnings("deprecation")
   private static List<TxId> delivered(PeerNode node) throws Exception {
     return node.deliveriesAfter(0, 4_096, Duration.ZERO).stream().map(Delivery::id).toList();
   }
@@ -141,6 +142,7 @@ final class ExchangeIT {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void rangeIsExported() throws Exception {
     submit(harbour, "one", 0, 10);
     List<Delivery> all = harbour.deliveriesAfter(0, 100, Duration.ZERO);

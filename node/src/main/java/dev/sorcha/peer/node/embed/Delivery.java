@@ -2,45 +2,45 @@ package dev.sorcha.peer.node.embed;
 
 import java.util.Optional;
 
-/** A transaction at its place in the node's order. */
+/**
+ * A transaction at its place in the node's order.
+ *
+ * @deprecated Use {@link dev.sorcha.peer.client.Delivery}, which the readers of {@link
+ *     EmbeddedNode#connect} get.
+ */
+@Deprecated(since = "0.3.0")
 public final class Delivery {
 
-  private final long sequence;
-  private final String hash;
-  private final byte[] bytes;
-  private final Optional<Gap> gap;
+  private final dev.sorcha.peer.client.Delivery delivery;
 
-  Delivery(long sequence, String hash, byte[] bytes, Optional<Gap> gap) {
-    this.gap = gap;
-    this.sequence = sequence;
-    this.hash = hash;
-    this.bytes = bytes;
+  Delivery(dev.sorcha.peer.client.Delivery delivery) {
+    this.delivery = delivery;
   }
 
   /**
    * Returns the cursor after this transaction. It rises, may skip numbers, and belongs to one node.
    */
   public long sequence() {
-    return sequence;
+    return delivery.sequence();
   }
 
   /** Returns the SHA-256 of the bytes, 64 lower-case hex digits. */
   public String hash() {
-    return hash;
+    return delivery.hash();
   }
 
   /** Returns the bytes of the transaction. The array belongs to the caller. */
   public byte[] bytes() {
-    return bytes;
+    return delivery.bytes();
   }
 
   /** Returns the gap before this transaction, in which the node may lack some. Usually empty. */
   public Optional<Gap> gap() {
-    return gap;
+    return delivery.gap().map(gap -> new Gap(gap.after(), gap.through(), gap.cause()));
   }
 
   @Override
   public String toString() {
-    return sequence + " " + hash + " (" + bytes.length + " bytes)";
+    return sequence() + " " + hash() + " (" + bytes().length + " bytes)";
   }
 }

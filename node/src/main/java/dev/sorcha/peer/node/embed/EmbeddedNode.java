@@ -35,8 +35,9 @@ import java.util.concurrent.Flow;
  *
  * <pre>{@code
  * try (EmbeddedNode node =
- *     EmbeddedNode.builder(Path.of("peer-data")).bootstrap("peer.example.org:5001").start()) {
- *   Receipt receipt = node.submit(bytes).toCompletableFuture().join();
+ *         EmbeddedNode.builder(Path.of("peer-data")).bootstrap("peer.example.org:5001").start();
+ *     Peer peer = node.connect()) {
+ *   peer.topic("orders").publish("order 1").toCompletableFuture().join();
  * }
  * }</pre>
  */
@@ -45,12 +46,14 @@ public final class EmbeddedNode implements AutoCloseable {
   private final PeerNode node;
   private final Services services;
   private final LocalPeers peers;
+  private final DeliveryAdapter deliveries;
   private volatile boolean closed;
 
   private EmbeddedNode(PeerNode node) {
     this.node = node;
     this.services = NodeServices.of(node);
     this.peers = new LocalPeers(() -> node);
+    this.deliveries = new DeliveryAdapter(services, NodeServices.uploads(node));
     Thread.ofVirtual().name("connections " + node.name()).start(this::closeConnectionsAfterStop);
   }
 
@@ -149,18 +152,17 @@ public final class EmbeddedNode implements AutoCloseable {
    * asks linked peers for bytes that this node has pruned.
    *
    * @param hash 64 hex digits
+   * @deprecated Use {@link #connect} and {@link Peer#find}.
    */
+  @Deprecated(since = "0.3.0")
   public Optional<byte[]> find(String hash) {
     TxId id = TxId.parse(hash);
     DeliveryReader reader = services.reader();
-    try {
-      return reader
-          .findStored(id)
-          .or(() -> reader.isKnown(id) ? reader.recover(id) : Optional.empty())
-          .map(body -> body.bytes().clone());
-    } catch (RuntimeException failure) {
-      throw EmbeddedErrors.translate(failure);
-    }
+    return EmbeddedErrors.call(() ->
+        reader
+            .findStored(id)
+            .or(() -> reader.isKnown(id) ? reader.recover(id) : Optional.empty())
+            .map(body -> body.bytes().clone()));
   }
 
   /**
@@ -172,15 +174,12 @@ public final class EmbeddedNode implements AutoCloseable {
    * hour. A reader that was away for longer gets {@link NodeException.CursorTooOld}.
    *
    * @param cursor last sequence that the application has handled; 0 for the beginning
+   * @deprecated Use {@link #connect} and {@link Peer#deliveriesAfter(long)}, or {@link
+   *     Peer#subscriber} to let the node keep the cursor.
    */
+  @Deprecated(since = "0.3.0")
   public Flow.Publisher<Delivery> deliveriesAfter(long cursor) {
-    if (cursor < 0) {
-      throw new IllegalArgumentException("cursor: " + cursor + " (expected: 0 or more)");
-    }
-    return subscriber ->
-        Thread.ofVirtual()
-            .name("deliveries " + node.name())
-            .start(new LocalSubscription(services.reader(), () -> closed, subscriber, cursor));
+    return deliveries.after(cursor);
   }
 
   /** Whether the node works; if not, only a restart helps. */
@@ -201,6 +200,7 @@ public final class EmbeddedNode implements AutoCloseable {
   public void close() {
     peers.close();
     closed = true;
+    deliveries.close();
     node.close();
   }
 

@@ -9,12 +9,17 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 import java.util.concurrent.Callable;
 
 /** Gives calls to the services of a node the errors that the HTTP API would give them. */
-final class LocalErrors {
+final class LocalErrors implements LocalNode.ErrorTranslator {
 
-  private LocalErrors() {}
+  private final PeerNode node;
+
+  LocalErrors(PeerNode node) {
+    this.node = node;
+  }
 
   /** Makes a call, and throws a {@link PeerException} if it fails or the node has stopped. */
-  static <T> T call(PeerNode node, Callable<T> call) {
+  @Override
+  public <T> T call(Callable<T> call) {
     if (NodeServices.isClosing(node)) {
       throw shuttingDown();
     }

@@ -30,7 +30,9 @@ public final class LocalPeers implements AutoCloseable {
    */
   public Peer connect() {
     Object key = new Object();
-    Peer peer = Transport.connect(new LocalTransport(node, () -> open.remove(key)));
+    Peer peer =
+        Transport.connect(
+            new LocalTransport(() -> LocalNode.of(node.get()), () -> open.remove(key)));
     open.put(key, peer);
     if (closed) {
       peer.close();

@@ -5,8 +5,6 @@ import dev.sorcha.peer.client.Gap;
 import dev.sorcha.peer.client.Transport;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.api.service.BodyPrefetcher;
 import dev.sorcha.peer.node.api.service.Delivered;
 import dev.sorcha.peer.node.api.service.DeliveryReader;
@@ -33,7 +31,7 @@ final class LocalSource implements Transport.Source {
   /** A batch ends with the delivery that reaches this size. */
   private static final int MAX_BYTES = 1 << 20;
 
-  private final PeerNode node;
+  private final LocalNode node;
   private final DeliveryReader reader;
   private final Feed feed;
   private List<Delivered> rows = List.of();
@@ -42,8 +40,8 @@ final class LocalSource implements Transport.Source {
   private boolean reading;
   private boolean closed;
 
-  LocalSource(PeerNode node, Transport.Query query) {
-    Services services = NodeServices.of(node);
+  LocalSource(LocalNode node, Transport.Query query) {
+    Services services = node.services();
     this.node = node;
     this.reader = services.reader();
     this.feed = open(services, query);
@@ -90,7 +88,7 @@ final class LocalSource implements Transport.Source {
       reading = true;
     }
     try {
-      return LocalErrors.call(node, () -> read(max));
+      return node.errors().call(() -> read(max));
     } finally {
       synchronized (this) {
         reading = false;
@@ -104,9 +102,8 @@ final class LocalSource implements Transport.Source {
   @Override
   public synchronized void requireOpen() {
     if (!closed) {
-      LocalErrors.call(
-          node,
-          () -> {
+      node.errors()
+          .call(() -> {
             feed.requireOpen();
             return feed;
           });
@@ -153,7 +150,7 @@ final class LocalSource implements Transport.Source {
   private List<Delivery> readMessages(long max) {
     List<Delivery> batch = new ArrayList<>();
     TxId envelope = rows.get(position).id();
-    try (MessageOpener opener = NodeServices.of(node).messages().loadingOpener()) {
+    try (MessageOpener opener = node.services().messages().loadingOpener()) {
       for (;
           position < rows.size() && batch.size() < max && rows.get(position).id().equals(envelope);
           position++) {

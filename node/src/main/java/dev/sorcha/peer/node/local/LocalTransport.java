@@ -15,7 +15,6 @@ import dev.sorcha.peer.client.Transport;
 import dev.sorcha.peer.client.Verdict;
 import dev.sorcha.peer.client.Wait;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.api.model.HealthJson;
 import dev.sorcha.peer.node.api.model.OutboxJson;
@@ -53,30 +52,29 @@ final class LocalTransport implements Transport {
   private static final Executor THREADS =
       task -> Thread.ofVirtual().name("sorcha-peer-call").start(task);
 
-  private final Supplier<PeerNode> node;
+  private final Supplier<LocalNode> node;
   private final Runnable onClose;
 
-  LocalTransport(Supplier<PeerNode> node, Runnable onClose) {
+  LocalTransport(Supplier<LocalNode> node, Runnable onClose) {
     this.node = node;
     this.onClose = onClose;
   }
 
-  private <T> CompletableFuture<T> onNode(Function<PeerNode, T> call) {
-    PeerNode current = node.get();
+  private <T> CompletableFuture<T> onNode(Function<LocalNode, T> call) {
+    LocalNode current = node.get();
     return CompletableFuture.supplyAsync(
-        () -> LocalErrors.call(current, () -> call.apply(current)), THREADS);
+        () -> current.errors().call(() -> call.apply(current)), THREADS);
   }
 
   private <T> CompletableFuture<T> call(Function<Services, T> call) {
-    return onNode(current -> call.apply(NodeServices.of(current)));
+    return onNode(current -> call.apply(current.services()));
   }
 
   @Override
   public CompletableFuture<Receipt> submit(byte[] transaction, Wait wait, String traceparent) {
     CopyWait copies = copyWait(wait);
     SubmissionSource source = new SubmissionSource(APPLICATION, Optional.of(traceparent));
-    return onNode(
-        current -> receipt(NodeServices.uploads(current).start(transaction, source, copies).get()));
+    return onNode(current -> receipt(current.uploads().start(transaction, source, copies).get()));
   }
 
   private static CopyWait copyWait(Wait wait) {
@@ -174,8 +172,8 @@ final class LocalTransport implements Transport {
 
   @Override
   public Source open(Query query) {
-    PeerNode current = node.get();
-    return LocalErrors.call(current, () -> new LocalSource(current, query));
+    LocalNode current = node.get();
+    return current.errors().call(() -> new LocalSource(current, query));
   }
 
   @Override

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @Tag("system")
+@SuppressWarnings("deprecation") // The deprecated forms must keep working.
 final class EmbedIT {
 
   @TempDir Path root;

@@ -144,6 +144,7 @@ class EmbeddedNodeIT {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void deliveriesResumeFromTheCursorAfterRestart() throws Exception {
     PeerNode first = nodes.start("fir");
     Nodes.submit(first, Nodes.transaction(10, 1));

@@ -120,6 +120,7 @@ final class FallbacksIT {
     return bodies;
   }
 
+  @SuppressWarnings("deprecation")
   private static Optional<Gap> gapAfterTheFirst(PeerNode branch) {
     return branch.gapBetween(1, Long.MAX_VALUE);
   }

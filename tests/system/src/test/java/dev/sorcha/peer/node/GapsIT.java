@@ -152,6 +152,7 @@ final class GapsIT {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void readerWithItsOwnCursorGetsWhatIsIntactAndLearnsWhereToContinue() throws Exception {
     loseSequences();
 

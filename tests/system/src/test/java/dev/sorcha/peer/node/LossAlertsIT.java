@@ -136,6 +136,7 @@ final class LossAlertsIT {
     assertThat(run("depot", "health").out()).doesNotContain("history.lost");
   }
 
+  @SuppressWarnings("deprecation")
   private void checkDismissalAfterARestart() throws Exception {
     depot.close();
     depot = start("depot");

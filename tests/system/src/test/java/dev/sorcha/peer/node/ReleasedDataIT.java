@@ -39,6 +39,7 @@ class ReleasedDataIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"killed", "stopped"})
+  @SuppressWarnings("deprecation")
   void dataFoldersOpenInFull(String name) throws Exception {
     ReleasedData.forgetPeers(ReleasedData.unpack(name, root));
     PeerNode node = nodes.start(name);
@@ -50,6 +51,7 @@ class ReleasedDataIT {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void backupsRestoreInFull() throws Exception {
     Path folder = root.resolve("restored");
     Restore.into(ReleasedData.unpack("backup", root), folder, folder.resolve("tx_queue.db"));
@@ -62,6 +64,7 @@ class ReleasedDataIT {
     assertIsWhole(node);
   }
 
+  @SuppressWarnings("deprecation")
   private static void assertIsWhole(PeerNode node) throws Exception {
     assertThat(node.id().hex()).isEqualTo(ReleasedData.ID);
     assertThat(Nodes.status(node).outbox()).isEqualTo(IN_OUTBOX);

@@ -150,6 +150,7 @@ abstract class ReleasedPrivateData {
         .isEqualTo(lines(file));
   }
 
+  @SuppressWarnings("deprecation")
   static List<Delivery> verifiedDeliveries(PeerNode node) throws Exception {
     List<Delivery> deliveries = node.deliveriesAfter(0, 1_000, Duration.ZERO);
     for (Delivery delivery : deliveries) {

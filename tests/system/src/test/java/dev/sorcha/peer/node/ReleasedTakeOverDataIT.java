@@ -29,6 +29,7 @@ final class ReleasedTakeOverDataIT extends ReleasedPrivateData {
   }
 
   @Override
+  @SuppressWarnings("deprecation")
   void assertOwnState(PeerNode node) throws Exception {
     assertThat(read(node, "subscribers").path("subscribers"))
         .extracting(row -> text(row, "name"), row -> text(row, "acknowledged"))

@@ -154,6 +154,7 @@ final class SelfRepairIT {
   }
 
   @BeforeAll
+  @SuppressWarnings("deprecation")
   void fillANodeAndItsPeer(@TempDir Path folder) throws Exception {
     root = folder;
     nodes = new Nodes(root);
@@ -231,6 +232,7 @@ final class SelfRepairIT {
   }
 
   /** Reads like a subscriber that goes on after a gap; returns the sequences that it missed. */
+  @SuppressWarnings("deprecation")
   private List<Long> readAll(PeerNode node) throws Exception {
     List<Long> missed = new ArrayList<>();
     for (long cursor = 0; cursor < COUNT; cursor++) {

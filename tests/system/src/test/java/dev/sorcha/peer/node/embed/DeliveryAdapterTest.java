@@ -7,23 +7,34 @@ import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiTestNode;
+import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.node.api.service.Uploads;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An embedded subscriber whose next body is pruned after its row was read. */
+/** The deprecated form keeps its behaviour where that differs from the behaviour of a peer. */
 @Timeout(60)
-final class LocalSubscriptionTest {
+@SuppressWarnings("deprecation")
+final class DeliveryAdapterTest {
 
   /** So large that the second body is not read together with the first. */
   private static final int SIZE = 600_000;
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+
+  @AutoClose
+  private final DeliveryAdapter adapter =
+      new DeliveryAdapter(
+          node.services(), new Uploads(node.services().submitter(), new BodyMemory(SIZE)));
+
   private final BlockingQueue<String> signals = new LinkedBlockingQueue<>();
   private final Transaction second = Transaction.of(new byte[SIZE + 2]);
 
@@ -40,11 +51,47 @@ final class LocalSubscriptionTest {
     assertThat(readSecondAfterPruning()).isEqualTo(new Gap(1, 2, "pruned").toString());
   }
 
+  @Test
+  void unusableCursorIsRefusedBeforeAnyRequest() throws Exception {
+    subscribe(1_000_000);
+
+    assertThat(signals.take()).startsWith(NodeException.CursorAhead.class.getName());
+  }
+
+  @Test
+  void failedReadEndsTheSubscriptionWithoutRetries() throws Exception {
+    node.deliver(List.of(new byte[SIZE + 1], second.bytes(), new byte[SIZE + 3]));
+    Flow.Subscription subscription = subscribe(0);
+    subscription.request(1);
+    signals.take();
+    // Pruning takes the next body out of the cache, which even a closed store would serve.
+    node.pruneBefore(3);
+    node.store.close();
+
+    subscription.request(Long.MAX_VALUE);
+
+    assertThat(signals.take()).startsWith(UncheckedIOException.class.getName());
+  }
+
+  @Test
+  void closingCompletesIdleAndLaterSubscriptions() throws Exception {
+    subscribe(0);
+    adapter.close();
+    assertThat(signals.take()).isEqualTo("completed");
+
+    subscribe(0);
+    assertThat(signals.take()).isEqualTo("completed");
+  }
+
+  private Flow.Subscription subscribe(long cursor) {
+    Recorder recorder = new Recorder();
+    adapter.after(cursor).subscribe(recorder);
+    return recorder.subscribed.join();
+  }
+
   private String readSecondAfterPruning() throws InterruptedException {
     node.deliver(List.of(new byte[SIZE + 1], second.bytes(), new byte[SIZE + 3]));
-    LocalSubscription subscription =
-        new LocalSubscription(node.services().reader(), () -> false, new Recorder(), 0);
-    Thread.ofVirtual().start(subscription);
+    Flow.Subscription subscription = subscribe(0);
     try {
       subscription.request(1);
       signals.take();
@@ -57,8 +104,12 @@ final class LocalSubscriptionTest {
   }
 
   private final class Recorder implements Flow.Subscriber<Delivery> {
+    private final CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
+
     @Override
-    public void onSubscribe(Flow.Subscription subscription) {}
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscribed.complete(subscription);
+    }
 
     @Override
     public void onNext(Delivery delivery) {
