@@ -107,7 +107,7 @@ final class OutboxCommandsIT {
     assertThat(lonely("queue").out())
         .contains(hash("alone").substring(0, 10), "queued", "no peer is connected");
     assertThat(lonely("status").lines())
-        .anyMatch(line -> line.matches("submitted  \\d+ on (its|their) way.*"));
+        .anyMatch(line -> line.matches("submitted  \\d+ transactions? on (its|their) way.*"));
     assertThat(lonely("tx", hash("alone").substring(0, 10)).out()).contains(hash("alone"));
     assertThat(lonely("queue", "--output", "json").out())
         .startsWith("{\"schema\":\"queue/v1\"")

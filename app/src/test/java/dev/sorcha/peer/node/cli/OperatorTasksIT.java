@@ -244,7 +244,8 @@ final class OperatorTasksIT {
     await("the row of depot shows what it lacks")
         .atMost(SOON)
         .untilAsserted(() ->
-            assertThat(ok("members").out()).containsPattern("(?m)^depot +\\w+ +left +\\S+ +[34] "));
+            assertThat(ok("members").out())
+                .containsPattern("(?m)^depot +\\w+ +left +\\S+( tx)? +[34] tx "));
     CommandRun ping = run("ping depot");
     assertThat(ping.out()).as(ping.err()).startsWith("no reply from depot");
   }
