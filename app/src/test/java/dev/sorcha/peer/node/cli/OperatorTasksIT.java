@@ -188,7 +188,8 @@ final class OperatorTasksIT {
         .until(() -> out.size() == 1 && billing("behind") == 0);
     ok("subscribers retry billing");
     await("the retry is acknowledged").atMost(SOON).until(() -> billing("retrying") == 0);
-    assertThat(ok("subscribers rewind billing --since 1h").out()).contains("3 transactions behind");
+    assertThat(ok("subscribers rewind billing --since 1h").out())
+        .contains(write.startsWith("publish") ? "3 messages behind" : "3 transactions behind");
 
     assertThat(reader.get()).isZero();
     assertThat(out.toString(UTF_8)).isEqualTo("cbabc");
