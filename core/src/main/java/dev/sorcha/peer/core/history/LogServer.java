@@ -348,8 +348,17 @@ public final class LogServer {
     }
   }
 
-  /** A link of this peer is gone, and its requests with it. */
-  public void onLinkGone(PeerId peer) {
+  /** One of a peer's links has ended, and will not report the frames that it still had. */
+  public void onLinkGone(PeerId peer, Effects out) {
+    Reader reader = readers.get(peer);
+    if (reader != null) {
+      reader.inLink = 0;
+      send(peer, reader, out);
+    }
+  }
+
+  /** A peer is gone, and its requests with it. */
+  public void onPeerDown(PeerId peer) {
     readers.remove(peer);
   }
 

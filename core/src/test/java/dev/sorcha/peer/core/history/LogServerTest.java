@@ -85,7 +85,7 @@ final class LogServerTest implements LogServer.Local {
       assertThat(isRefused(peer(i))).isEqualTo(i > limit);
     }
 
-    server.onLinkGone(peer(1));
+    server.onPeerDown(peer(1));
 
     assertThat(isRefused(peer(limit + 1))).isFalse();
   }

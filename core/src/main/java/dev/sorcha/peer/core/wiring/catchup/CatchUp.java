@@ -203,12 +203,13 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   /** One of a peer's links has ended. Nothing reports a frame that was sent to it since. */
   public void onLinkGone(PeerId peer, Effects out) {
+    server.onLinkGone(peer, out);
     leaves.bodies().onLeft(peer, out);
   }
 
   public void onPeerDown(PeerId peer, Instant now, Effects out) {
     reconcile.onPeerDown(peer);
-    server.onLinkGone(peer);
+    server.onPeerDown(peer);
     leaves.onLinkGone(peer, out);
     inquiries.onPeerDown(peer);
     questions.onPeerDown(peer);

@@ -132,8 +132,9 @@ public final class LinkedPeers {
 
   public void onLinkDown(LinkId link, String reason, Instant now, Effects out) {
     Optional<PeerId> peer = links.streams().peerOf(link);
-    peer.ifPresent(id -> lifecycle.onLinkGone(id, out));
     LinkOutcome outcome = links.onLinkDown(link, now, out);
+    // Whatever this releases must go to a link that remains.
+    peer.ifPresent(id -> lifecycle.onLinkGone(id, out));
     if (outcome == LinkOutcome.DOWN) {
       peer.ifPresent(id -> lifecycle.onDown(id, reason, now, out));
     } else if (outcome == LinkOutcome.RENEWED) {
