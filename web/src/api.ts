@@ -4,7 +4,9 @@ import type { DashboardColumns, paths } from 'generated-api';
 export type {
   Address,
   BanRow as Ban,
+  Contents,
   DeliveryRow as StoredTransaction,
+  PreviewEnvelopeSummary as EnvelopeSummary,
   Finding,
   Hops,
   Invitation,
@@ -15,6 +17,7 @@ export type {
   LivePeers as PeersUpdate,
   LoggedEvent as NodeEvent,
   LogLevelShown as LogLevel,
+  PreviewMessagePreview as MessagePreview,
   NameRow as Name,
   Network,
   NetworkRights as Rights,

@@ -1,6 +1,12 @@
 /** Formats values as text. An unknown value is a dash. */
 
+import type { Contents, Subscriber } from './api';
+
 export const NONE = '–';
+
+/** Formatters are kept, because making one for each cell of a table is slow. */
+const NUMBER = new Intl.NumberFormat('en');
+const DATE_AND_TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'short', timeStyle: 'medium' });
 
 export function bytes(value: number): string {
   if (value < 1_000) {
@@ -17,11 +23,26 @@ export function bytes(value: number): string {
 }
 
 export function count(value: number): string {
-  return value.toLocaleString('en');
+  return NUMBER.format(value);
 }
 
 export function plural(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
+}
+
+/** Counts the messages and the plain transactions in some transactions, or only the transactions if their contents are unknown. */
+export function amounts(contents: Contents | null, total: number): string[] {
+  const { messages, transactions } = contents ?? { messages: 0, transactions: total };
+  return [...(messages > 0 || transactions === 0 ? [plural(messages, 'message')] : []), ...(transactions > 0 ? [plural(transactions, 'transaction')] : [])];
+}
+
+export function amount(contents: Contents | null, total: number): string {
+  return amounts(contents, total).join(' and ');
+}
+
+/** Returns the unit of a subscriber's figures. */
+export function unitOf({ topics }: Subscriber): string {
+  return topics.length > 0 ? 'message' : 'transaction';
 }
 
 export function rate(value: number): string {
@@ -93,7 +114,7 @@ export function when(at: number, time: number): string {
 export function exact(at: number | null | undefined): string {
   return at === null || at === undefined
     ? ''
-    : `${new Date(at).toLocaleString('en-GB')} local\n${new Date(at).toISOString()} UTC`;
+    : `${DATE_AND_TIME.format(at)} local\n${new Date(at).toISOString()} UTC`;
 }
 
 export function shortId(id: string): string {

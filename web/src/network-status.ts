@@ -10,9 +10,9 @@ export function needsAttention({ severity }: { severity: MemberStatus['severity'
   return severity === 'warning' || severity === 'critical';
 }
 
-/** Returns the unit of what a member lacks. */
-export function lagUnit({ role }: MemberStatus): string {
-  return role === 'leaf' ? 'message' : 'transaction';
+/** Returns the number of messages and plain transactions that a member may lack, for sorting. */
+export function lagOf({ behind, behindContents: contents }: MemberStatus): number | undefined {
+  return contents ? contents.messages + contents.transactions : (behind ?? undefined);
 }
 
 export function nameHint({ id, name, nameCertified, displayName }: MemberStatus): Name {

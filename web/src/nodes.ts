@@ -90,16 +90,16 @@ export function isTroubled(node: KnownNode): boolean {
 const YEAR_MILLIS = 365 * 86_400_000;
 
 /** Estimates for how long this node can still keep what an absent member lacks, if traffic goes on as since it left. */
-export function timeLeft({ state, role, behind, retentionShare: share, heardAgeMillis: away }: MemberStatus, short = false): string {
+export function timeLeft({ state, role, behind, retentionShare: share, heardAgeMillis: away }: MemberStatus): string {
   // A leaf's share grows from its first unread message on, not from the time when it left.
   if (state === 'online' || role === 'leaf' || !behind || typeof share !== 'number' || away === null) {
     return '';
   }
   const left = (away * (1 - share)) / share;
   if (left >= YEAR_MILLIS) {
-    return short ? '> 1 year left' : 'over a year left';
+    return 'this node can keep them for over a year';
   }
-  return share >= 1 ? 'no time left' : `${short ? '' : 'about '}${brief(left)} left`;
+  return share >= 1 ? 'this node no longer keeps all that it lacks' : `this node can keep them for about ${brief(left)} more`;
 }
 
 /** Polls what the node knows about its peers and the members of its network, and joins it by ID. */

@@ -5,6 +5,9 @@ export const MAX_BYTES = 16_384;
 
 const HEX_ROW_BYTES = 8;
 
+/** More than fits into a row on a wide screen. */
+const LINE_BYTES = 256;
+
 /** Deeper levels of JSON are not indented further. */
 const MAX_INDENT = 12;
 
@@ -50,6 +53,12 @@ export function formatted({ start, size }: Body, format: Format): string {
     return hex(start);
   }
   return visible(format === 'auto' && !isCut && isJson(text) ? indented(text) : text);
+}
+
+/** Formats the start of a payload for a row of a list. */
+export function oneLine({ start }: Body, format: Format): string {
+  // A payload that counts as cut is not indented.
+  return formatted({ start: start.subarray(0, LINE_BYTES), size: Number.POSITIVE_INFINITY }, format);
 }
 
 function hex(bytes: Uint8Array): string {

@@ -94,6 +94,7 @@ export function listen(): void {
     if (anchor && plain && !anchor.download && !anchor.target && anchor.origin === location.origin && anchor.pathname.startsWith(`${base}/admin/`)) {
       event.preventDefault();
       go(anchor.pathname.slice(base.length) + anchor.search);
+      document.getElementById(anchor.hash.slice(1))?.scrollIntoView();
     }
   });
 }

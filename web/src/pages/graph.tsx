@@ -112,7 +112,7 @@ export function NetworkGraph({ status }: { status: NetworkStatus }) {
   const unreachable = status.members.filter((member) => member.group !== 0).length;
   return (
     <Card
-      title={unreachable > 0 ? `This node cannot reach ${unreachable.toLocaleString('en')} of ${plural(spots.length, 'member')}` : `${plural(spots.length, 'member')} with ${plural(status.links.length, 'link')}`}
+      title={unreachable > 0 ? `This node cannot reach ${unreachable.toLocaleString('en')} of ${plural(status.members.filter((member) => member.role !== 'leaf').length, 'member')}` : `${plural(spots.length, 'member')} with ${plural(status.links.length, 'link')}`}
       aside={
         <ul class="legend">
           {[...LINK_STATES].reverse().map(([state, word]) => (
@@ -144,7 +144,7 @@ export function NetworkGraph({ status }: { status: NetworkStatus }) {
           ))}
         </svg>
       </div>
-      {away > 0 && <p class="muted">{plural(away, 'leaf is', 'leaves are')} away and not drawn.</p>}
+      {away > 0 && <p class="foot">{plural(away, 'leaf is', 'leaves are')} away and not drawn.</p>}
     </Card>
   );
 }

@@ -1,6 +1,6 @@
-import { ago, bytes, count, exact, plural, span, until } from '../format';
+import { ago, amount, bytes, exact, plural, span, until } from '../format';
 import { nodeTime } from '../live';
-import { lagUnit, SEVERITY_TONES } from '../network-status';
+import { SEVERITY_TONES } from '../network-status';
 import { type KnownNode, timeLeft } from '../nodes';
 import { Card } from '../ui/bits';
 import { Icon } from '../ui/icons';
@@ -40,10 +40,10 @@ export function MemberCard({ node }: { node: KnownNode }) {
         </p>
       ))}
       <dl class="facts">
-        <Fact name="Behind" value={status && (status.behind === null ? 'unknown' : status.behind === 0 ? 'it lacks nothing' : `it lacks up to ${plural(status.behind, lagUnit(status))}`)} />
+        <Fact name="Behind" value={status && (status.behind === null ? 'unknown' : status.behind === 0 ? 'it lacks nothing' : `it lacks up to ${amount(status.behindContents, status.behind)}`)} />
         <Fact name="Retention here" value={left && `${left}, at the rate since it was last heard`} />
         <Fact name="Retention here" value={status?.role === 'leaf' && status.retentionShare ? `${Math.min(100, Math.round(100 * status.retentionShare))} % used` : undefined} />
-        <Fact name="Outbox" value={summary && `${count(summary.outbox)} waiting, ${plural(summary.deadLetters, 'dead letter')}`} />
+        <Fact name="Outbox" value={summary && `${plural(summary.outbox, 'transaction')} waiting, ${plural(summary.deadLetters, 'dead letter')}`} />
         <Fact name="Free disk" value={summary && `${bytes(summary.diskFreeBytes)} of ${bytes(summary.diskTotalBytes)}`} />
         <Fact name="Role" value={rolesOf(node)} />
         <Fact name="Receives" value={member?.rights ? topicsText(member.rights.receive) : undefined} />

@@ -3,12 +3,14 @@ import type { ComponentChildren } from 'preact';
 import { bytes, count, exact, plural, shortId, when } from '../format';
 import { nodeTime, now } from '../live';
 import { nameOf, PeerName, WithDisplayName } from '../names';
-import { type Format, type Preview, previewOf, visible } from '../payload';
+import { type Format, oneLine, type Preview, previewOf, visible } from '../payload';
 import { api } from '../session';
-import type { Origin } from '../api';
+import type { MessagePreview, Origin } from '../api';
 import { Chip } from '../ui/bits';
 import { useLoaded } from '../ui/use-loaded';
 import { Payload } from './content';
+import { useState } from 'preact/hooks';
+import { Icon } from '../ui/icons';
 
 const ORDERS = {
   late: { word: 'Late', meaning: 'Newer messages of this origin were delivered before it.' },
@@ -56,25 +58,11 @@ function Marks({ message: { order, missing = [], gap, beganEarlier, keyStatus } 
   );
 }
 
-/** Shows a message as an item of a list. Its children come first. */
-export function MessageItem({ message, format, children }: { message: Preview; format: Format; children?: ComponentChildren }) {
+/** Shows all that a message's line leaves out. */
+function Details({ message, format }: { message: Preview; format: Format }) {
   const headers = Object.entries(message.headers);
   return (
-    <li class="message">
-      {children}
-      <div class="message-head">
-        <time title={`Received\n${exact(message.receivedAt)}`}>{when(message.receivedAt, nodeTime.peek())}</time>
-        <Signer origin={message.origin} />
-        <Marks message={message} />
-        <span class="message-facts muted">
-          {message.application && <bdi title="The token that published it, as the origin states it">{visible(message.application)}</bdi>}
-          <span>no. {count(message.number)}</span>
-          <span>{bytes(message.size)}</span>
-          <a href={`/admin/transactions/${message.envelope}`} title="Its envelope">
-            <code>{shortId(message.envelope)}</code>
-          </a>
-        </span>
-      </div>
+    <>
       {headers.length > 0 && (
         <dl class="message-headers">
           {headers.map(([name, value]) => (
@@ -88,7 +76,103 @@ export function MessageItem({ message, format, children }: { message: Preview; f
         </dl>
       )}
       <Payload body={message} format={format} />
+      <p class="message-facts muted">
+        {message.application && <bdi title="The token that published it, as the origin states it">{visible(message.application)}</bdi>}
+        <span>no. {count(message.number)}</span>
+        <span>{bytes(message.size)}</span>
+        <a href={`/admin/transactions/${message.envelope}`}>Trace its envelope</a>
+      </p>
+    </>
+  );
+}
+
+function Head({ message }: { message: Pick<Preview, 'id' | 'receivedAt' | 'origin'> }) {
+  return (
+    <>
+      <time title={`Received\n${exact(message.receivedAt)}`}>{when(message.receivedAt, nodeTime.peek())}</time>
+      <code class="message-id" title={message.id}>
+        {shortId(message.id)}
+      </code>
+      <Signer origin={message.origin} />
+    </>
+  );
+}
+
+/** Shows a whole message as an item of a list. Its children come first. */
+export function MessageItem({ message, format, children }: { message: Preview; format: Format; children?: ComponentChildren }) {
+  return (
+    <li class="message">
+      {children}
+      <div class="message-head">
+        <Head message={message} />
+        <Marks message={message} />
+      </div>
+      <Details message={message} format={format} />
     </li>
+  );
+}
+
+/** A row of one line. Its children are rendered only while it is open. */
+function Row({ line, children }: { line: ComponentChildren; children: ComponentChildren }) {
+  const [open, setOpen] = useState(false);
+  return (
+    <li class="message-row">
+      <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+        <summary>
+          <Icon name="down" size={13} />
+          {line}
+        </summary>
+        {open && <div class="message">{children}</div>}
+      </details>
+    </li>
+  );
+}
+
+export function MessageRow({ message, format, withTopic }: { message: Preview; format: Format; withTopic?: boolean }) {
+  const line = (
+    <>
+      <Head message={message} />
+      {withTopic && <span class="message-topic cut">{message.topic}</span>}
+      <bdi class="message-start cut">{oneLine(message, format)}</bdi>
+      <Marks message={message} />
+    </>
+  );
+  return (
+    <Row line={line}>
+      <Details message={message} format={format} />
+    </Row>
+  );
+}
+
+function LoadedDetails({ match: { topic, position }, format }: { match: MessagePreview; format: Format }) {
+  const query = `topics=${topic}&after=${position - 1}&limit=1&strangers=true`;
+  const { data, failure } = useLoaded(() => readMessages(query), query);
+  const message = data?.find((one) => one.position === position);
+  return message ? (
+    <>
+      <div class="message-head">
+        <Marks message={message} />
+      </div>
+      <Details message={message} format={format} />
+    </>
+  ) : (
+    <p class="muted wrap">{failure || (data ? 'The node no longer has this message.' : 'Asking the node')}</p>
+  );
+}
+
+/** Shows a result of a search, and loads the whole message when it is opened. */
+export function MatchRow({ match, format, withTopic }: { match: MessagePreview; format: Format; withTopic: boolean }) {
+  const line = (
+    <>
+      <Head message={match} />
+      {withTopic && <span class="message-topic cut">{match.topic}</span>}
+      <bdi class="message-start cut">{visible(match.text ?? `binary, ${bytes(match.size)}`)}</bdi>
+    </>
+  );
+  return (
+    <Row line={line}>
+      <LoadedDetails match={match} format={format} />
+    </Row>
   );
 }
 

@@ -1,8 +1,7 @@
-import { brief, count, NONE } from '../format';
+import { amount, amounts, brief, NONE } from '../format';
 import { nodeTime, peers } from '../live';
-import { lagUnit } from '../network-status';
 import type { MemberStatus } from '../api';
-import { type KnownNode, STATES, stateOfNode, timeLeft } from '../nodes';
+import { type KnownNode, stateOfNode, STATES } from '../nodes';
 import { Chip } from '../ui/bits';
 
 export function StateChip({ node }: { node: KnownNode }) {
@@ -27,19 +26,20 @@ export function StateChip({ node }: { node: KnownNode }) {
   );
 }
 
-/** Shows how many transactions a member lacks, and for how long it can still get them from this node. */
+/** Shows what a member lacks. */
 export function Behind({ status }: { status: MemberStatus | undefined }) {
   if (!status || status.behind === null) {
     return status?.summary ? <span title="Unknown">?</span> : <span class="muted">{NONE}</span>;
   }
-  const left = timeLeft(status, true);
+  if (status.behind === 0) {
+    return <span class="muted">nothing</span>;
+  }
+  const [first, second] = amounts(status.behindContents, status.behind);
   return (
-    <>
-      <span class={status.behind > 0 && status.state !== 'online' && status.role !== 'leaf' ? 'warn-text' : ''} title={`It lacks up to ${count(status.behind)} ${lagUnit(status)}s`}>
-        {count(status.behind)}
-      </span>
-      {left && <div class="second-line muted">{left}</div>}
-    </>
+    <div class={status.state !== 'online' && status.role !== 'leaf' ? 'lag warn-text' : 'lag'} title={`It lacks up to ${amount(status.behindContents, status.behind)}`}>
+      {first}
+      {second && <div class="second-line">{second}</div>}
+    </div>
   );
 }
 

@@ -1,14 +1,15 @@
 import type { ComponentChildren } from 'preact';
-import { count, millis, plural, span } from '../format';
+import { amount, count, millis, plural, span } from '../format';
 import { nodeTime, now } from '../live';
 import { nameOf } from '../names';
 import { isLeaf, isOnline, isTroubled, type KnownNode, type Nodes, timeLeft, useNodes } from '../nodes';
 import type { Status, Submissions } from '../api';
 import { Tile, type Tone } from '../ui/bits';
-import { answering, stateOf } from '../ui/shell';
+import { answering, expectedPeers, stateOf } from '../ui/shell';
 import { PeerList } from './peers';
 import { ToDo } from './to-do';
 import { Traffic } from './traffic';
+import { lagOf } from '../network-status';
 
 /** Age up to which a waiting transaction is normal and not shown. */
 export const YOUNG_MILLIS = 3_000;
@@ -20,20 +21,28 @@ interface Answer {
   href?: string;
 }
 
-/** Says whether other nodes have the transactions that were submitted here. */
+/** Says how much is confirmed. The node knows the contents only of all that it has accepted, and of what still waits. */
+function confirmed({ accepted, acceptedContents: all, safe, waiting, waitingContents: open }: Submissions): string {
+  if (all && open && safe + waiting === accepted) {
+    return amount({ messages: all.messages - open.messages, transactions: all.transactions - open.transactions }, safe);
+  }
+  return amount(safe === accepted ? all : null, safe);
+}
+
+/** Says whether other nodes have what was published or submitted here. */
 function safety(own: Submissions, time: number): Answer {
   const age = own.oldest === null ? 0 : time - own.oldest;
   if (own.waiting > 0 && age >= YOUNG_MILLIS) {
-    return { value: `${count(own.waiting)} in the outbox`, note: `the oldest for ${span(age)}: ${own.reason || 'no acknowledgement from peers'}`, tone: 'warn', href: '/admin/outbox' };
+    return { value: `${amount(own.waitingContents, own.waiting)} in the outbox`, note: `the oldest for ${span(age)}: ${own.reason || 'no acknowledgement from peers'}`, tone: 'warn', href: '/admin/outbox' };
   }
   if (own.refused > 0) {
     return { value: plural(own.refused, 'dead letter'), note: 'not taken by enough peers; see the list of dead letters', tone: 'warn', href: '/admin/outbox?tab=dead' };
   }
   if (own.safe === 0) {
-    return { value: own.waiting ? `${count(own.waiting)} in the outbox` : 'Nothing waits', note: own.waiting ? 'submitted just now' : 'the outbox is empty', href: '/admin/outbox' };
+    return { value: own.waiting ? `${amount(own.waitingContents, own.waiting)} in the outbox` : 'Nothing waits', note: own.waiting ? 'submitted just now' : 'the outbox is empty', href: '/admin/outbox' };
   }
   const within = own.p95Ms === null ? '' : `, 95 % within ${millis(own.p95Ms)}`;
-  return { value: own.safe === 1 ? 'Confirmed' : `All ${count(own.safe)} confirmed`, note: `on the disks of other nodes${within}`, tone: 'ok', href: '/admin/outbox' };
+  return { value: `${confirmed(own)} confirmed`, note: `stored by other nodes${within}`, tone: 'ok', href: '/admin/outbox' };
 }
 
 /** Says who lacks transactions. Nodes that are away come first, because those that are online catch up by themselves. */
@@ -41,19 +50,19 @@ function lack({ all, sharing }: Nodes): Answer {
   if (!sharing) {
     return { value: 'Unknown', note: sharing === undefined ? 'asking the node' : 'set ShareSummary on every node to see it' };
   }
-  const behind = (node: KnownNode) => node.status?.behind ?? 0;
+  const behind = (node: KnownNode) => (node.status && lagOf(node.status)) ?? 0;
   const lacking = all.filter((node) => behind(node) > 0).sort((a, b) => Number(isOnline(a)) - Number(isOnline(b)) || behind(b) - behind(a));
   const unknown = all.filter((node) => node.status?.behind === null);
   const [worst] = lacking;
   if (worst?.status) {
     const others = lacking.length - 1;
-    const note = [isOnline(worst) ? 'it is catching up' : timeLeft(worst.status) || 'it catches up when it returns', others > 0 && `${plural(others, 'other')} behind`].filter(Boolean).join('; ');
-    return { value: `${nameOf(worst.id)} lacks up to ${count(behind(worst))}`, note, href: `/admin/peers/${worst.id}`, ...(!isOnline(worst) && { tone: 'warn' }) };
+    const note = [isOnline(worst) ? 'it is catching up' : timeLeft(worst.status) || 'it catches up when it returns', others > 0 && `${plural(others, 'other node')} behind`].filter(Boolean).join('; ');
+    return { value: `${nameOf(worst.id)} lacks up to ${amount(worst.status.behindContents, behind(worst))}`, note, href: `/admin/peers/${worst.id}`, ...(!isOnline(worst) && { tone: 'warn' }) };
   }
   if (unknown[0]) {
     return { value: 'Unknown', note: `no figure for ${unknown.length === 1 ? nameOf(unknown[0].id) : plural(unknown.length, 'node')}; the others lack nothing` };
   }
-  return all.every(isOnline) ? { value: 'Nobody', note: 'no node reports a missing transaction', tone: 'ok' } : { value: 'Nobody so far', note: 'nodes that are away lack nothing yet' };
+  return all.every(isOnline) ? { value: 'Nobody', note: 'no node reports that it lacks anything', tone: 'ok' } : { value: 'Nobody so far', note: 'nodes that are away lack nothing yet' };
 }
 
 /** A leaf knows only whether it lacks something itself. */
@@ -70,7 +79,7 @@ function ownLack({ all }: Nodes, status: Status): Answer {
 
 /** Sums up all leaves. Their absence is normal, and no warning. */
 function sumOfLeaves(leaves: KnownNode[]): Answer {
-  const known = leaves.flatMap(({ status }) => status?.behind ?? []);
+  const known = leaves.flatMap(({ status }) => (status && lagOf(status)) ?? []);
   const lags = known.filter((lag) => lag > 0);
   const troubled = leaves.filter(isTroubled).length;
   const notes = [
@@ -79,14 +88,19 @@ function sumOfLeaves(leaves: KnownNode[]): Answer {
     known.length < leaves.length && `no figure for ${count(leaves.length - known.length)}`,
   ];
   const value = `${count(leaves.filter(isOnline).length)} of ${count(leaves.length)} online`;
-  return { value, note: notes.filter(Boolean).join('; ') || 'none lacks a message', href: '/admin/peers?show=leaves', ...(troubled > 0 && { tone: 'warn' }) };
+  return { value, note: notes.filter(Boolean).join('; ') || 'none lacks a message', href: '/admin/peers?show=leaves#members', ...(troubled > 0 && { tone: 'warn' }) };
 }
 
-function connection(status: Status): Answer {
+/** Counts the members of a private network as the list below shows them, and otherwise the peers. */
+function connection(status: Status, members: KnownNode[]): Answer {
   const { tone, word } = stateOf(status);
+  if (members.length > 1) {
+    const online = members.filter(isOnline).length;
+    return { value: `${count(online)} of ${count(members.length)} members online`, note: `this node is connected to ${plural(answering(status), 'peer')}`, tone: online < members.length && tone !== 'bad' ? 'warn' : tone };
+  }
   const silent = answering(status) < status.peersReachable;
-  const known = Math.max(status.peersKnown, status.peersReachable + (status.network.gone ?? 0));
-  return { value: word, note: `${count(answering(status))} of ${plural(known, 'peer')} ${silent ? 'answer' : 'connected'}`, tone: silent && tone === 'ok' ? 'warn' : tone };
+  const absent = silent || status.network.gone + status.network.left > 0;
+  return { value: word, note: `${count(answering(status))} of ${plural(expectedPeers(status), 'peer')} ${silent ? 'answer' : 'connected'}`, tone: absent && tone === 'ok' ? 'warn' : tone };
 }
 
 function Answers({ nodes }: { nodes: Nodes }) {
@@ -95,10 +109,10 @@ function Answers({ nodes }: { nodes: Nodes }) {
   const leaves = atLeaf ? [] : nodes.all.filter(isLeaf);
   return status ? (
     <div class="tiles">
-      {status.submissions && <Tile label="My transactions" {...safety(status.submissions, nodeTime.value)} />}
+      {status.submissions && <Tile label="Sent from here" {...safety(status.submissions, nodeTime.value)} />}
       <Tile label={leaves.length > 0 ? 'Behind, apart from leaves' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack({ ...nodes, all: nodes.all.filter((node) => !isLeaf(node)) }))} />
       {leaves.length > 0 && <Tile label="Leaves" {...sumOfLeaves(leaves)} />}
-      <Tile label="Network" {...connection(status)} />
+      <Tile label="Network" {...connection(status, atLeaf ? [] : nodes.all.filter((node) => node.member && !isLeaf(node)))} />
       {status.draining && <Tile label="Outbox" value="Draining" note="submissions are refused" tone="warn" href="/admin/outbox" />}
     </div>
   ) : null;
@@ -112,7 +126,9 @@ export function OverviewPage() {
       <h1 class="unseen">Overview</h1>
       <Answers nodes={nodes} />
       <ToDo nodes={nodes.all} />
-      <PeerList nodes={nodes} />
+      <div id="members">
+        <PeerList nodes={nodes} />
+      </div>
       <Traffic />
     </>
   );

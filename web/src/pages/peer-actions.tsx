@@ -25,16 +25,16 @@ export function pingPeer(peer: Peer): Promise<void> {
   });
 }
 
-export function removePeer(peer: Peer): void {
+export function forgetPeer(peer: Peer): void {
   confirm({
-    title: `Remove peer ${labelOf(peer.id)}?`,
+    title: `Forget the address of ${labelOf(peer.id)}?`,
     text: (
       <p>
         The node ends its links to the peer and forgets it. This is no ban: the peer returns when it connects, or when another peer reports it.
       </p>
     ),
     command: `sorcha-peer peers rm ${peer.id}`,
-    action: 'Remove',
+    action: 'Forget',
     dangerous: true,
     act: () =>
       attempt(async () => {
@@ -42,7 +42,7 @@ export function removePeer(peer: Peer): void {
         if (route.value[1] === peer.id) {
           go('/admin/peers');
         }
-        return `Peer ${labelOf(peer.id)} was removed.`;
+        return `The address of ${labelOf(peer.id)} was forgotten.`;
       }),
   });
 }

@@ -12,7 +12,7 @@ import { Fields, TONES } from './events';
 import { MemberCard } from './member-card';
 import { changeRights, removeMember } from './network-actions';
 import { StateChip } from './node-state';
-import { pingPeer, removePeer } from './peer-actions';
+import { pingPeer, forgetPeer } from './peer-actions';
 
 const WAYS: Record<string, string> = { GrpcStream: 'gRPC stream', Grpc: 'gRPC call', GRPC: 'gRPC call', Rest: 'REST', REST: 'REST' };
 
@@ -48,6 +48,8 @@ export function PeerPage({ id }: { id: string }) {
 
 function Link({ peer }: { peer: Peer }) {
   const time = nodeTime.value;
+  // The node keeps less about a peer that it has dropped from its table.
+  const dropped = !peers.value.rows.has(peer.id);
   const served = deliveries.value.filter((row) => row.from === peer.id).length;
   return (
     <>
@@ -61,7 +63,7 @@ function Link({ peer }: { peer: Peer }) {
             <dt>Last contact</dt>
             <dd title={exact(peer.lastSeen)}>{ago(peer.lastSeen, time)}</dd>
             <dt>Reached at its address</dt>
-            <dd title={exact(peer.reachedAt)}>{ago(peer.reachedAt, time)}</dd>
+            <dd title={exact(peer.reachedAt)}>{dropped ? NONE : ago(peer.reachedAt, time)}</dd>
             <dt>Round trip</dt>
             <dd>
               {millis(peer.latencyMs)}
@@ -69,7 +71,7 @@ function Link({ peer }: { peer: Peer }) {
             </dd>
             <dt>Failures in a row</dt>
             <dd>
-              {peer.failures} <span class="muted">(dropped from the list after {peers.value.failureThreshold + 1})</span>
+              {peer.failures} {!dropped && <span class="muted">(dropped from the list after {peers.value.failureThreshold + 1})</span>}
             </dd>
             {peer.lastFailure && (
               <>
@@ -131,8 +133,8 @@ function Link({ peer }: { peer: Peer }) {
             </table>
           </div>
         ) : (
-          <Empty icon="idle" title="None by this node">
-            {peer.path ? 'The peer opened the connection.' : 'The node has not dialled it since the start.'}
+          <Empty icon="idle" title={dropped ? 'No longer recorded' : 'None by this node'}>
+            {dropped ? 'The node still tries to reach it from time to time.' : peer.path ? 'The peer opened the connection.' : 'The node has not dialled it since the start.'}
           </Empty>
         )}
       </Card>
@@ -168,8 +170,8 @@ function Head({ id, node, ban, issues }: { id: string; node: KnownNode | undefin
             <button type="button" class="button" onClick={() => void pingPeer(peer)}>
               <Icon name="refresh" size={16} /> Ping
             </button>
-            <button type="button" class="button" onClick={() => removePeer(peer)}>
-              <Icon name="remove" size={16} /> {member ? 'Forget its address' : 'Remove'}
+            <button type="button" class="button" onClick={() => forgetPeer(peer)}>
+              Forget its address
             </button>
           </>
         )}

@@ -3,7 +3,7 @@ import { useBans } from '../bans';
 import { ago, count, exact, failureText, millis, NONE, path, until } from '../format';
 import { nodeTime, now, peers } from '../live';
 import { displayNameOf, labelOf, nameOf, PeerName } from '../names';
-import { needsAttention } from '../network-status';
+import { lagOf, needsAttention } from '../network-status';
 import { isOnline, isOtherLeaf, isTroubled, type KnownNode, type Nodes, STATES, stateOfNode } from '../nodes';
 import { go, kept } from '../router';
 import type { Ban, Peer, Rights } from '../api';
@@ -11,12 +11,12 @@ import { AsCommand, Card, Empty, Tabs } from '../ui/bits';
 import { Icon, Identicon } from '../ui/icons';
 import { type Column, Table } from '../ui/table';
 import { useApi } from '../ui/use-api';
-import { banPeer, unbanPeer } from './ban-actions';
+import { unbanPeer } from './ban-actions';
 import { topicsText } from './leaf-rights';
 import { invite } from './network-actions';
 import { invitationColumns, REMOVED } from './network-lists';
 import { Behind, rolesOf, StateChip } from './node-state';
-import { checkAll, pingPeer, removePeer } from './peer-actions';
+import { checkAll, pingPeer } from './peer-actions';
 
 const GROUPS = ['all', 'attention', 'online', 'leaves', 'banned', 'removed', 'invitations'] as const;
 type Group = (typeof GROUPS)[number];
@@ -55,20 +55,18 @@ function Note({ node }: { node: KnownNode }) {
   );
 }
 
-function Actions({ peer }: { peer: Peer }) {
+function Ping({ peer }: { peer: Peer }) {
   return (
-    <>
-      <button type="button" class="icon-button small" aria-label={`Ping peer ${labelOf(peer.id)}`} title="Ping" onClick={() => void pingPeer(peer)}>
-        <Icon name="refresh" size={16} />
-      </button>
-      <button type="button" class="icon-button small" aria-label={`Remove peer ${labelOf(peer.id)}`} title="Remove" onClick={() => removePeer(peer)}>
-        <Icon name="remove" size={16} />
-      </button>
-      <button type="button" class="icon-button small" aria-label={`Ban peer ${labelOf(peer.id)}`} title="Ban" onClick={() => banPeer(peer.id)}>
-        <Icon name="ban" size={16} />
-      </button>
-    </>
+    <button type="button" class="link-button" aria-label={`Ping peer ${labelOf(peer.id)}`} onClick={() => void pingPeer(peer)}>
+      Ping
+    </button>
   );
+}
+
+/** Orders nodes by their state. One that needs attention precedes the healthy ones, also if it was shut down properly. */
+function rank(node: KnownNode): number {
+  const usual = STATES[stateOfNode(node)].rank;
+  return (node.status && !node.status.self && needsAttention(node.status) ? Math.min(usual, STATES.troubled.rank) : usual) - (node.peer?.failures ?? 0) / 1_000;
 }
 
 const COLUMNS: Column<KnownNode>[] = [
@@ -83,13 +81,13 @@ const COLUMNS: Column<KnownNode>[] = [
       </a>
     ),
   },
-  { id: 'state', title: 'State', width: '142px', by: (node) => STATES[stateOfNode(node)].rank - (node.peer?.failures ?? 0) / 1_000, cell: (node) => <StateChip node={node} /> },
-  { id: 'behind', title: 'Behind', width: '100px', end: true, by: ({ status }) => status?.behind ?? undefined, cell: ({ status }) => <Behind status={status} /> },
+  { id: 'state', title: 'State', width: '142px', by: rank, cell: (node) => <StateChip node={node} /> },
+  { id: 'behind', title: 'Lacks', width: 'var(--lag-width)', end: true, by: ({ status }) => status && lagOf(status), cell: ({ status }) => <Behind status={status} /> },
   { id: 'address', title: 'Address', wide: true, by: ({ peer }) => peer?.address || undefined, cell: ({ peer }) => <><span class="cut" title={peer?.address}>{peer?.address || <span class="muted">{NONE}</span>}</span>{peer?.bootstrap && <div class="second-line muted">bootstrap</div>}</> },
   { id: 'seen', title: 'Last seen', width: '100px', roomy: true, by: (node) => lastSeen(node) ?? undefined, cell: (node) => <Seen at={lastSeen(node)} /> },
   { id: 'latency', title: 'Latency', width: '86px', end: true, roomy: true, by: ({ peer }) => peer?.latencyMs ?? undefined, cell: ({ peer }) => <span title={peer?.latencyAt ? `measured ${ago(peer.latencyAt, nodeTime.peek())}` : ''}>{millis(peer?.latencyMs)}</span> },
   { id: 'path', title: 'Transport or problem', width: '18%', roomy: true, by: ({ peer }) => peer?.path || undefined, cell: (node) => <Note node={node} /> },
-  { id: 'actions', title: 'Actions', width: '114px', end: true, wide: true, hiddenTitle: true, cell: ({ peer }) => peer && <Actions peer={peer} /> },
+  { id: 'actions', title: 'Actions', width: '72px', end: true, wide: true, hiddenTitle: true, cell: ({ peer }) => peer && <Ping peer={peer} /> },
 ];
 
 /** Without summaries, nothing is known about what other nodes lack. */
@@ -198,7 +196,7 @@ export function PeerList({ nodes: { all, removed, network, sharing } }: { nodes:
           <Icon name="search" size={16} />
           <input type="search" placeholder="Filter by name, state, address …" aria-label="Filter the list" value={filter.value} onInput={(event) => (filter.value = event.currentTarget.value)} />
         </label>
-        <Tabs label="Which" chosen={group} choose={(id) => (shown.value = id)} tabs={[tab('all', hasLeaves ? 'Members' : 'All'), ...(hasLeaves ? [tab('leaves', 'Leaves')] : []), tab('attention', 'Need attention'), tab('online', 'Online'), tab('banned', 'Banned'), ...(isPrivate ? [tab('removed', 'Removed'), tab('invitations', 'Invitations')] : [])]} />
+        <Tabs label="Which" chosen={group} choose={(id) => (shown.value = id)} tabs={[tab('all', hasLeaves ? 'Members' : 'All'), ...(hasLeaves ? [tab('leaves', 'Leaves')] : []), tab('attention', 'Need attention'), tab('online', 'Online'), tab('banned', 'Banned'), ...(isPrivate ? [tab('removed', 'Removed'), { id: 'invitations' as const, text: 'Invitations', count: found.invitations.filter(({ state }) => state === 'open').length, unit: 'open' }] : [])]} />
       </div>
       {group === 'banned' ? (
         <Table key={group} label="Banned peers" columns={BANNED} rows={found.banned} id={(ban) => ban.id} sort={{ by: 'since', down: true }} empty={<None any={banned.length > 0} title="No peer is banned" />} />

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
-import { ago, bytes, count, exact, plural, span, until } from '../format';
+import { ago, bytes, count, exact, plural, shortId, span, until } from '../format';
 import { nodeTime, now } from '../live';
 import { kept } from '../router';
 import { api, download } from '../session';
@@ -11,6 +11,7 @@ import { Table, type Column } from '../ui/table';
 import { useApi } from '../ui/use-api';
 import { Flow } from './flow';
 import { YOUNG_MILLIS } from './overview';
+import { envelopeText, RowId } from './envelope';
 
 const tab = kept<'queued' | 'dead'>('outbox', 'tab', 'queued', ['queued', 'dead']);
 
@@ -24,10 +25,11 @@ const STAGES: Record<string, { tone: Tone; word: string }> = {
   confirming: { tone: 'ok', word: 'Confirming' },
 };
 
-const Hash = ({ hash }: { hash: string }) => (
-  <a class="cut" href={`/admin/transactions/${hash}`} title={hash}>
-    <code>{hash.slice(0, 16)}</code>
-  </a>
+const Entry = ({ row }: { row: QueueEntry | DeadLetter }) => (
+  <>
+    <RowId row={row} />
+    {row.messages && <div class="second-line muted cut" title={envelopeText(row.messages)}>{envelopeText(row.messages)}</div>}
+  </>
 );
 
 /** Returns the reason for the wait: the last failure, or the node's general reason. */
@@ -43,14 +45,14 @@ function why(row: QueueEntry): string {
 }
 
 const WAITING: Column<QueueEntry>[] = [
-  { id: 'hash', title: 'Transaction', width: '160px', cell: (row) => <Hash hash={row.hash} /> },
+  { id: 'hash', title: 'ID', cell: (row) => <Entry row={row} /> },
   { id: 'size', title: 'Size', width: '84px', end: true, wide: true, by: (row) => row.size, cell: (row) => bytes(row.size) },
   { id: 'age', title: 'Age', width: '90px', by: (row) => row.acceptedAt, cell: (row) => <time title={exact(row.acceptedAt)}>{span(nodeTime.value - row.acceptedAt)}</time> },
   { id: 'stage', title: 'Stage', width: '126px', by: (row) => row.stage, cell: (row) => <Chip tone={STAGES[row.stage]?.tone ?? 'idle'}>{STAGES[row.stage]?.word ?? row.stage}</Chip> },
   { id: 'custody', title: 'Confirmed by', width: '124px', end: true, wide: true, by: (row) => row.custody, cell: (row) => plural(row.custody, 'peer') },
   { id: 'tries', title: 'Tries', width: '70px', end: true, wide: true, by: (row) => row.attempts, cell: (row) => row.attempts },
   { id: 'next', title: 'Next try', width: '96px', wide: true, by: (row) => row.nextAttempt ?? undefined, cell: (row) => until(row.nextAttempt, nodeTime.value) },
-  { id: 'reason', title: 'Why it waits', by: (row) => why(row), cell: (row) => <span class="cut muted" title={why(row)}>{why(row)}</span> },
+  { id: 'reason', title: 'Why it waits', wide: true, by: (row) => why(row), cell: (row) => <span class="cut muted" title={why(row)}>{why(row)}</span> },
 ];
 
 function choose(hash: string, on: boolean): void {
@@ -65,9 +67,9 @@ const DEAD: Column<DeadLetter>[] = [
     title: 'Choose',
     hiddenTitle: true,
     width: '44px',
-    cell: (row) => <input type="checkbox" aria-label={`Choose ${row.hash.slice(0, 8)}`} checked={chosen.value.has(row.hash)} onChange={(event) => choose(row.hash, event.currentTarget.checked)} />,
+    cell: (row) => <input type="checkbox" aria-label={`Choose ${shortId(row.messages?.id ?? row.hash)}`} checked={chosen.value.has(row.hash)} onChange={(event) => choose(row.hash, event.currentTarget.checked)} />,
   },
-  { id: 'hash', title: 'Transaction', width: '170px', cell: (row) => <Hash hash={row.hash} /> },
+  { id: 'hash', title: 'ID', width: '170px', cell: (row) => <Entry row={row} /> },
   { id: 'size', title: 'Size', width: '90px', end: true, wide: true, by: (row) => row.size, cell: (row) => bytes(row.size) },
   { id: 'accepted', title: 'Accepted', width: '110px', wide: true, by: (row) => row.acceptedAt, cell: (row) => <time title={exact(row.acceptedAt)}>{ago(row.acceptedAt, nodeTime.value)}</time> },
   { id: 'tries', title: 'Tries', width: '70px', end: true, wide: true, by: (row) => row.attempts, cell: (row) => row.attempts },
@@ -223,8 +225,8 @@ export function QueuePage() {
       <h1 class="unseen">Outbox and dead letters</h1>
       {queue && (
         <div class="tiles">
-          <Tile label="Waiting" value={<>{count(waiting)} <small>of {count(queue.capacity + copied)}</small></>} note={share >= 0.8 ? 'nearly full; a full outbox refuses submissions' : 'a full outbox refuses submissions'} tone={share >= 0.8 ? 'warn' : undefined} />
-          <Tile label="In flight" value={count(inFlight)} note="offered to peers, not acknowledged" />
+          <Tile label="Waiting transactions" value={<>{count(waiting)} <small>of {count(queue.capacity + copied)}</small></>} note={share >= 0.8 ? 'nearly full; a full outbox refuses submissions' : 'a full outbox refuses submissions'} tone={share >= 0.8 ? 'warn' : undefined} />
+          <Tile label="Transactions in flight" value={count(inFlight)} note="offered to peers, not acknowledged" />
           <Tile label="Oldest" value={oldest ? span(nodeTime.value - oldest) : '–'} note={oldest ? 'since its acceptance' : 'nothing waits'} />
           <Tile label="Size" value={bytes(queue.bytes)} note="waiting transactions and dead letters" />
         </div>

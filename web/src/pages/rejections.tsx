@@ -43,11 +43,11 @@ function Item({ rejection, subscriber, done }: { rejection: Shown; subscriber: S
           Retrying
         </Chip>
       ) : (
-        <button type="button" class="link-button" aria-label={`Retry the item at position ${position}`} onClick={() => void retry(subscriber, position, done)}>
+        <button type="button" class="link-button" aria-label={`Retry ${shortId(message?.id ?? hash)}`} onClick={() => void retry(subscriber, position, done)}>
           Retry
         </button>
       )}
-      <button type="button" class="link-button" aria-label={`Discard the item at position ${position}`} onClick={() => discard(subscriber, position, done)}>
+      <button type="button" class="link-button" aria-label={`Discard ${shortId(message?.id ?? hash)}`} onClick={() => discard(subscriber, position, done)}>
         Discard
       </button>
     </div>

@@ -33,15 +33,19 @@ export function Stuck({ subscriber, next, again }: { subscriber: Subscriber; nex
           ) : (
             <dd>{subscriber.streaming ? 'The application is connected, but has reported no error.' : 'The application is not connected.'}</dd>
           )}
-          <dt>{next.topic ? `Message in ${next.topic}` : 'Transaction'}</dt>
-          <dd>
-            <a href={`/admin/transactions/${next.hash}`}>
-              <code>{shortId(next.hash)}</code>
-            </a>{' '}
-            <span class="muted" title={exact(next.receivedAt)}>
-              {bytes(next.size)}, received at {when(next.receivedAt, nodeTime.peek())}
-            </span>
-          </dd>
+          {!next.topic && (
+            <>
+              <dt>Transaction</dt>
+              <dd>
+                <a href={`/admin/transactions/${next.hash}`}>
+                  <code>{shortId(next.hash)}</code>
+                </a>{' '}
+                <span class="muted" title={exact(next.receivedAt)}>
+                  {bytes(next.size)}, received at {when(next.receivedAt, nodeTime.peek())}
+                </span>
+              </dd>
+            </>
+          )}
         </dl>
         {next.topic ? <Messages key={next.sequence} query={`topics=${next.topic}&after=${next.sequence - 1}&limit=1`} format="auto" /> : <TransactionContent key={next.hash} hash={next.hash} format="auto" />}
       </div>

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { word } from '../commands';
-import { plural } from '../format';
+import { plural, unitOf } from '../format';
 import { nodeTime } from '../live';
 import { api } from '../session';
 import type { Subscriber } from '../api';
@@ -8,9 +8,9 @@ import { attempt, confirm, Tabs } from '../ui/bits';
 
 const PLACES = [
   { id: 'hour', text: 'Last hour', says: 'gets everything of the last hour again' },
-  { id: 'time', text: 'A time', says: 'continues with the first item that this node received at that time or later' },
+  { id: 'time', text: 'A time', says: 'continues with what this node received at that time or later' },
   { id: 'oldest', text: 'Oldest', says: 'gets everything that this node still keeps again' },
-  { id: 'newest', text: 'Newest', says: 'passes over everything that waits for it, and gets only new items' },
+  { id: 'newest', text: 'Newest', says: 'passes over everything that waits for it, and gets only what is new' },
 ] as const;
 
 const place = signal<(typeof PLACES)[number]['id']>('hour');
@@ -48,7 +48,8 @@ function destination(): { options: string; body: object } {
 }
 
 /** Asks where a subscriber should continue, and moves it there. */
-export function rewind({ name }: Subscriber): void {
+export function rewind(subscriber: Subscriber): void {
+  const { name } = subscriber;
   place.value = 'hour';
   confirm({
     title: `Rewind ${name}`,
@@ -58,42 +59,45 @@ export function rewind({ name }: Subscriber): void {
     act: () =>
       attempt(async () => {
         const { behind } = await api('POST', `subscribers/${name}/move`, destination().body);
-        return `${name} was moved, and is ${plural(behind, 'item')} behind.`;
+        return `${name} was moved, and is ${plural(behind, unitOf(subscriber))} behind.`;
       }),
   });
 }
 
 /** Asks for confirmation, and skips the item. The node refuses if the subscriber has passed it meanwhile. */
-export function skip({ name }: Subscriber, sequence: number, done: () => void): void {
+export function skip(subscriber: Subscriber, sequence: number, done: () => void): void {
+  const { name } = subscriber;
   confirm({
-    title: `Skip this item for ${name}?`,
-    text: <p>{name} continues with the next item. The node keeps this one as rejected, until you retry or discard it.</p>,
+    title: `Skip this ${unitOf(subscriber)} for ${name}?`,
+    text: <p>{name} continues with the next {unitOf(subscriber)}. The node keeps this one as rejected, until you retry or discard it.</p>,
     command: `sorcha-peer subscribers skip ${word(name)}`,
     action: 'Skip',
     act: () =>
       attempt(async () => {
         await api('POST', `subscribers/${name}/skip`, { sequence });
         done();
-        return `${name} has skipped the item.`;
+        return `${name} has skipped the ${unitOf(subscriber)}.`;
       }),
   });
 }
 
 /** Delivers the rejected item at a position again, or all of them. */
-export function retry({ name }: Subscriber, position: number | undefined, done: () => void): Promise<void> {
+export function retry(subscriber: Subscriber, position: number | undefined, done: () => void): Promise<void> {
+  const { name } = subscriber;
   return attempt(async () => {
     const { count } = await api('POST', `subscribers/${name}/rejections/retry`, position === undefined ? { all: true } : { positions: [position] });
     done();
-    return `${name} gets ${plural(count, 'rejected item')} again.`;
+    return `${name} gets ${plural(count, `rejected ${unitOf(subscriber)}`)} again.`;
   });
 }
 
 /** Asks for confirmation, and discards the rejected item at a position, or all of them. */
-export function discard({ name, rejected, retrying }: Subscriber, position: number | undefined, done: () => void): void {
+export function discard(subscriber: Subscriber, position: number | undefined, done: () => void): void {
+  const { name, rejected, retrying } = subscriber;
   const all = position === undefined;
   const many = all ? rejected + retrying : 1;
   confirm({
-    title: `Discard ${plural(many, 'rejected item')}?`,
+    title: `Discard ${plural(many, `rejected ${unitOf(subscriber)}`)}?`,
     text: (
       <p>
         {name} does not get {many === 1 ? 'it' : 'them'} again. This cannot be undone.
@@ -107,7 +111,23 @@ export function discard({ name, rejected, retrying }: Subscriber, position: numb
       attempt(async () => {
         const { count } = await api('POST', `subscribers/${name}/rejections/discard`, all ? { all } : { positions: [position] });
         done();
-        return `${plural(count, 'rejected item')} ${count === 1 ? 'was' : 'were'} discarded.`;
+        return `${plural(count, `rejected ${unitOf(subscriber)}`)} ${count === 1 ? 'was' : 'were'} discarded.`;
+      }),
+  });
+}
+
+/** Asks for confirmation, and lets a suspended subscriber continue after its gap. */
+export function resume({ name }: Subscriber, done: () => void): void {
+  confirm({
+    title: `Resume ${name}?`,
+    text: <p>{name} accepts the gap, and continues with what this node still has.</p>,
+    command: `sorcha-peer subscribers resume ${word(name)}`,
+    action: 'Resume',
+    act: () =>
+      attempt(async () => {
+        await api('POST', `subscribers/${name}/resume`);
+        done();
+        return `${name} was resumed.`;
       }),
   });
 }

@@ -1,13 +1,12 @@
-import { ago, count, exact, NONE, rate, span } from '../format';
+import { ago, count, exact, NONE, plural, rate, span, unitOf } from '../format';
 import { nodeTime } from '../live';
 import type { Subscriber } from '../api';
-import { AsCommand, Card, Chip, Empty, Pending, type Tone } from '../ui/bits';
+import { Card, Chip, Empty, Pending, type Tone } from '../ui/bits';
 import { type Column, Table } from '../ui/table';
 import { useApi } from '../ui/use-api';
-import { word as shellWord } from '../commands';
 import { Rejections } from './rejections';
 import { Stuck } from './stuck';
-import { rewind } from './subscriber-actions';
+import { resume, rewind } from './subscriber-actions';
 
 /** States in the order of the list, problems first. */
 const STATES: Record<Subscriber['state'], { tone: Tone; word: string; rank: number }> = {
@@ -25,6 +24,15 @@ function workers(row: Subscriber): number {
   return row.workers || (row.streaming ? 1 : 0);
 }
 
+function State({ row }: { row: Subscriber }) {
+  return (
+    <>
+      <Chip tone={STATES[row.state].tone}>{STATES[row.state].word}</Chip>
+      <div class="below muted cut">{plural(row.behind, unitOf(row))} behind</div>
+    </>
+  );
+}
+
 const COLUMNS: Column<Subscriber>[] = [
   {
     id: 'name',
@@ -40,14 +48,11 @@ const COLUMNS: Column<Subscriber>[] = [
             reads {row.topics.join(', ')}
           </div>
         )}
-        <div class="below muted cut">
-          {count(row.behind)} behind, {rate(row.perSecond)}/s
-        </div>
       </>
     ),
   },
-  { id: 'state', title: 'State', width: '146px', by: (row) => STATES[row.state].rank, cell: (row) => <Chip tone={STATES[row.state].tone}>{STATES[row.state].word}</Chip> },
-  { id: 'behind', title: 'Behind', width: '90px', end: true, wide: true, by: (row) => row.behind, cell: (row) => count(row.behind) },
+  { id: 'state', title: 'State', width: '152px', by: (row) => STATES[row.state].rank, cell: (row) => <State row={row} /> },
+  { id: 'behind', title: 'Behind', width: '164px', end: true, wide: true, by: (row) => row.behind, cell: (row) => plural(row.behind, unitOf(row)) },
   { id: 'waiting', title: 'Waiting for', width: '108px', end: true, wide: true, by: (row) => row.waitingMillis, cell: (row) => (row.behind > 0 ? span(row.waitingMillis) : NONE) },
   { id: 'rate', title: 'Rate', width: '84px', end: true, wide: true, by: (row) => row.perSecond, cell: (row) => `${rate(row.perSecond)}/s` },
   { id: 'workers', title: 'Workers', width: '90px', end: true, roomy: true, by: workers, cell: (row) => count(workers(row)) },
@@ -106,8 +111,10 @@ export function SubscribersPage() {
         .slice(0, MAX_STUCK)
         .map((row) => row.next && <Stuck key={row.name} subscriber={row} next={row.next} again={again} />)}
       {suspended && (
-        <Card title="A suspended subscriber has missed transactions">
-          <AsCommand command={`sorcha-peer subscribers resume ${shellWord(suspended.name)}`} label="To accept the gap and continue" />
+        <Card title={`${suspended.name} is suspended, because it has missed ${unitOf(suspended)}s`}>
+          <button type="button" class="button" onClick={() => resume(suspended, again)}>
+            Resume
+          </button>
         </Card>
       )}
       <Rejections subscribers={rows} again={again} />

@@ -1,15 +1,15 @@
 import type { ComponentChildren } from 'preact';
-import { exact, plural, span } from '../format';
+import { exact, plural, span, unitOf } from '../format';
 import { nodeTime, now } from '../live';
 import { PeerLink } from '../names';
 import { nameHint, needsAttention, SEVERITY_TONES } from '../network-status';
 import type { Finding, MemberProblem, MemberStatus, Subscriber } from '../api';
 import type { KnownNode } from '../nodes';
 import { visible } from '../payload';
-import { api } from '../session';
-import { attempt, Card, confirm, Copy } from '../ui/bits';
+import { Card, Copy } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { useApi } from '../ui/use-api';
+import { Action, Advice, Dismiss } from './remedy';
 
 const SEVERITY_WORDS: Record<Finding['severity'], string> = { info: 'For your information', warning: 'Warning', critical: 'Critical' };
 
@@ -19,40 +19,7 @@ const MAX_NAMED = 5;
 /** Problems of members that a finding of this node reports, too. */
 const SAME_AS: Record<string, string> = { 'member.gone': 'peer.gone', 'member.silent': 'net.silent' };
 
-/** The pages on which findings can be resolved, by the start of their codes. */
-const PAGES: Record<string, { path: string; title: string }> = {
-  subscriber: { path: 'subscribers', title: 'Subscribers' },
-  'dead-letters': { path: 'outbox?tab=dead', title: 'Dead letters' },
-  queue: { path: 'outbox', title: 'Outbox' },
-  disk: { path: 'storage', title: 'Storage' },
-  storage: { path: 'storage', title: 'Storage' },
-  topics: { path: 'topics', title: 'Topics' },
-};
-
-/** The findings about past losses, which end when an operator has dealt with them. */
-const DISMISSIBLE = ['history.lost', 'delivery.gap', 'delivery.uncertain'];
-
-function Dismiss({ finding: { code } }: { finding: Finding }) {
-  const ask = () =>
-    confirm({
-      title: 'Dismiss this loss?',
-      text: <p>Do this once you have dealt with it. Applications are still told of the gap, and a later loss raises the warning again.</p>,
-      command: `sorcha-peer dismiss ${code}`,
-      action: 'Dismiss',
-      act: () =>
-        attempt(async () => {
-          const { dismissed } = await api('POST', 'health/dismiss', { code });
-          return dismissed ? 'The loss was dismissed.' : 'The node no longer reports this loss.';
-        }),
-    });
-  return DISMISSIBLE.includes(code) ? (
-    <button type="button" class="button" onClick={ask}>
-      Dismiss
-    </button>
-  ) : null;
-}
-
-function Item({ code, severity, title, remedy, aside, children }: Pick<Finding, 'code' | 'severity' | 'title' | 'remedy'> & { aside?: ComponentChildren; children: ComponentChildren }) {
+function Item({ code, severity, title, advice, action, children }: Pick<Finding, 'code' | 'severity' | 'title'> & { advice: ComponentChildren; action?: ComponentChildren; children: ComponentChildren }) {
   const tone = SEVERITY_TONES[severity];
   return (
     <li class={`finding ${tone}`} data-finding={code}>
@@ -62,20 +29,20 @@ function Item({ code, severity, title, remedy, aside, children }: Pick<Finding, 
           <span class="unseen">{SEVERITY_WORDS[severity]}: </span>
           {title}
         </h3>
-        <span class="space" />
-        {aside}
       </div>
       <div class="finding-body">{children}</div>
-      <p class={remedy.startsWith("'") ? 'remedy' : 'remedy sentence'}>{remedy}</p>
+      <div class="remedy">
+        {advice}
+        {action}
+      </div>
     </li>
   );
 }
 
 function OwnFinding({ finding, all }: { finding: Finding; all: Finding[] }) {
   const command = `sorcha-peer explain ${finding.code}`;
-  const page = PAGES[finding.code.split('.')[0] ?? ''];
   return (
-    <Item {...finding} aside={page ? <a href={`/admin/${page.path}`}>{page.title}</a> : <Dismiss finding={finding} />}>
+    <Item {...finding} advice={<Advice {...finding} />} action={<Action code={finding.code} />}>
       <details>
         <summary class="wrap">{finding.cause}</summary>
         <p class="muted">{finding.meaning}</p>
@@ -84,7 +51,7 @@ function OwnFinding({ finding, all }: { finding: Finding; all: Finding[] }) {
             .filter((other) => other.under === finding.code)
             .map((other) => (
               <li key={other.code}>
-                <strong>{other.title}</strong> <span class="muted wrap">{other.cause}</span> <Dismiss finding={other} />
+                <strong>{other.title}</strong> <span class="muted wrap">{other.cause}</span> <Dismiss code={other.code} />
               </li>
             ))}
         </ul>
@@ -97,11 +64,12 @@ function OwnFinding({ finding, all }: { finding: Finding; all: Finding[] }) {
   );
 }
 
-function StuckSubscriber({ subscriber: { name, behind, failure } }: { subscriber: Subscriber }) {
+function StuckSubscriber({ subscriber }: { subscriber: Subscriber }) {
+  const { name, behind, failure } = subscriber;
   return (
-    <Item code="subscriber.stuck" severity="warning" title={`${name} is stuck`} remedy="fix and start the application, or skip the item" aside={<a href="/admin/subscribers">Subscribers</a>}>
+    <Item code="subscriber.stuck" severity="warning" title={`${name} is stuck`} advice={<p>Start or fix the application, or skip the {unitOf(subscriber)}.</p>} action={<Action code="subscriber.stuck" />}>
       <p class="wrap">
-        {plural(behind, 'item')} behind
+        {plural(behind, unitOf(subscriber))} behind
         {failure && (
           <>
             ; last error: <bdi>{visible(failure.error)}</bdi>
@@ -119,14 +87,19 @@ interface Affected {
 
 function SharedProblem({ affected }: { affected: Affected[] }) {
   const [first, second] = affected;
+  const action = (
+    <a class="button" href={second ? '/admin/peers?show=attention#members' : `/admin/peers/${first?.member.id}`}>
+      {second ? 'List these members' : 'Show the member'}
+    </a>
+  );
   return first ? (
-    <Item {...first.problem} remedy={first.problem.remedy.replace('NAME', () => (second || !first.member.nameCertified ? 'NAME' : first.member.name))}>
+    <Item {...first.problem} advice={<Advice {...first.problem} elsewhere />} action={action}>
       {affected.slice(0, MAX_NAMED).map(({ member, problem: { detail } }) => (
         <p key={member.id} class="affected" data-member={member.id}>
           <PeerLink id={member.id} hint={nameHint(member)} known /> <span class="muted wrap">{detail}</span>
         </p>
       ))}
-      {affected.length > MAX_NAMED && <a href="/admin/peers?show=attention">{plural(affected.length - MAX_NAMED, 'more member')}</a>}
+      {affected.length > MAX_NAMED && <a href="/admin/peers?show=attention#members">{plural(affected.length - MAX_NAMED, 'more member')}</a>}
     </Item>
   ) : null;
 }

@@ -11,7 +11,8 @@ import { Icon } from '../ui/icons';
 import { useApi } from '../ui/use-api';
 import { useLoaded } from '../ui/use-loaded';
 import { FormatTabs } from './content';
-import { MessageItem, originName, readMessages } from './message';
+import { MessageRow, originName, readMessages } from './message';
+import { MessageSearch } from './message-search';
 
 const MAX_MESSAGES = 50;
 
@@ -41,22 +42,16 @@ async function newest(topic: Topic, strangers: boolean): Promise<Preview[]> {
   return found.reverse();
 }
 
-function contains({ start, headers }: Preview, wanted: string): boolean {
-  return `${new TextDecoder().decode(start)} ${Object.values(headers).join(' ')}`.toLowerCase().includes(wanted);
-}
-
 function Messages({ topic }: { topic: Topic }) {
   const [paused, setPaused] = useState(false);
   const [strangers, setStrangers] = useState(false);
-  const { start, wanted, prefix } = useBrowsing(choices);
+  const { start, wanted } = useBrowsing(choices);
   const [page, setPage] = useState({ start, after: 0 });
   const after = page.start === start ? page.after : 0;
   const selection = `topics=${topic.name}&strangers=${strangers}`;
   const range = start === undefined ? '' : `${selection}&${after ? `after=${after}` : `since=${start}`}&limit=${MAX_MESSAGES}`;
   const version = range || (paused ? '' : [topic.messages, topic.lastAt, strangers && topic.fromStrangers].join());
   const { data, failure } = useLoaded(() => (range ? readMessages(range) : newest(topic, strangers)), version);
-  const byHash = useLoaded(() => readMessages(`${selection}&prefix=${prefix}`), prefix && selection + prefix).data;
-  const shown = prefix && byHash?.length ? byHash : data?.filter((message) => !wanted || contains(message, wanted));
   const last = data?.at(-1);
   const toggleStrangers = () => {
     setStrangers(!strangers);
@@ -74,7 +69,7 @@ function Messages({ topic }: { topic: Topic }) {
               {strangers ? 'Hide' : 'Show'} strangers
             </button>
           )}
-          {!range && (
+          {!range && !wanted && (
             <button type="button" class="button" onClick={() => setPaused(!paused)}>
               <Icon name={paused ? 'play' : 'pause'} size={16} /> {paused ? 'Resume' : 'Pause'}
             </button>
@@ -82,16 +77,22 @@ function Messages({ topic }: { topic: Topic }) {
         </div>
       }
     >
-      <BrowseBar choices={choices} what="messages" />
-      {!data && <Pending failure={failure} />}
-      {data && failure && <p class="banner warn">These messages may be outdated: {failure}</p>}
-      {shown?.length === 0 && <Empty icon="topics" title={wanted ? 'No message in this list matches' : range ? 'No further messages' : 'No messages from members'} />}
-      <ol>
-        {shown?.map((message) => (
-          <MessageItem key={message.position} message={message} format={format.value} />
-        ))}
-      </ol>
-      {range && data && <Pager text={`This page has ${plural(data.length, 'message')}, oldest first.`} first={after ? () => setPage({ start, after: 0 }) : undefined} next={last && last.receivedAt < topic.lastAt ? () => setPage({ start, after: last.position }) : undefined} />}
+      <BrowseBar choices={choices} what="messages" withStart={!wanted} />
+      {wanted ? (
+        <MessageSearch wanted={choices.search.value.trim()} topic={topic.name} strangers={strangers} format={format.value} />
+      ) : (
+        <>
+          {!data && <Pending failure={failure} />}
+          {data && failure && <p class="banner warn">These messages may be outdated: {failure}</p>}
+          {data?.length === 0 && <Empty icon="topics" title={range ? 'No further messages' : 'No messages from members'} />}
+          <ol>
+            {data?.map((message) => (
+              <MessageRow key={message.position} message={message} format={format.value} />
+            ))}
+          </ol>
+          {range && data && <Pager text={`This page has ${plural(data.length, 'message')}, oldest first.`} first={after ? () => setPage({ start, after: 0 }) : undefined} next={last && last.receivedAt < topic.lastAt ? () => setPage({ start, after: last.position }) : undefined} />}
+        </>
+      )}
     </Card>
   );
 }

@@ -9,10 +9,12 @@ import { type Column, Table } from '../ui/table';
 import { useApi } from '../ui/use-api';
 import { originName } from './message';
 import { Waits } from './topic-waits';
+import { MessageSearch } from './message-search';
 
 const PAGE_TOPICS = 200;
 
 const search = kept<string>('topics', 'name', '');
+const message = kept<string>('topics', 'message', '');
 const after = kept<string>('topics', 'after', '');
 
 /** Returns the filter for a typed name: that topic and those below it. */
@@ -75,6 +77,7 @@ function NoTopics() {
 
 /** Lists the topics of which this node has messages. */
 export function TopicsPage() {
+  const wanted = message.value.trim();
   const filter = filterOf(search.value);
   const { data, failure } = useApi(`topics?${new URLSearchParams({ topics: filter, after: after.value, limit: String(PAGE_TOPICS) })}`, 2_000);
   const { topics = [], waiting = 0, invalid = 0, next } = data ?? {};
@@ -90,6 +93,15 @@ export function TopicsPage() {
         </div>
       )}
       {waiting > 0 && <Waits topics={filter} />}
+      <label class="search find-message">
+        <Icon name="search" size={16} />
+        <input type="search" placeholder="Find a message by its ID or text" aria-label="Find messages in all topics" value={message.value} onInput={(event) => (message.value = event.currentTarget.value)} />
+      </label>
+      {wanted && (
+        <Card flush title="Messages">
+          <MessageSearch wanted={wanted} />
+        </Card>
+      )}
       <Card flush title="Topics" aside={<span class="muted">The figures cover what this node keeps.</span>}>
         <div class="bar">
           <label class="search">

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { bytes, exact, plural, when } from '../format';
+import { bytes, exact, plural, shortId, when } from '../format';
 import { nodeTime } from '../live';
 import { PeerName } from '../names';
 import { FORMATS, type Format } from '../payload';
@@ -12,6 +12,8 @@ import { FormatTabs, TransactionContent } from './content';
 import { holders } from './hop-tree';
 import { Messages } from './message';
 import { TraceCard } from './trace';
+import { envelopeText } from './envelope';
+import { MessageSearch } from './message-search';
 
 const format = kept<Format>('transactions', 'as', 'auto', FORMATS);
 
@@ -59,7 +61,7 @@ function Details({ hash, row }: { hash: string; row: StoredTransaction | undefin
       <Card
         title={
           <>
-            Transaction <code>{hash.slice(0, 12)}</code> <Copy text={hash} label="Copy the hash" />
+            {row?.envelope ? 'Envelope' : 'Transaction'} <code>{shortId(hash)}</code> <Copy text={hash} label="Copy the hash" />
           </>
         }
         aside={
@@ -109,11 +111,22 @@ function Details({ hash, row }: { hash: string; row: StoredTransaction | undefin
           </>
         )}
       </Card>
-      <Card title="Content" aside={<FormatTabs chosen={format.value} choose={(id) => (format.value = id)} />}>
-        {row?.envelope ? <Messages query={`prefix=${hash}`} format={format.value} /> : <TransactionContent hash={hash} format={format.value} />}
+      <Card title={row?.messages ? envelopeText(row.messages) : 'Content'} aside={<FormatTabs chosen={format.value} choose={(id) => (format.value = id)} />}>
+        {row?.envelope ? <Contents {...row} /> : <TransactionContent hash={hash} format={format.value} />}
       </Card>
       {status && <TraceCard trace={trace} failure={traceFailure} hops={hops} has={has} />}
     </div>
+  );
+}
+
+/** Lists the messages of an envelope, the newest first. A single one is shown whole. */
+function Contents({ hash, messages }: StoredTransaction) {
+  return messages && messages.count > 1 ? (
+    <div class="envelope-messages">
+      <MessageSearch wanted={hash} topic={messages.topic} format={format.value} />
+    </div>
+  ) : (
+    <Messages query={`prefix=${hash}`} format={format.value} />
   );
 }
 

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import { bytes, exact, plural, shortId, when } from '../format';
+import { bytes, exact, plural, when } from '../format';
 import { nodeTime, now } from '../live';
 import { PeerName } from '../names';
 import { visible } from '../payload';
@@ -12,6 +12,8 @@ import { Identicon } from '../ui/icons';
 import { type Column, Table } from '../ui/table';
 import { useLoaded } from '../ui/use-loaded';
 import { Transaction } from './transaction';
+import { envelopeText, RowId } from './envelope';
+import { MessageSearch } from './message-search';
 
 /** The newest transactions are loaded again whenever one is added, so there are fewer of them than on a page. */
 const NEWEST = 100;
@@ -22,24 +24,23 @@ const PREVIEW_BYTES = 256;
 
 const choices = browsing('transactions');
 
-function Start({ row: { envelope, text, data } }: { row: StoredTransaction }) {
-  return envelope || text === undefined ? <span class="muted">{envelope ? 'messages' : data === undefined ? 'pruned' : 'binary'}</span> : <bdi class="cut">{visible(text)}</bdi>;
+function Start({ row: { envelope, messages, text, data } }: { row: StoredTransaction }) {
+  if (messages) {
+    return (
+      <>
+        <bdi class="cut">{visible(messages.text ?? 'binary')}</bdi>
+        <div class="second-line muted cut">{envelopeText(messages)}</div>
+      </>
+    );
+  }
+  return envelope || text === undefined ? <span class="muted cut">{envelope ? 'an envelope whose messages are not delivered' : data === undefined ? 'pruned' : 'binary'}</span> : <bdi class="cut">{visible(text)}</bdi>;
 }
 
-const TIME: Column<StoredTransaction> = { id: 'at', title: 'Received', width: '122px', cell: (row) => <time title={exact(row.receivedAt)}>{when(row.receivedAt, nodeTime.peek())}</time> };
-const HASH: Column<StoredTransaction> = {
-  id: 'hash',
-  title: 'Hash',
-  width: '104px',
-  cell: (row) => (
-    <a href={`/admin/transactions/${row.hash}`} title={row.hash}>
-      <code>{shortId(row.hash)}</code>
-    </a>
-  ),
-};
+const TIME: Column<StoredTransaction> = { id: 'at', title: 'Received', width: '122px', wide: true, cell: (row) => <time title={exact(row.receivedAt)}>{when(row.receivedAt, nodeTime.peek())}</time> };
+const ID: Column<StoredTransaction> = { id: 'hash', title: 'ID', width: '116px', cell: (row) => <><RowId row={row} /><div class="below muted">{TIME.cell(row)}</div></> };
 
 /** Beside the details of a transaction, the list has room for these columns only. */
-const FEW_COLUMNS: Column<StoredTransaction>[] = [TIME, HASH, { id: 'content', title: 'Content', cell: (row) => <Start row={row} /> }];
+const FEW_COLUMNS: Column<StoredTransaction>[] = [TIME, ID, { id: 'content', title: 'Content', cell: (row) => <Start row={row} /> }];
 
 const COLUMNS: Column<StoredTransaction>[] = [
   ...FEW_COLUMNS,
@@ -83,6 +84,7 @@ function List({ chosen }: { chosen: string | undefined }) {
     <Card title="Transactions" flush>
       <BrowseBar choices={choices} what="transactions" />
       {data && failure && <p class="banner warn">This list may be outdated: {failure}</p>}
+      {wanted && <MessageSearch wanted={choices.search.value.trim()} />}
       <Table
         key={range}
         label="Transactions"
@@ -91,11 +93,11 @@ function List({ chosen }: { chosen: string | undefined }) {
         id={(row) => row.hash}
         chosen={chosen}
         onChoose={(row) => go(`/admin/transactions/${row.hash}`)}
-        empty={data ? <Empty icon={wanted ? 'search' : 'transactions'} title={wanted ? 'No transaction in this list matches' : range ? 'No transactions since then' : 'No transactions'} /> : <Pending failure={failure} />}
+        empty={data ? <Empty icon={wanted ? 'search' : 'transactions'} title={wanted ? 'No plain transaction in this list matches' : range ? 'No transactions since then' : 'No transactions'} /> : <Pending failure={failure} />}
       />
       {data && data.length > 0 && (
         <Pager
-          text={`This list has ${plural(data.length, 'transaction')}, ${range ? 'oldest' : 'newest'} first.${wanted ? ` Text is found only in their first ${PREVIEW_BYTES} bytes.` : ''}`}
+          text={`This list has ${plural(data.length, 'transaction')}, ${range ? 'oldest' : 'newest'} first.${wanted ? ` The text of plain transactions is found only in their first ${PREVIEW_BYTES} bytes.` : ''}`}
           first={after ? () => setPage({ start, after: 0 }) : undefined}
           next={range && last < newest ? () => setPage({ start, after: last }) : undefined}
         />

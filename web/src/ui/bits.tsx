@@ -204,13 +204,13 @@ export function Toasts() {
   );
 }
 
-export function Tabs<T extends string>({ label, tabs, chosen, choose }: { label: string; tabs: { id: T; text: string; count?: number | undefined }[]; chosen: T; choose: (id: T) => void }) {
+export function Tabs<T extends string>({ label, tabs, chosen, choose }: { label: string; tabs: { id: T; text: string; count?: number | undefined; unit?: string }[]; chosen: T; choose: (id: T) => void }) {
   return (
     <div class="tabs" role="group" aria-label={label}>
       {tabs.map((tab) => (
         <button key={tab.id} type="button" aria-pressed={tab.id === chosen} onClick={() => choose(tab.id)}>
           {tab.text}
-          {tab.count !== undefined && <span class="tab-count">{tab.count.toLocaleString('en')}</span>}
+          {tab.count !== undefined && <span class="tab-count">{tab.count.toLocaleString('en')}{tab.unit && ` ${tab.unit}`}</span>}
         </button>
       ))}
     </div>

@@ -32,26 +32,35 @@ function startOf(since: string): number | undefined {
   return Number.isNaN(start) ? undefined : Math.max(0, Math.floor(start));
 }
 
+/** Returns a text in lower case if an ID or a hash can begin with it, and otherwise nothing. */
+export function hashPrefix(text: string): string {
+  return /^[0-9a-f]{6,64}$/i.test(text) ? text.toLowerCase() : '';
+}
+
 /** Returns the chosen start in Unix milliseconds, the text to find in lower case, and that text if a hash can begin with it. */
 export function useBrowsing({ since, search }: Browsing): { start: number | undefined; wanted: string; prefix: string } {
   const chosen = since.value;
   const start = useMemo(() => startOf(chosen), [chosen]);
   const wanted = search.value.trim().toLowerCase();
-  return { start, wanted, prefix: /^[0-9a-f]{6,64}$/.test(wanted) ? wanted : '' };
+  return { start, wanted, prefix: hashPrefix(wanted) };
 }
 
-export function BrowseBar({ choices: { since, search }, what }: { choices: Browsing; what: string }) {
+export function BrowseBar({ choices: { since, search }, what, withStart = true }: { choices: Browsing; what: string; withStart?: boolean }) {
   return (
     <div class="bar">
       <label class="search">
         <Icon name="search" size={16} />
-        <input type="search" placeholder="Start of a hash, or text in this list" aria-label={`Find ${what}`} value={search.value} onInput={(event) => (search.value = event.currentTarget.value)} />
+        <input type="search" placeholder="ID, hash or text" aria-label={`Find ${what}`} value={search.value} onInput={(event) => (search.value = event.currentTarget.value)} />
       </label>
-      <Tabs label="Start of the list" tabs={STARTS} chosen={since.value} choose={(id) => (since.value = id)} />
-      <label class="since">
-        Since
-        <input type="datetime-local" value={/^\d/.test(since.value) ? since.value : ''} onChange={(event) => (since.value = event.currentTarget.value)} />
-      </label>
+      {withStart && (
+        <>
+          <Tabs label="Start of the list" tabs={STARTS} chosen={since.value} choose={(id) => (since.value = id)} />
+          <label class="since">
+            Since
+            <input type="datetime-local" value={/^\d/.test(since.value) ? since.value : ''} onChange={(event) => (since.value = event.currentTarget.value)} />
+          </label>
+        </>
+      )}
     </div>
   );
 }

@@ -50,7 +50,7 @@ export function Icon({ name, size = 18 }: { name: IconName; size?: number }) {
 
 /** Draws a symmetric pattern of five by five cells that makes an ID recognisable. */
 export function Identicon({ id, size = 28 }: { id: string; size?: number }) {
-  const digits = [...id].map((digit) => parseInt(digit, 16) || 0);
+  const digits = [...id.slice(0, 17)].map((digit) => parseInt(digit, 16) || 0);
   const hue = ((digits[0] ?? 0) * 16 + (digits[1] ?? 0)) * 1.41;
   const cells = [];
   for (let i = 0; i < 15; i++) {

@@ -15,9 +15,9 @@ interface Page {
 
 export const PAGES: Page[] = [
   { id: 'peers', title: 'Overview', key: 'p', primary: true },
-  { id: 'transactions', title: 'Transactions', key: 'r', primary: true },
   { id: 'topics', title: 'Topics', key: 'o', primary: true },
   { id: 'subscribers', title: 'Subscribers', key: 'u', primary: true },
+  { id: 'transactions', title: 'Transactions', key: 'r', primary: true },
   { id: 'outbox', title: 'Outbox', key: 'q', startsGroup: true },
   { id: 'topology', title: 'Topology', key: 't' },
   { id: 'storage', title: 'Storage', key: 's' },

@@ -1,7 +1,7 @@
 import { effect, signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { count, plural, shortId } from '../format';
+import { plural, shortId } from '../format';
 import { age, link, nodeTime, now, old, resting } from '../live';
 import { useDirectory } from '../directory';
 import { ownName, WithDisplayName } from '../names';
@@ -30,6 +30,11 @@ export function answering(status: Status): number {
   return status.answering ?? status.peersReachable;
 }
 
+/** Returns the number of known peers. Those that are gone or were shut down still count. */
+export function expectedPeers({ peersKnown, peersReachable, network }: Status): number {
+  return Math.max(peersKnown, peersReachable + network.gone + network.left);
+}
+
 const WEIGHT: Record<Finding['severity'], number> = { critical: 2, warning: 1, info: 0 };
 
 /** Returns the worst finding, or the state of the network if there is none. */
@@ -46,7 +51,7 @@ export function verdictOf(status: Status): { tone: Tone; word: string; more: str
     case 'connecting':
       return { tone: 'idle', word: 'Connecting', more: status.summary };
     case 'healthy':
-      return { tone, word, more: `${count(answering(status))} of ${plural(status.peersKnown, 'peer')}${status.leavesLinked ? `, ${plural(status.leavesLinked, 'leaf', 'leaves')}` : ''}` };
+      return { tone, word, more: `connected to ${plural(answering(status), 'peer')}${status.leavesLinked ? ` and ${plural(status.leavesLinked, 'leaf', 'leaves')}` : ''}` };
   }
 }
 
@@ -164,7 +169,7 @@ export function followVerdict(): void {
     } else if (silent) {
       document.title = `(!) ${ownName(status)} does not answer`;
     } else {
-      document.title = `${bad ? '(!) ' : ''}${answering(status)}/${status.peersKnown} ${ownName(status)} · ${page}`;
+      document.title = `${bad ? '(!) ' : ''}${answering(status)}/${expectedPeers(status)} ${ownName(status)} · ${page}`;
     }
     if (last && last !== verdict.word) {
       spoken.value = [verdict.word, verdict.more].filter(Boolean).join(': ');

@@ -136,7 +136,7 @@ export function Table<R>(props: Props<R>) {
       role="region"
       aria-label={label}
       tabIndex={0}
-      onScroll={(event) => virtual && setTop(event.currentTarget.scrollTop)}
+      onScroll={(event) => virtual && setTop(ROW * Math.floor(event.currentTarget.scrollTop / ROW))}
       onPointerEnter={() => (held.current = true)}
       onPointerLeave={() => (held.current = false)}
       onFocusIn={(event) => (held.current = event.target !== event.currentTarget)}

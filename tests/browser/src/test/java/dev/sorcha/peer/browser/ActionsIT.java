@@ -24,7 +24,7 @@ final class ActionsIT {
   @RegisterExtension static final Stage STAGE = new Stage();
 
   @Test
-  void aPeerIsPingedAndRemoved() {
+  void aPeerIsPingedAndForgotten() {
     Page page = STAGE.signedIn();
     page.locator("text=Ping all").click();
     assertThat(page.locator(".toast").first()).containsText("Checking");
@@ -33,17 +33,18 @@ final class ActionsIT {
     page.locator("button[aria-label='Ping peer " + id.substring(0, 10) + "']").click();
     assertThat(page.locator(".toast").last()).containsText(id.substring(0, 10));
 
-    String remove = "button[aria-label='Remove peer " + id.substring(0, 10) + "']";
-    page.locator(remove).click();
+    STAGE.open(page, "peers/" + id);
+    String forget = "text=Forget its address";
+    page.locator(forget).click();
     Locator dialog = page.locator("dialog[open]");
     assertThat(dialog).containsText(STAGE.command("peers rm " + id));
     assertThat(Axe.violations(page)).isEmpty();
     page.keyboard().press("Escape");
     assertThat(dialog).hasCount(0);
 
-    page.locator(remove).click();
+    page.locator(forget).click();
     dialog.locator("button.danger").click();
-    assertThat(page.locator(".toast").last()).containsText("was removed");
+    assertThat(page.locator(".toast").last()).containsText("was forgotten");
 
     assertInEvents(page, "peers refresh", "all");
     assertInEvents(page, "peers ping", id.substring(0, 10));
@@ -65,7 +66,8 @@ final class ActionsIT {
     String id = rows.first().getAttribute("data-row");
     String name = id.substring(0, 10);
 
-    page.locator("button[aria-label='Ban peer " + name + "']").click();
+    rows.first().locator("a").click();
+    page.locator("button:text-is('Ban')").click();
     Locator dialog = page.locator("dialog[open]");
     assertThat(dialog).containsText("accepts nothing from it for a day");
     assertThat(dialog.locator("code")).hasText(STAGE.command("peers ban " + id + " --for 24h"));
@@ -78,6 +80,7 @@ final class ActionsIT {
         .hasText(STAGE.command("peers ban " + id + " --for 1h --reason 'it'\\''s <b>loud</b>'"));
     dialog.locator("button.danger").click();
     assertThat(page.locator(".toast").last()).containsText("is banned for an hour");
+    page.locator(".nav >> text=Overview").click();
     assertThat(rows).hasCount(3);
 
     page.locator(".tabs >> text=Banned").click();
@@ -161,7 +164,7 @@ final class ActionsIT {
     Page page = STAGE.signedIn();
 
     Locator finding = page.locator("[data-finding='dead-letters.present']");
-    assertThat(finding).containsText("sorcha-peer dead");
+    assertThat(finding).containsText("retry them, or export and discard them");
     assertThat(page.locator(".verdict")).containsText("too few peers took");
 
     finding.locator("a").click();

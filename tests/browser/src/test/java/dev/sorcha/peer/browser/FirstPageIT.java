@@ -5,6 +5,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -41,10 +42,10 @@ final class FirstPageIT {
       delimiter = '|',
       textBlock =
           """
-          0  |      0 |                      | 0 | All 353 confirmed | 95 % within 24 ms
-          2  |    900 |                      | 0 | All 353 confirmed | 95 % within 24 ms
-          12 | 125000 | no peer is connected | 0 | 12 in the outbox  | no peer is connected
-          0  |      0 |                      | 1 | 1 dead letter     | dead letters
+          0  |      0 |                      | 0 | 353 transactions confirmed    | 95 % within 24 ms
+          2  |    900 |                      | 0 | 353 transactions confirmed    | 95 % within 24 ms
+          12 | 125000 | no peer is connected | 0 | 12 transactions in the outbox | no peer is connected
+          0  |      0 |                      | 1 | 1 dead letter                 | dead letters
           """)
   void ownTransactionsAreAnsweredForInWords(
       int waiting, long age, String reason, int refused, String value, String note) {
@@ -53,10 +54,54 @@ final class FirstPageIT {
     Page page =
         MockedNode.signedIn(
             STAGE, context, MockedNode.with(MockedNode.live("alder", PEERS), "submissions", own));
-    Locator tile = page.locator(".tile", new Page.LocatorOptions().setHasText("My transactions"));
+    Locator tile = page.locator(".tile", new Page.LocatorOptions().setHasText("Sent from here"));
 
     assertThat(tile.locator(".tile-value")).hasText(value);
     assertThat(tile.locator(".tile-note")).containsText(note);
+  }
+
+  @Test
+  void confirmedMessagesLeaveOutThoseThatStillWait() {
+    String own =
+        submissions(1, -60_000, "", 0)
+            .replace(
+                "\"accepted\":353",
+                """
+                "accepted":354,"acceptedContents":{"messages":1012,"transactions":2},\
+                "waitingContents":{"messages":10,"transactions":0}\
+                """);
+    Page page =
+        MockedNode.signedIn(
+            STAGE,
+            STAGE.context(),
+            MockedNode.with(MockedNode.live("alder", PEERS), "submissions", own));
+
+    assertThat(page.locator(".tiles")).containsText("1,002 messages and 2 transactions confirmed");
+  }
+
+  @Test
+  void peerThatWasShutDownStillCountsAndTheHeaderHasNoOtherTotal() {
+    String live =
+        MockedNode.live("alder", PEERS)
+            .replace("\"state\":\"degraded\"", "\"state\":\"online\"")
+            .replace("degraded", "healthy")
+            .replace("\"left\":0", "\"left\":1");
+    Page page = MockedNode.signedIn(STAGE, STAGE.context(), live);
+
+    assertThat(page.locator(".tile.warn")).containsText("3 of 4 peers connected");
+    assertThat(page.locator(".verdict-more")).hasText("connected to 3 peers");
+  }
+
+  @Test
+  void linkToTheTroubledMembersBringsTheirListIntoView() {
+    BrowserContext context = STAGE.context(Chromium.look(390, ColorScheme.LIGHT));
+    MockedNode.answer(context, "network/status", MockedMembers.status(20, 10, "site"));
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+
+    page.getByText("List these members").click();
+
+    assertThat(page.locator("tr[data-row]")).hasCount(10);
+    assertThat(page.locator("tr[data-row]").nth(4)).isInViewport();
   }
 
   @Test

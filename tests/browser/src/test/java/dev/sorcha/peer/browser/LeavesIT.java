@@ -33,7 +33,7 @@ final class LeavesIT {
         assertThat(its.locator("main")).containsText("Up to date");
         MockedNode.look(its, "leaves-own");
       }
-      Locator tile = page.locator("a.tile[href$=leaves]");
+      Locator tile = page.locator("a.tile[href*=leaves]");
       assertThat(tile).containsText("1 of 1 online");
       assertThat(tile).containsText("none lacks a message");
 

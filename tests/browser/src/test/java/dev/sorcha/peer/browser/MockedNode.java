@@ -119,7 +119,7 @@ final class MockedNode {
         """
         {"id":"%1$s","name":"%2$s","version":"%2$s","roles":["full"],"state":"degraded",
          "stateReason":"%2$s","peersKnown":%3$d,"peersReachable":3,"network":{"active":3,
-         "wanted":5,"departed":0,"partitionSigns":["%2$s"],"partitionSince":null},
+         "wanted":5,"departed":0,"gone":0,"left":0,"partitionSigns":["%2$s"],"partitionSince":null},
          "discovery":{"phase":"active","round":1,"lastRound":null,"lastSuccess":null,
          "nextRound":null},"outbox":0,"outboxCapacity":10000,"deadLetters":1,"draining":false,
          "suspendedSubscribers":0,"pulling":0,"seen":0,"lastSequence":0,"peerAddress":"%2$s",

@@ -90,6 +90,8 @@ final class OperatorTasksIT {
       click(page, ".nav >> text=Topics", "tbody a", "text=Yesterday");
       assertThat(page.locator(".foot")).containsText("1 message, oldest first");
       page.locator("input[type=search]").fill(id.substring(0, 10));
+      assertThat(page.locator(".foot")).containsText("found 1 message");
+      page.locator(".message-row summary").click();
       page.locator(".message-facts a").click();
       assertThat(page.locator(".inner-messages .payload")).containsText("73 65 76");
       page.close();
@@ -158,7 +160,8 @@ final class OperatorTasksIT {
 
       // The figure is an upper bound: the depot may not have reported the first order yet.
       assertThat(page.locator(".tiles"))
-          .containsText(Pattern.compile("depot lacks up to [78].* left"));
+          .containsText(
+              Pattern.compile("depot lacks up to [78] transactionsthis node can keep them"));
       look(page, "dead-site");
       click(page, ".tile:has-text('depot')");
       assertThat(page.locator("main"))

@@ -56,16 +56,21 @@ final class PrivateNodes implements AutoCloseable {
 
   /** Invites a member through the API, and starts it. */
   TestNode admit(String name) throws IOException, InterruptedException {
+    String body = post("network/invitations", "{\"name\":\"" + name + "\"}");
+    return join(JsonParser.parseString(body).getAsJsonObject().get("invitation").getAsString());
+  }
+
+  /** Calls the API of the first node, and returns the response. */
+  String post(String path, String json) throws IOException, InterruptedException {
     String token = Files.readString(first().dataFolder().resolve("api.token")).strip();
     HttpRequest request =
-        HttpRequest.newBuilder(first().api().orElseThrow().resolve("/api/v1/network/invitations"))
+        HttpRequest.newBuilder(first().api().orElseThrow().resolve("/api/v1/" + path))
             .header("Authorization", "Bearer " + token)
             .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"" + name + "\"}"))
+            .POST(HttpRequest.BodyPublishers.ofString(json))
             .build();
     try (HttpClient client = HttpClient.newHttpClient()) {
-      String body = client.send(request, HttpResponse.BodyHandlers.ofString()).body();
-      return join(JsonParser.parseString(body).getAsJsonObject().get("invitation").getAsString());
+      return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
   }
 

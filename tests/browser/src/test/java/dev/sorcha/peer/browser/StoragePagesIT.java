@@ -54,6 +54,24 @@ final class StoragePagesIT {
   }
 
   @Test
+  void suspendedSubscriberIsResumedWithAButton() {
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "subscribers",
+        subscribers("billing")
+            .replace("\"stuck\",\"suspended\":false", "\"suspended\",\"suspended\":true"));
+    MockedNode.answer(context, "subscribers/billing/resume", "{}");
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.locator(".nav >> text=Subscribers").click();
+
+    page.locator("button:text-is('Resume')").click();
+    page.locator("dialog .primary").click();
+
+    assertThat(page.locator(".toast")).containsText("billing was resumed");
+  }
+
+  @Test
   void storagePageShowsShortRetentionAFetchAndRepairs() {
     BrowserContext context = STAGE.context();
     MockedNode.answer(

@@ -46,10 +46,12 @@ final class TopicPagesIT {
       assertThat(page.locator("tbody td").nth(1)).hasText("3");
       MockedNode.look(page, "topics");
       page.locator("tbody a").click();
-      assertThat(page.locator(".payload")).hasCount(3);
+      assertThat(page.locator(".message-row")).hasCount(3);
       String hostile = RIGHT_TO_LEFT + MARKUP;
       publish(stock, OutgoingMessage.of(hostile).withHeader("source", hostile));
 
+      assertThat(page.locator(".message-row")).hasCount(4);
+      page.locator(".message-row summary").all().forEach(row -> row.click());
       String escaped = "\\u202e" + MARKUP;
       assertThat(page.locator(".payload"))
           .hasText(
@@ -78,7 +80,7 @@ final class TopicPagesIT {
 
         page.locator(".rejection >> text=Discard").click();
         page.locator("dialog .danger").click();
-        assertThat(page.locator(".toast")).containsText("1 rejected item was discarded");
+        assertThat(page.locator(".toast")).containsText("1 rejected message was discarded");
         assertThat(page.locator(".message")).hasCount(0);
       }
     }
@@ -111,9 +113,9 @@ final class TopicPagesIT {
         "messages?*",
         """
         {"messages":[
-         {%1$s,"position":1,"number":3,"order":"next","size":11,"text":"{\\"level\\":5}",
+         {%1$s,"id":"a1","position":1,"number":3,"order":"next","size":11,"text":"{\\"level\\":5}",
           "missing":[{"first":1,"last":2}]},
-         {%1$s,"position":2,"number":1,"order":"late","size":9,"data":"/wABAgMEBQYH"}]}
+         {%1$s,"id":"a2","position":2,"number":1,"order":"late","size":9,"data":"/wABAgMEBQYH"}]}
         """
             .formatted(
                 "\"origin\":%s,\"receivedAt\":1,\"application\":\"till\",\"envelope\":\"cd\",\"headers\":{\"trace\":\"%s\"}"
@@ -127,7 +129,7 @@ final class TopicPagesIT {
     MockedNode.look(page, "topics-phone");
 
     STAGE.open(page, "topics/stock.eu");
-    assertThat(page.locator(".message .chip"))
+    assertThat(page.locator(".message-row .chip"))
         .hasText(new String[] {"Late", "2 messages missing before it"});
     MockedNode.look(page, "topic-phone");
   }

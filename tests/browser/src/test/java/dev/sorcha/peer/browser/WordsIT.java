@@ -130,7 +130,9 @@ final class WordsIT {
 """);
     Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
 
-    assertThat(page.locator("a.tile.warn")).hasText("Behindsite-1 lacks up to 307about 3 h left");
+    assertThat(page.locator("a.tile.warn"))
+        .hasText(
+            "Behindsite-1 lacks up to 307 transactionsthis node can keep them for about 3 h more");
     assertThat(page.locator(".finding h3")).hasText("Warning: A peer is gone");
     MockedNode.look(page, "gone-member");
   }

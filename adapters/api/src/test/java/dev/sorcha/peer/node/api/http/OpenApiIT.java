@@ -369,6 +369,10 @@ final class OpenApiIT {
     if (!types.contains(type(value)) && !(types.contains("number") && value.isNumber())) {
       faults.add(at + ": " + type(value) + " (expected: " + types + ")");
     }
+    JsonNode values = schema.path(KnownValues.KEYWORD);
+    if (values.isArray() && values.valueStream().noneMatch(value::equals)) {
+      faults.add(at + ": " + value + " (expected: " + values + ")");
+    }
     if (value.isArray()) {
       value.forEach(item -> faults.addAll(faults(item, schema.path("items"), at + "[]")));
     }
