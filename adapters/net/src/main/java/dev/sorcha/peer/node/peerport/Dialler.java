@@ -144,8 +144,9 @@ final class Dialler {
   }
 
   /**
-   * One dial, and the link that it may become. Callbacks come one at a time; timers may fire
-   * between them.
+   * One dial, and the link that it may become. Callbacks come one at a time; timers may fire at any
+   * moment. Opening and finishing share a lock, because the core drops what it hears of a link
+   * before its {@link Input.LinkUp}.
    */
   private final class Attempt implements ClientResponseObserver<PeerMessage, PeerMessage> {
 
@@ -216,7 +217,7 @@ final class Dialler {
     }
 
     /** Turns the dial into a link, unless it has already ended. */
-    private void openLink() {
+    private synchronized void openLink() {
       if (!(state.get() instanceof State.Dialling)) {
         return;
       }
@@ -296,7 +297,10 @@ final class Dialler {
     }
 
     private void finish(Failure failure, DialStage stage) {
-      State last = state.getAndSet(new State.Ended());
+      State last;
+      synchronized (this) {
+        last = state.getAndSet(new State.Ended());
+      }
       switch (last) {
         case State.Dialling() ->
             onFailed.accept(

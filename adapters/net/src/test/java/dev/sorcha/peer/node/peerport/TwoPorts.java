@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Two peer ports, one calling the other; the test stands in for both cores. */
@@ -46,6 +47,9 @@ final class TwoPorts implements AutoCloseable {
 
   /** The chunks that the ports serve for any transaction, by position. */
   final Map<Integer, Chunk> chunks = new ConcurrentHashMap<>();
+
+  /** Runs before an outcome is recorded, on the thread that reports it. */
+  volatile Consumer<Input> beforeOutcome = _ -> {};
 
   final PeerPort caller;
   final PeerPort called;
@@ -110,6 +114,7 @@ final class TwoPorts implements AutoCloseable {
     public void put(Input input) {
       // Reported for every connection, at any time.
       if (!(input instanceof Input.BytesRead)) {
+        beforeOutcome.accept(input);
         outcomes.add(input);
       }
     }
