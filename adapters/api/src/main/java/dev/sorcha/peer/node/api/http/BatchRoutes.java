@@ -177,7 +177,7 @@ final class BatchRoutes {
   private Feed feed(Context ctx) {
     String after = ctx.queryParam("after");
     String name = ctx.queryParam("subscriber");
-    long cursor = after == null ? 0 : HttpDeliveries.cursor(after);
+    long cursor = after == null ? 0 : HttpDeliveries.cursor("after", after);
     if (name != null) {
       return subscriptions.begin(
           ApiAuthorizer.callerOf(ctx).shareOwner(),

@@ -95,7 +95,7 @@ final class HttpDeliveries {
     String lastEvent = isNamed(ctx) ? null : ctx.header("Last-Event-ID");
     return lastEvent == null
         ? StartParameters.parse(ctx, "afterHash").orElse(new StartPoint.Newest())
-        : new StartPoint.After(cursor(lastEvent), "");
+        : new StartPoint.After(cursor("Last-Event-ID", lastEvent), "");
   }
 
   private Feed feed(Context ctx, StartPoint start, long cursor) {
@@ -130,26 +130,26 @@ final class HttpDeliveries {
   }
 
   /**
-   * Parses a cursor.
+   * Parses the cursor in the parameter or header with this name.
    *
    * @throws ApiException with BAD_CURSOR
    */
-  static long cursor(String text) {
+  static long cursor(String name, String text) {
     try {
       long cursor = Long.parseLong(text);
       if (cursor >= 0) {
         return cursor;
       }
     } catch (NumberFormatException notANumber) {
-      throw badCursor(text);
+      throw badCursor(name, text);
     }
-    throw badCursor(text);
+    throw badCursor(name, text);
   }
 
-  private static ApiException badCursor(String text) {
+  private static ApiException badCursor(String name, String text) {
     String shown = text.length() > 40 ? text.substring(0, 40) + "..." : text;
     return new ApiException(
-        ErrorCode.BAD_CURSOR, "after: '" + shown + "' (expected: a whole number from 0)");
+        ErrorCode.BAD_CURSOR, name + ": '" + shown + "' (expected: a whole number from 0)");
   }
 
   /**

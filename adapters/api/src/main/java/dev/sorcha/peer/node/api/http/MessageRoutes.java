@@ -117,12 +117,13 @@ final class MessageRoutes {
 
   /** Finds messages by their ID, their envelope or their content. */
   void search(Context ctx) {
+    Parameter.requireDecodable(ctx);
     MessageSelection selection = searched(ctx);
     ApiAuthorizer.callerOf(ctx).requireRead(selection.topics());
     SearchTerm term = new SearchTerm(Objects.requireNonNullElse(ctx.queryParam("q"), ""));
     long before =
         Optional.ofNullable(ctx.queryParam("before"))
-            .map(HttpDeliveries::cursor)
+            .map(text -> HttpDeliveries.cursor("before", text))
             .orElse(Long.MAX_VALUE);
     int limit = Parameter.number(ctx, "limit", DEFAULT_LIMIT, 1, StartPoint.Last.MAX);
     try {
@@ -337,7 +338,7 @@ final class MessageRoutes {
         selection,
         lastEvent == null
             ? StartParameters.parse(ctx, "afterId").orElse(usual)
-            : new StartPoint.After(HttpDeliveries.cursor(lastEvent), ""),
+            : new StartPoint.After(HttpDeliveries.cursor("Last-Event-ID", lastEvent), ""),
         subscriber,
         Parameter.flag(ctx, "shared") ? Optional.of(HttpDeliveries.terms(ctx)) : Optional.empty(),
         Parameter.number(

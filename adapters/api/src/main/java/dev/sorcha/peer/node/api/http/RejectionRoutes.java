@@ -62,7 +62,8 @@ final class RejectionRoutes {
 
   void list(Context ctx) {
     String name = permitted(ctx);
-    long after = HttpDeliveries.cursor(Objects.requireNonNullElse(ctx.queryParam("after"), "0"));
+    long after =
+        HttpDeliveries.cursor("after", Objects.requireNonNullElse(ctx.queryParam("after"), "0"));
     List<RejectionJson.Row> rows = new ArrayList<>();
     long bytes = 0;
     try (MessageOpener opener = messages.opener()) {

@@ -34,7 +34,7 @@ final class StartParameters {
     int last = Parameter.number(ctx, "last", 0, 1, StartPoint.Last.MAX);
     if (after != null) {
       String id = Objects.requireNonNullElse(ctx.queryParam(idName), "");
-      return Optional.of(new StartPoint.After(HttpDeliveries.cursor(after), id));
+      return Optional.of(new StartPoint.After(HttpDeliveries.cursor("after", after), id));
     }
     if (since != null && !since.matches("\\d{1,18}")) {
       throw new ApiException(ErrorCode.BAD_PARAMETER, "since (expected: Unix milliseconds)");

@@ -16,7 +16,17 @@ public final class Parameter {
 
   private static final Pattern MILLIS = Pattern.compile("[0-9]{1,18}");
 
+  private static final Pattern STRAY_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
+
   private Parameter() {}
+
+  /** Refuses a query with a value that the server cannot decode, and would treat as absent. */
+  public static void requireDecodable(Context ctx) {
+    if (STRAY_PERCENT.matcher(Objects.requireNonNullElse(ctx.queryString(), "")).find()) {
+      throw new ApiException(
+          ErrorCode.BAD_PARAMETER, "the query has a stray '%' (expected: %25 for a percent sign)");
+    }
+  }
 
   /**
    * Returns all values of the parameter {@code topics}, separated by commas; by default {@code *}.

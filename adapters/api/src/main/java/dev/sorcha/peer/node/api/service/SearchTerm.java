@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.node.topics.envelope.Payload;
+import java.text.Normalizer;
 import java.util.Optional;
 
 /** What a person searches for: an ID, an envelope's hash, or text in a message. Case is ignored. */
@@ -10,8 +11,10 @@ public final class SearchTerm {
 
   private static final int WINDOW_BYTES = 64 << 10;
 
-  /** Windows overlap by the longest term in UTF-8, so that each match lies within one. */
-  private static final int OVERLAP_BYTES = 3 * MAX_LENGTH;
+  /**
+   * Windows overlap by the longest term in decomposed UTF-8, so that each match lies within one.
+   */
+  private static final int OVERLAP_BYTES = 12 * MAX_LENGTH;
 
   private final String folded;
   private final Optional<HashPrefix> prefix;
@@ -21,10 +24,11 @@ public final class SearchTerm {
    * @throws ApiException with BAD_PARAMETER
    */
   public SearchTerm(String text) {
-    if (text.length() > MAX_LENGTH) {
+    int length = text.codePointCount(0, text.length());
+    if (length > MAX_LENGTH) {
       throw new ApiException(
           ErrorCode.BAD_PARAMETER,
-          "q: %d characters (expected: at most %d)".formatted(text.length(), MAX_LENGTH));
+          "q: %d characters (expected: at most %d)".formatted(length, MAX_LENGTH));
     }
     this.folded = fold(text.strip());
     this.prefix = HashPrefix.parse(folded);
@@ -50,10 +54,14 @@ public final class SearchTerm {
     return fold(text).contains(folded);
   }
 
-  /** Unlike {@link String#toLowerCase}, this treats a letter alike wherever it stands. */
+  /**
+   * Unlike {@link String#toLowerCase}, this treats a letter alike wherever it stands, and however
+   * its accents are encoded.
+   */
   private static String fold(String text) {
     StringBuilder result = new StringBuilder(text.length());
-    text.codePoints()
+    Normalizer.normalize(text, Normalizer.Form.NFC)
+        .codePoints()
         .forEach(it -> result.appendCodePoint(Character.toLowerCase(Character.toUpperCase(it))));
     return result.toString();
   }

@@ -371,6 +371,36 @@ final class TopicsIT {
   }
 
   @Test
+  void searchFindsAnAccentHoweverItIsEncoded() throws Exception {
+    publish("sales", "E" + Character.toString(0x301) + "clair");
+    publish("sales", "éclair");
+    awaitMessages("", 2);
+
+    assertThat(search("q=%C3%A9clair")).hasSize(2);
+    assertThat(search("q=e%CC%81clair")).hasSize(2);
+  }
+
+  @Test
+  void searchTextIsLimitedInCharacters() throws Exception {
+    publish("sales", "x".repeat((64 << 10) - 1) + "😀".repeat(256));
+    awaitMessages("", 1);
+
+    assertThat(search("q=" + "%F0%9F%98%80".repeat(256))).hasSize(1);
+  }
+
+  @Test
+  void searchNamesTheParameterOfABadCursor() throws Exception {
+    assertThat(get("/messages/search?before=-1").path("detail").asString()).startsWith("before:");
+  }
+
+  @Test
+  void searchRefusesAStrayPercentSign() throws Exception {
+    try (RawHttp raw = stream("/messages/search?q=50%")) {
+      assertThat(raw.line()).startsWith("HTTP/1.1 400");
+    }
+  }
+
+  @Test
   void searchThatRunsOutOfTimeContinuesWithoutMissingOrRepeating() throws Exception {
     for (int i = 0; i < 70; i++) {
       post("/topics/sales/batch", "{\"messages\":[{\"text\":\"tea\"},{\"text\":\"rice\"}]}");
