@@ -75,7 +75,7 @@ final class ClientCommandsIT {
     assertThat(node.delivered())
         .extracting(ClientCommandsIT::text)
         .containsExactly("a\r", "b", "c");
-    assertThat(run.err()).contains("3 accepted", "1 blank lines skipped");
+    assertThat(run.err()).contains("3 accepted", "1 blank line skipped");
   }
 
   @Test

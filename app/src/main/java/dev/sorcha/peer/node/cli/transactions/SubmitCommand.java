@@ -315,7 +315,7 @@ public final class SubmitCommand extends NodeCommand {
       text.append(", ").append(known).append(" already known");
     }
     if (blankLines > 0) {
-      text.append(", ").append(blankLines).append(" blank lines skipped");
+      text.append(", ").append(Formats.count(blankLines, "blank line")).append(" skipped");
     }
     if (!complete) {
       text.append(at.isEmpty() ? "" : "; stopped at " + at);
