@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import dev.sorcha.peer.client.internal.RetryAfter;
 import dev.sorcha.peer.client.internal.Trust;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -300,8 +302,7 @@ final class Api {
         answer
             .headers()
             .firstValue("Retry-After")
-            .filter(seconds -> seconds.matches("\\d{1,5}"))
-            .map(seconds -> Long.parseLong(seconds) * 1_000)
+            .map(header -> RetryAfter.parse(header, Instant.now()).toMillis())
             .orElse(-1L);
     return Refusal.parse(answer.statusCode(), text(body(answer.body())), retryAfter);
   }

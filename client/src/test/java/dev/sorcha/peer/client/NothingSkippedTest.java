@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failing handlers, stalled responses and a closing client lose no work. */
 @Timeout(60)
@@ -138,11 +140,13 @@ final class NothingSkippedTest {
     }
   }
 
-  @Test
-  void submissionsFailAtOnceIfTheNodeAsksForALongerPauseThanTheyMayWait() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"3600", "Fri, 31 Dec 9999 23:59:59 GMT"})
+  void submissionsFailAtOnceIfTheNodeAsksForALongerPauseThanTheyMayWait(String pause)
+      throws Exception {
     try (FakeNode node =
             new FakeNode((exchange, request) -> {
-              exchange.getResponseHeaders().add("Retry-After", "3600");
+              exchange.getResponseHeaders().add("Retry-After", pause);
               FakeNode.refuse(exchange, 507, "DISK_LOW");
             });
         PeerClient client = node.client().build()) {

@@ -2,6 +2,7 @@ package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.sorcha.peer.client.internal.RetryAfter;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

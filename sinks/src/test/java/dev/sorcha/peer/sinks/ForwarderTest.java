@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Verdict;
+import dev.sorcha.peer.client.internal.RetryAfter;
 import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.sinks.DestinationException.Kind;

@@ -107,6 +107,33 @@ final class ReconnectingCommandsIT {
     assertThat(run("", "publish orders a").err()).contains("the outcome is unknown");
   }
 
+  @Test
+  void watchWaitsForAsLongAsAProxyAsks() {
+    script(STREAM, delivery(1, "a", 0), unavailable("600"), delivery(2, "b", 0));
+
+    assertThat(run("", "watch --after 0 --count 2 --timeout 3").exitCode())
+        .isEqualTo(ExitCode.TIMED_OUT);
+  }
+
+  @Test
+  void publishStopsIfAProxyAsksForALongerPauseThanItMayWait() {
+    List<String> requests =
+        script(
+            "/api/v1/topics",
+            unavailable("Fri, 31 Dec 9999 23:59:59 GMT"),
+            refusal(503, "DRAINING"));
+
+    assertThat(run("", "publish orders a").exitCode()).isEqualTo(ExitCode.TRY_LATER);
+    assertThat(requests).hasSize(1);
+  }
+
+  private static HttpHandler unavailable(String retryAfter) {
+    return exchange -> {
+      exchange.getResponseHeaders().set("Retry-After", retryAfter);
+      FakeNode.json(exchange, 503, "<html>");
+    };
+  }
+
   /** Answers with each step in turn and repeats the last. The result collects the queries. */
   private List<String> script(String path, HttpHandler... steps) {
     List<String> queries = new CopyOnWriteArrayList<>();

@@ -21,7 +21,7 @@ public record FailedAttempt(int status, String code, long retryAfterMillis) {
 
   /** Returns the pause before a further attempt: what the node asks for, or twice the last one. */
   public long pauseMillis(int earlierFailures) {
-    return retryAfterMillis >= 0
+    return retryAfterMillis > 0
         ? retryAfterMillis
         : Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(earlierFailures, 10));
   }

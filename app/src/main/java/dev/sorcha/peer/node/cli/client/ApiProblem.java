@@ -55,11 +55,13 @@ public final class ApiProblem extends Exception {
   }
 
   /**
-   * Returns this failure for the library's retry rules. It leaves out Retry-After, because five
-   * seconds for each full outbox would slow a pipeline down and use up a command's retries.
+   * Returns this failure for the library's retry rules. It keeps a proxy's Retry-After but not the
+   * node's, because five seconds for each full outbox would slow a pipeline down and use up a
+   * command's retries.
    */
   public FailedAttempt attempt() {
-    return new FailedAttempt(status, code, -1);
+    return new FailedAttempt(
+        status, code, isFromProxy() && retryAfterSeconds > 0 ? retryAfterSeconds * 1_000 : -1);
   }
 
   public int exitCode() {

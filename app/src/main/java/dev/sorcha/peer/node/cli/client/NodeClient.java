@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.client;
 
+import dev.sorcha.peer.client.internal.RetryAfter;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.model.ImportJson;
 import dev.sorcha.peer.node.api.model.NodeJson;
@@ -403,13 +404,10 @@ public final class NodeClient implements AutoCloseable {
     }
   }
 
-  /** Reads Retry-After. Its other form, a date, is never sent by a node. */
-  private static long seconds(String text) {
-    try {
-      return Long.parseLong(text.strip());
-    } catch (NumberFormatException date) {
-      return -1;
-    }
+  /** Reads Retry-After, rounded up. Returns -1 if it asks for no pause. */
+  private static long seconds(String header) {
+    long millis = RetryAfter.parse(header, Instant.now()).toMillis();
+    return millis > 0 ? Math.ceilDiv(millis, 1_000) : -1;
   }
 
   private NodeUnreachable unreachable(IOException cause, Duration timeout) {

@@ -88,10 +88,12 @@ public final class Sender implements AutoCloseable {
       } catch (ApiProblem problem) {
         isOutcomeUnknown |= isUncertain(problem);
         boolean awaitsRoom = hasSucceeded && problem.code().equals("QUEUE_FULL");
-        if (leftMillis == 0 || !(isUncertain(problem) || awaitsRoom)) {
+        failure = problem.attempt();
+        if (leftMillis == 0
+            || failure.retryAfterMillis() > leftMillis
+            || !(isUncertain(problem) || awaitsRoom)) {
           throw problem;
         }
-        failure = problem.attempt();
       }
       // A restarted node may have another port.
       close();

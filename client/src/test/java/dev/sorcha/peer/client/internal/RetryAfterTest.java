@@ -1,4 +1,4 @@
-package dev.sorcha.peer.sinks;
+package dev.sorcha.peer.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.sinks;
+package dev.sorcha.peer.client.internal;
 
 import java.math.BigInteger;
 import java.time.Duration;
@@ -12,10 +12,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Reads the header {@code Retry-After} of RFC 9110. */
-final class RetryAfter {
+public final class RetryAfter {
 
-  /** A receiver's mistake must not stop a sink for days. */
-  static final Duration MAX = Duration.ofHours(1);
+  /** A server's mistake must not stop its client for days. */
+  public static final Duration MAX = Duration.ofHours(1);
 
   /** The current format of HTTP dates, and the two obsolete ones that recipients must accept. */
   private static final List<DateTimeFormatter> DATES =
@@ -31,7 +31,7 @@ final class RetryAfter {
   }
 
   /** Returns the wait, which is zero for a date in the past and for a malformed value. */
-  static Duration parse(String header, Instant now) {
+  public static Duration parse(String header, Instant now) {
     String value = header.strip();
     if (value.matches("\\d+")) {
       return Duration.ofSeconds(
