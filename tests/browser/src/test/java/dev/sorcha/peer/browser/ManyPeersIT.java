@@ -200,7 +200,7 @@ final class ManyPeersIT {
     BrowserContext context = STAGE.context(Chromium.look(1_280, ColorScheme.DARK));
     String finding =
         """
-        {"code":"net.degraded","severity":"warning","title":"%1$s","cause":"%1$s","remedy":"%1$s",
+        {"code":"net.offline","severity":"warning","title":"%1$s","cause":"%1$s","remedy":"%1$s",
          "meaning":"%1$s","since":1,"consequenceOf":[],"under":null}
         """
             .formatted(MARKUP);
