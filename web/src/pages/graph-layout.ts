@@ -62,7 +62,9 @@ function split(members: MemberStatus[]): Part[] {
   const framed = others.filter((group) => group.length > 1).slice(0, MAX_GROUPS);
   const rest = others.slice(framed.length).flat();
   const unreachable = (group: MemberStatus[]) => ({ title: `Unreachable: ${plural(group.length, 'member')}`, reachable: false, members: group });
-  return [{ title: `Reachable: ${plural(own.length, 'member')}`, reachable: true, members: own }, ...framed.map(unreachable), ...(rest.length > 0 ? [unreachable(rest)] : [])];
+  const leaves = own.filter((member) => member.role === 'leaf').length;
+  const title = `Reachable: ${plural(own.length - leaves, 'member')}${leaves > 0 ? `, ${plural(leaves, 'leaf', 'leaves')}` : ''}`;
+  return [{ title, reachable: true, members: own }, ...framed.map(unreachable), ...(rest.length > 0 ? [unreachable(rest)] : [])];
 }
 
 /** Places a few members on a ring, and many evenly on a disc. */

@@ -117,7 +117,7 @@ public record MemberHealth(
               code.word(),
               state == State.ONLINE ? code.severity() : Severity.INFO,
               stuck.size() == 1 ? code.title() : "Subscribers are stuck",
-              "transactions wait for " + String.join(", ", stuck)));
+              "deliveries wait for " + String.join(", ", stuck)));
     }
     return problems;
   }

@@ -412,7 +412,7 @@ final class NetworkRules {
                 + peers
                 + " of "
                 + Text.count(all, "linked peer")
-                + " run other versions: "
+                + (peers == 1 ? " runs another version: " : " run other versions: ")
                 + Text.plain(
                     others.stream()
                         .limit(MAX_VERSIONS)

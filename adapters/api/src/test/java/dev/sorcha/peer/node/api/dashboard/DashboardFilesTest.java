@@ -2,6 +2,8 @@ package dev.sorcha.peer.node.api.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.health.FindingCode;
+import dev.sorcha.peer.core.health.MemberProblemCode;
 import dev.sorcha.peer.support.Checkout;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -70,6 +72,24 @@ final class DashboardFilesTest {
         into.put(shown + "/" + name, HexFormat.of().formatHex(digest));
       }
     }
+  }
+
+  @Test
+  void remediesNameOnlyCodesThatTheNodeReports() throws IOException {
+    String source = Files.readString(WEB.resolve("src/pages/remedy.tsx"));
+    List<String> known =
+        Stream.concat(
+                Stream.of(FindingCode.values()).map(FindingCode::word),
+                Stream.of(MemberProblemCode.values()).map(MemberProblemCode::word))
+            .toList();
+
+    assertThat(
+            Pattern.compile("'([a-z-]+\\.[a-z-]+)'")
+                .matcher(source)
+                .results()
+                .map(code -> code.group(1)))
+        .isNotEmpty()
+        .isSubsetOf(known);
   }
 
   @Test
