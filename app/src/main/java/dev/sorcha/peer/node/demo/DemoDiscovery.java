@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Times of discovery in milliseconds, from the start of the last node. The last two are -1 if a
- * large mesh did not reach them.
+ * Times of discovery in milliseconds, from the start of the last node. The last two are -1 if the
+ * demo started without them.
  *
  * @param allKnowHalf until every node knew half of the others
  * @param allKnowAll until every node knew all others
@@ -24,8 +24,9 @@ record DemoDiscovery(long allKnowHalf, long allKnowAll, long linked, long checke
   private static final long PAUSE_MILLIS = 20;
 
   /**
-   * A process that opens a thousand links may leave a few incomplete for minutes. Gossip does not
-   * need those.
+   * A process that opens a thousand links may leave a few incomplete for minutes, and a check that
+   * has timed out on a busy machine is repeated only after a quarter of an hour. Gossip needs
+   * neither.
    */
   private static final Duration STRAGGLER_TIMEOUT = Duration.ofSeconds(30);
 
@@ -51,17 +52,17 @@ record DemoDiscovery(long allKnowHalf, long allKnowAll, long linked, long checke
         new Milestone(status ->
             status.reachable() >= links
                 && status.peers().stream().allMatch(peer -> peer.tried() || !peer.reachable()));
+    int requiredLinks = links > LinkConfig.DEFAULT.linkAllUpTo() ? links - links / 10 : links;
     Milestone nearlyLinked =
         new Milestone(
-            status -> status.peers().size() >= others && status.reachable() >= links - links / 10);
+            status -> status.peers().size() >= others && status.reachable() >= requiredLinks);
     List<Milestone> milestones = List.of(half, all, nearlyLinked, linked, checked);
     while (System.nanoTime() - startedNanos < timeout.toNanos()) {
       for (Milestone milestone : milestones) {
         milestone.look(nodes, startedNanos);
       }
       boolean leavesStragglers =
-          links > LinkConfig.DEFAULT.linkAllUpTo()
-              && nearlyLinked.millis >= 0
+          nearlyLinked.millis >= 0
               && System.nanoTime() - startedNanos
                   > STRAGGLER_TIMEOUT.plusMillis(nearlyLinked.millis).toNanos();
       if (leavesStragglers || milestones.stream().allMatch(milestone -> milestone.millis >= 0)) {
