@@ -140,6 +140,11 @@ final class NetLab implements AutoCloseable {
     run("wait-port", host, port);
   }
 
+  /** Waits until the host's node serves its API, which opens after its peer port and token. */
+  void waitForApi(String host) {
+    run("wait-port", host, "5002", "tcp", "60");
+  }
+
   /** Returns the output of the host's node. */
   String log(String host) {
     return run("log", host + "-node");

@@ -96,7 +96,7 @@ final class NetworksPageIT {
   /** Starts a node and waits until commands find it, which is later than its port opens. */
   private void start(NetLab lab, String host, String line) {
     lab.spawn(host, host + "-node", "sh", "-c", inFolder(line));
-    lab.waitFor(host, "5002");
+    lab.waitForApi(host);
     String status = line.replace("sorcha-peer run", "sorcha-peer network members");
     await().atMost(Nodes.SOON).until(() -> shell(lab, host, status).exitCode() == 0);
   }

@@ -58,7 +58,7 @@ final class PartitionLabIT {
       for (List<String> half : List.of(ONE, OTHER)) {
         half.forEach(host -> lab.node(host, data(host), "--bootstrap", "pub1:5001"));
       }
-      lab.waitFor("pub6", "5002");
+      lab.waitForApi("pub6");
       await().atMost(Duration.ofSeconds(30)).until(() -> reaches(lab, "pub6", 5));
 
       lab.kill("pub1");

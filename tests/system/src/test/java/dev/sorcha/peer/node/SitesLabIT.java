@@ -53,7 +53,7 @@ final class SitesLabIT {
       for (String host : List.of("w1", "s1")) {
         lab.node(host, data(host), "--bootstrap", "pub1:" + WEB_PORT);
       }
-      await().atMost(Duration.ofMinutes(1)).until(() -> HOSTS.stream().allMatch(this::hasToken));
+      HOSTS.forEach(lab::waitForApi);
       Map<String, String> submitted = new LinkedHashMap<>();
       for (String host : HOSTS) {
         submitted.put(host, submit(lab, host, "said in " + host));
@@ -69,10 +69,6 @@ final class SitesLabIT {
 
   private Path data(String host) {
     return root.resolve(host);
-  }
-
-  private boolean hasToken(String host) {
-    return Files.exists(data(host).resolve("api.token"));
   }
 
   private String submit(NetLab lab, String host, String text) throws IOException {

@@ -37,9 +37,9 @@ final class ThinLineLabIT {
     sites.add("s", "linux");
     try (NetLab lab = NetLab.up(sites)) {
       lab.node("pub1", root.resolve("pub1"));
-      lab.waitFor("pub1", "5001");
+      lab.waitForApi("pub1");
       lab.node("s1", root.resolve("s1"), "--bootstrap", "pub1:5001");
-      await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(token("s1")));
+      lab.waitForApi("s1");
       awaitAtHub(lab, submit(lab, randomBytes(10)));
       lab.line("s", "256kbit", "50ms");
 

@@ -60,7 +60,7 @@ final class TraceLabIT {
             "TransactionDistribution:\n  ShareReceiveTimes: true\nNodeId: birch\n");
     try (NetLab lab = NetLab.up(5)) {
       lab.node("pub1", data("pub1"), "--config", shares.toString());
-      lab.waitFor("pub1", "5001");
+      lab.waitForApi("pub1");
       List<String> others = new ArrayList<>(HERE.subList(1, HERE.size()));
       others.addAll(THERE);
       for (String host : others) {
@@ -69,6 +69,7 @@ final class TraceLabIT {
       await().atMost(NOTICED_WITHIN).until(() -> reachable(lab, "pub1") == 4);
       Map<String, String> ids = new LinkedHashMap<>();
       for (String host : others) {
+        lab.waitForApi(host);
         ids.put(host, first(ID, status(lab, host)));
       }
 
@@ -132,10 +133,7 @@ final class TraceLabIT {
   }
 
   private int reachable(NetLab lab, String host) throws IOException {
-    // The peer port opens before the API.
-    return Files.exists(data(host).resolve("api.token"))
-        ? Integer.parseInt(first(REACHABLE, status(lab, host)))
-        : 0;
+    return Integer.parseInt(first(REACHABLE, status(lab, host)));
   }
 
   private String status(NetLab lab, String host) throws IOException {
