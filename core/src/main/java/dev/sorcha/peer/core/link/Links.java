@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -251,9 +252,9 @@ public final class Links implements Router {
     unary.onAnswered(peer);
   }
 
-  /** Pings unary peers that have answered nothing for a while, which reveals the dead ones. */
-  public void pingIdleUnaryPeers(Instant now, Effects out) {
-    unary.pingIdle(now, out);
+  /** Returns the unary peers that have been idle for so long that they need a ping. */
+  public Map<PeerId, PeerAddress> takeIdleUnaryPeers(Instant now) {
+    return unary.takeIdle(now);
   }
 
   /** A unary call of ours failed. */

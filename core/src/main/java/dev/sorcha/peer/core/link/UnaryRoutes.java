@@ -1,8 +1,6 @@
 package dev.sorcha.peer.core.link;
 
-import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
-import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Router.Route;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -23,11 +21,10 @@ final class UnaryRoutes {
   /** Consecutive failed calls that end a route: the original services' failure threshold. */
   private static final int MAX_FAILURES = 3;
 
-  /** Idle time before a ping. It exceeds the longest timeout of a ping, so pings do not overlap. */
+  /**
+   * Idle time before a ping. It is twice that of a stream, because a call costs more than a frame.
+   */
   private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
-
-  /** Spreads the pings of a thousand routes over the interval. */
-  private static final int MAX_PINGS_PER_CHECK = 200;
 
   private static final Route NONE = new Route.None();
 
@@ -64,9 +61,12 @@ final class UnaryRoutes {
     routes.computeIfPresent(peer, (id, route) -> new UnaryRoute(route.way(), 0, Optional.empty()));
   }
 
-  /** Pings the peers of idle gRPC routes. A route over REST is never idle, because it is polled. */
-  void pingIdle(Instant now, Effects out) {
-    int pings = 0;
+  /**
+   * Returns the peers that are due for a ping. A route over REST is never idle, because it is
+   * polled.
+   */
+  Map<PeerId, PeerAddress> takeIdle(Instant now) {
+    Map<PeerId, PeerAddress> idle = new LinkedHashMap<>();
     for (Map.Entry<PeerId, UnaryRoute> entry : routes.entrySet()) {
       UnaryRoute route = entry.getValue();
       if (route.way().transport() == Protocol.REST
@@ -76,12 +76,10 @@ final class UnaryRoutes {
       entry.setValue(
           new UnaryRoute(route.way(), route.failures(), Optional.of(now.plus(PING_INTERVAL))));
       if (route.pingAt().isPresent()) {
-        out.call(entry.getKey(), route.way().at(), new Request.Ping());
-        if (++pings == MAX_PINGS_PER_CHECK) {
-          return;
-        }
+        idle.put(entry.getKey(), route.way().at());
       }
     }
+    return idle;
   }
 
   /**

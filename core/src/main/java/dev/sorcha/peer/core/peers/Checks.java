@@ -7,10 +7,9 @@ import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,7 +26,10 @@ final class Checks {
 
   private final int maxInFlight;
   private final LinkedHashMap<PeerId, Flight> inFlight = new LinkedHashMap<>();
-  private final LinkedHashSet<PeerId> waiting = new LinkedHashSet<>();
+
+  /** Peers that wait for a slot, each with its address unless the table is to supply it. */
+  private final LinkedHashMap<PeerId, Optional<PeerAddress>> waiting = new LinkedHashMap<>();
+
   private double tokens = BURST;
   private Instant filledAt = Instant.MIN;
 
@@ -45,7 +47,7 @@ final class Checks {
     double seconds = Duration.between(filledAt, now).toMillis() / 1_000.0;
     tokens = Math.min(BURST, tokens + seconds);
     filledAt = now;
-    if (tokens >= 1 && !waiting.contains(peer) && !inFlight.containsKey(peer)) {
+    if (tokens >= 1 && !waiting.containsKey(peer) && !inFlight.containsKey(peer)) {
       tokens--;
       soon(peer);
     }
@@ -53,7 +55,14 @@ final class Checks {
 
   /** Checks a peer as soon as there is a free slot. Returns false if too many peers wait. */
   boolean soon(PeerId peer) {
-    return waiting.contains(peer) || (waiting.size() < MAX_WAITING && waiting.add(peer));
+    return soon(peer, Optional.empty());
+  }
+
+  boolean soon(PeerId peer, Optional<PeerAddress> at) {
+    if (waiting.size() < MAX_WAITING) {
+      waiting.putIfAbsent(peer, at);
+    }
+    return waiting.containsKey(peer);
   }
 
   boolean isInFlight(PeerId peer) {
@@ -65,12 +74,10 @@ final class Checks {
   }
 
   /** Takes as many waiting peers as there are free slots. */
-  List<PeerId> next() {
-    List<PeerId> next = new ArrayList<>();
-    Iterator<PeerId> each = waiting.iterator();
-    while (each.hasNext() && next.size() < free()) {
-      next.add(each.next());
-      each.remove();
+  List<Map.Entry<PeerId, Optional<PeerAddress>>> next() {
+    List<Map.Entry<PeerId, Optional<PeerAddress>>> next = new ArrayList<>();
+    while (!waiting.isEmpty() && next.size() < free()) {
+      next.add(waiting.pollFirstEntry());
     }
     return next;
   }

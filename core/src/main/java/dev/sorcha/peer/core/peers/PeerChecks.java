@@ -249,15 +249,22 @@ public final class PeerChecks {
         .ifPresent(row -> row.checkAt = now.plus(Jitter.around(config.peerTimeout(), random)));
   }
 
+  /** Checks a unary peer at the address of its route, which need not be the one that it claims. */
+  public void checkRoute(PeerId peer, PeerAddress at, Instant now, Effects out) {
+    checks.soon(peer, Optional.of(at));
+    startChecks(now, out);
+  }
+
   boolean isChecking(PeerId peer) {
     return checks.isInFlight(peer);
   }
 
   private void startChecks(Instant now, Effects out) {
-    for (PeerId peer : checks.next()) {
-      table
-          .find(peer)
-          .flatMap(PeerRecord::address)
+    for (var waiting : checks.next()) {
+      PeerId peer = waiting.getKey();
+      waiting
+          .getValue()
+          .or(() -> table.find(peer).flatMap(PeerRecord::address))
           .or(() -> departed.find(peer).flatMap(entry -> entry.info.address()))
           .ifPresent(at -> checks.ping(peer, at, now, out));
     }

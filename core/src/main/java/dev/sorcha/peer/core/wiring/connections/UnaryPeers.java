@@ -187,7 +187,9 @@ public final class UnaryPeers {
    */
   public void onLinksDue(Instant now, Effects out) {
     if (!config.membership().metered()) {
-      links.pingIdleUnaryPeers(now, out);
+      links
+          .takeIdleUnaryPeers(now)
+          .forEach((peer, at) -> directory.checks().checkRoute(peer, at, now, out));
     } else if (!now.isBefore(nextRegistration)) {
       for (PeerId peer : links.reachable()) {
         lifecycle.unaryAddressOf(peer).ifPresent(at -> register(peer, at, now, out));
