@@ -398,6 +398,11 @@ public final class LogReader {
         .forEach(source -> source.acknowledge(out));
   }
 
+  /** Tells a member to read on, because its cursor would otherwise hold retention back. */
+  public void notifyMember(PeerId member, Effects out) {
+    notifyReaders(peer -> peer.equals(member) && local.isMember(peer), out);
+  }
+
   // Turns.
 
   /** Runs once a second. */

@@ -56,6 +56,9 @@ public final class Reconcile {
      */
     void onRoundEnded(PeerId peer, long round, Instant now);
 
+    /** This node's log has records that no round will make the peer read. */
+    void onUncomparedRecords(PeerId peer, Effects out);
+
     /** A page of IDs has arrived from version 0.1.0. */
     void onOrder(PeerId from, Recon.Order order, Instant now, Effects out);
   }

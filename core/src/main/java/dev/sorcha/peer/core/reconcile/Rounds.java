@@ -363,7 +363,11 @@ final class Rounds {
       Effects out) {
     partner.compared = Optional.of(set.compared(number, partner.offeredFrom(held)));
     if (set.size() == 0 && claimed.isEmpty() && partner.base.round() != Agreement.NO_ROUND) {
-      // Nothing has arrived at either end: the agreement still holds, and no message is needed.
+      if (set.cut() > partner.base.cut()) {
+        // What the peer named in the last round was stored after the end of the peer's last read.
+        logs.onUncomparedRecords(partner.id, out);
+      }
+      // Nothing new has arrived at either end, so the agreement still holds.
       partner.confirm(set.cut());
       return;
     }

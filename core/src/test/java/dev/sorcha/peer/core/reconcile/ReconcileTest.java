@@ -547,6 +547,9 @@ final class ReconcileTest {
     }
 
     @Override
+    public void onUncomparedRecords(PeerId peer, Effects out) {}
+
+    @Override
     public void onOrder(PeerId from, Recon.Order order, Instant at, Effects out) {}
 
     void fetch() {

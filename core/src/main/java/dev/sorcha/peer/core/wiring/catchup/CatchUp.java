@@ -494,6 +494,11 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   }
 
   @Override
+  public void onUncomparedRecords(PeerId peer, Effects out) {
+    reader.notifyMember(peer, out);
+  }
+
+  @Override
   public void onOrder(PeerId from, Frame.Recon.Order order, Instant now, Effects out) {
     reader.onOrder(from, order, now, out);
   }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.config.NodeConfig;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.SteppedNode;
@@ -35,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -184,6 +186,12 @@ final class NodeRun implements SimulatedStore.Hardware {
     CompletableFuture<Report.Waiting> page =
         mailbox.ask(replyTo -> new Input.OutboxAsked(0, max, replyTo));
     return await(page).join().rows();
+  }
+
+  /** The position from which this node keeps its log for each member. */
+  Map<PeerId, Long> readers() {
+    CompletableFuture<Report.Status> report = mailbox.ask(Input.NodeAsked::new);
+    return await(report).join().status().catchingUp().readers();
   }
 
   /** Returns the first dead letters. */
