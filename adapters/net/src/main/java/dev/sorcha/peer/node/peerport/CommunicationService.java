@@ -100,9 +100,8 @@ final class CommunicationService extends PeerCommunicationGrpc.PeerCommunication
 
       @Override
       public void onCompleted() {
-        // The peer has finished sending; waiting messages are still written.
-        link.finish();
-        ended(link, "closed by the peer");
+        links.remove(link);
+        link.onCallerFinished();
       }
     };
   }

@@ -220,6 +220,17 @@ final class LinkStream {
     queue.finish();
   }
 
+  /**
+   * The caller has finished sending, and waits for the end of the call. It gets the messages that
+   * the transport takes at once.
+   */
+  void onCallerFinished() {
+    queue.finish();
+    if (onDown("closed by the peer")) {
+      queue.endAndComplete();
+    }
+  }
+
   void abort(String reason) {
     if (onDown(reason)) {
       queue.end(() -> abort.accept(reason));

@@ -58,6 +58,9 @@ final class OutboundQueue {
   private volatile boolean ended;
   private volatile @Nullable Runnable closing;
 
+  /** Whether the stream is half-closed. Only the writing thread uses it. */
+  private boolean completed;
+
   /**
    * A message to write.
    *
@@ -164,6 +167,18 @@ final class OutboundQueue {
     end();
   }
 
+  /** Discards the waiting messages, and half-closes the stream unless that has happened. */
+  void endAndComplete() {
+    end(this::complete);
+  }
+
+  private void complete() {
+    if (!completed) {
+      completed = true;
+      out.onCompleted();
+    }
+  }
+
   /** Writes as much as the transport accepts. */
   void drain() {
     if (work.getAndIncrement() != 0) {
@@ -206,7 +221,7 @@ final class OutboundQueue {
     unsent = ended || out.isReady() ? 0 : last;
     if (finishing && !ended && messages.isEmpty() && bulk.isEmpty()) {
       ended = true;
-      out.onCompleted();
+      complete();
     }
     if (ended) {
       messages.clear();

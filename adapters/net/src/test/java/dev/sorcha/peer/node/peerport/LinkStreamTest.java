@@ -40,25 +40,62 @@ final class LinkStreamTest {
   @Test
   void linkIsClosedAfterTheMessageThatIsBeingWritten() {
     Stream stream = new Stream();
-    LinkStream link =
-        new LinkStream(
-            new LinkId(1),
-            PEER,
-            new NoCore(),
-            new LinkCodec(
-                new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
-                TrustRules.open(""),
-                (_, _) -> {}),
-            stream,
-            new WireBytes(),
-            new PeerMemory(1 << 20, () -> 0, System::nanoTime),
-            reason -> calls.add("close"));
+    LinkStream link = linkOn(stream);
     stream.meanwhile = () -> link.abort("invalid");
 
     link.send(Dialect.OURS, new Frame.Ping(1));
     link.send(Dialect.OURS, new Frame.Ping(2));
 
     assertThat(calls).containsExactly("message", "close");
+  }
+
+  @Test
+  void callEndsIfTheCallerFinishesWhileAMessageIsBeingWritten() {
+    Stream stream = new Stream();
+    LinkStream link = linkOn(stream);
+    stream.meanwhile = link::onCallerFinished;
+
+    link.send(Dialect.OURS, new Frame.Ping(1));
+
+    assertThat(calls).containsExactly("message", "complete");
+  }
+
+  @Test
+  void callEndsIfTheCallerFinishesWhileMessagesWaitForTheLine() {
+    Stream stream = new Stream();
+    stream.isDeaf = true;
+    LinkStream link = linkOn(stream);
+    link.send(Dialect.OURS, new Frame.Ping(1));
+    link.send(Dialect.OURS, new Frame.Ping(2));
+
+    link.onCallerFinished();
+
+    assertThat(calls).containsExactly("message", "complete");
+  }
+
+  @Test
+  void callThatBothEndsFinishEndsOnce() {
+    LinkStream link = linkOn(new Stream());
+
+    link.finish();
+    link.onCallerFinished();
+
+    assertThat(calls).containsExactly("complete");
+  }
+
+  private LinkStream linkOn(Stream stream) {
+    return new LinkStream(
+        new LinkId(1),
+        PEER,
+        new NoCore(),
+        new LinkCodec(
+            new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
+            TrustRules.open(""),
+            (_, _) -> {}),
+        stream,
+        new WireBytes(),
+        new PeerMemory(1 << 20, () -> 0, System::nanoTime),
+        reason -> calls.add("close"));
   }
 
   @Test
@@ -273,6 +310,8 @@ final class LinkStreamTest {
     public void onError(Throwable cause) {}
 
     @Override
-    public void onCompleted() {}
+    public void onCompleted() {
+      calls.add("complete");
+    }
   }
 }
