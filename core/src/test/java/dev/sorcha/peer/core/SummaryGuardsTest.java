@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets summaries, whose word counts, and the limits. */
 final class SummaryGuardsTest {
@@ -155,6 +156,20 @@ final class SummaryGuardsTest {
     answers(peer, entry(FAR, 1, "admitted"), entry(member(2), 1, "invented"));
     assertThat(nameOf(FAR)).contains("admitted");
     assertThat(nameOf(member(2))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void summaryOfAPeerThatCameAndWentIsJudgedByTheNextMemberList(boolean isAdmitted) {
+    shares(SummaryAudience.PEERS, TestNode.SELF);
+    PeerId peer = node.peerUp(1);
+    pushes(peer, entry(peer, 1, "brief"));
+    node.peerDown(peer);
+    node.fired(new Timer.SummariesDue());
+
+    shares(SummaryAudience.PEERS, TestNode.SELF, isAdmitted ? peer : FAR);
+
+    assertThat(held(peer).isPresent()).isEqualTo(isAdmitted);
   }
 
   @Test

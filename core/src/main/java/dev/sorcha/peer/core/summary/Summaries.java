@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -121,12 +122,18 @@ public final class Summaries {
       admittedShortIds.clear();
       admitted.forEach(id -> admittedShortIds.add(SharedSummary.memberOf(id)));
     }
+    // Only a fresh list can tell, because a member may have joined and stopped since the last one.
+    discardUnlinked(id -> !isWelcome(id));
     if (published == null && audience != SummaryAudience.NOBODY) {
       epoch = now.minus(ROUND);
       publish(random.nextInt(), made.summary(), false, now, out);
       out.schedule(ROUND, new Timer.SummariesDue());
     }
     publishIfDue(now, out);
+  }
+
+  private void discardUnlinked(Predicate<PeerId> isUnwanted) {
+    table.removeIf(id -> !id.equals(self) && isUnwanted.test(id) && !peers.isIn(audience, id));
   }
 
   public Usage usage() {
@@ -141,7 +148,7 @@ public final class Summaries {
     out.schedule(ROUND, new Timer.SummariesDue());
     published.onHeard(now);
     table.expire(now);
-    table.removeIf(id -> !id.equals(self) && !isWelcome(id) && !peers.isIn(audience, id));
+    discardUnlinked(peers::isRemoved);
     List<PeerId> linked =
         peers.connected().stream().filter(id -> peers.isIn(audience, id)).toList();
     confirmQuietPartners(now);
