@@ -143,7 +143,7 @@ final class LeafAccessIT {
       }
 
       assertThat(leaf.isDenied(old, PeerCommunicationGrpc.getStreamMethod())).isTrue();
-      assertThat(full.isDenied(old, PeerCommunicationGrpc.getStreamMethod())).isFalse();
+      assertThat(full.isGreetedBy(old)).isTrue();
       assertThat(leaf.restStatus(old, PEERS)).isEqualTo(403);
       assertThat(full.restStatus(old, PEERS)).isEqualTo(200);
       for (var next : List.of(Optional.<KeyPair>empty(), Optional.of(KeyFiles.newKey()))) {

@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.tls.OpenTrust;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.node.trust.NetworkSetup;
+import dev.sorcha.peer.wire.communication.PeerCommunicationGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -73,7 +74,22 @@ record MemberCalls(Path dataDir, NodeIdentity identity) {
   }
 
   /** Whether a call with an empty request ends as not permitted. */
-  <Q, A> boolean isDenied(Program.Node node, MethodDescriptor<Q, A> method) throws Exception {
+  boolean isDenied(Program.Node node, MethodDescriptor<?, ?> method) throws Exception {
+    return call(node, method, /* endsAtFirstMessage= */ false) == Status.Code.PERMISSION_DENIED;
+  }
+
+  /**
+   * Whether a node sends its hello on a stream. Released nodes may never end a stream that is
+   * half-closed while they write.
+   */
+  boolean isGreetedBy(Program.Node node) throws Exception {
+    return call(node, PeerCommunicationGrpc.getStreamMethod(), /* endsAtFirstMessage= */ true)
+        == Status.Code.OK;
+  }
+
+  private <Q, A> Status.Code call(
+      Program.Node node, MethodDescriptor<Q, A> method, boolean endsAtFirstMessage)
+      throws Exception {
     PeerAddress address = PeerAddress.parse(node.fact("peer"));
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(new InetSocketAddress(address.host(), address.port()))
@@ -85,6 +101,13 @@ record MemberCalls(Path dataDir, NodeIdentity identity) {
       call.start(
           new ClientCall.Listener<>() {
             @Override
+            public void onMessage(A message) {
+              if (endsAtFirstMessage) {
+                ended.complete(Status.OK);
+              }
+            }
+
+            @Override
             public void onClose(Status status, Metadata trailers) {
               ended.complete(status);
             }
@@ -94,10 +117,12 @@ record MemberCalls(Path dataDir, NodeIdentity identity) {
       if (method.getType().clientSendsOneMessage()) {
         call.sendMessage(method.parseRequest(InputStream.nullInputStream()));
       }
-      call.halfClose();
+      if (!endsAtFirstMessage) {
+        call.halfClose();
+      }
       Status status = ended.get(1, TimeUnit.MINUTES);
       assertThat(status.getCause()).as("the connection failed").isNull();
-      return status.getCode() == Status.Code.PERMISSION_DENIED;
+      return status.getCode();
     } finally {
       channel.shutdownNow();
     }
