@@ -14,6 +14,7 @@ import java.util.List;
 /** Prints a run's progress once a minute, each failure in full, and a summary. Thread-safe. */
 final class Report {
 
+  private static final int SUMMARY_LINES = 10;
   private static final int SLOWEST_SHOWN = 5;
   private static final int MAX_OUTPUT_LINES = 40;
 
@@ -89,7 +90,11 @@ final class Report {
     rerun.forEach(problem -> out.println("RERUN    " + problem.test()));
     skipped.forEach(
         problem -> out.println("SKIPPED  " + problem.test() + ": " + problem.details()));
-    failed.forEach(problem -> out.println("FAILED   " + problem.test()));
+    for (Problem problem : failed) {
+      out.println("FAILED   " + problem.test());
+      // CI services cut the middle out of a long log, and with it the full report of the failure.
+      problem.details().lines().limit(SUMMARY_LINES).forEach(line -> out.println("  " + line));
+    }
     boolean failsForSkips = skipsFail && !skipped.isEmpty();
     if (failsForSkips) {
       out.println("A skipped test is a failure in CI.");
