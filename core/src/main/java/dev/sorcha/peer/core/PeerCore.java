@@ -35,6 +35,7 @@ import dev.sorcha.peer.core.members.MembershipControl;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.Outbox;
 import dev.sorcha.peer.core.peers.PeerDirectory;
@@ -103,7 +104,7 @@ public final class PeerCore {
   private final Budgets budgets;
   private final Traces traces;
   private final Summaries summaries;
-  private final Refills refills = new Refills();
+  private final Refills refills;
   private final Dialling dialling;
   private final OwnAddressing addressing;
   private final PeerLifecycle lifecycle;
@@ -152,6 +153,7 @@ public final class PeerCore {
     this.gossip = new Gossip(config.gossip(), directory::known, random);
 
     this.large = new LargeBodies(config, gossip, directory, links, liveness);
+    this.refills = new Refills(links, liveness, gossip.pulls()::isAsked);
 
     Relays relays = new Relays(config.self().id());
     KnownPeers knownPeers = new KnownPeers(directory, links, members, relays, isLeaf);
@@ -299,8 +301,14 @@ public final class PeerCore {
       case Input.NeighboursAsked(var replyTo) -> out.tell(replyTo, catchUp.neighbours(now));
       case Input.InquiryAsked asked -> catchUp.inquiries().onAsked(asked, now, out);
       case Input.SummaryMade made -> summaries.onMade(made, now, out);
-      case Input.RefillAsked(var id, var replyTo) ->
-          refills.onAsked(id, bodySources(), replyTo, out);
+      case Input.RefillAsked(var id, var replyTo) -> {
+        Optional<Transaction> arrived = gossip.holdings().beingSaved(id);
+        if (arrived.isPresent()) {
+          out.tell(replyTo, new Report.Refilled(id, arrived));
+        } else {
+          refills.onAsked(id, bodySources(), replyTo, now, out);
+        }
+      }
 
       case Input.OfRelay ofRelay -> relaying.onInput(ofRelay, now, out);
 
@@ -477,7 +485,7 @@ public final class PeerCore {
       case Timer.TraceExpired(var number) -> traces.onExpired(number, out);
       case Timer.SummariesDue() -> summaries.onDue(now, out);
       case Timer.TunnelsDue() -> relaying.onDue(now, out);
-      case Timer.RefillExpired(var number, var peer) -> refills.onExpired(number, peer, out);
+      case Timer.RefillExpired(var number, var peer) -> refills.onExpired(number, peer, now, out);
       case Timer.HistoryDue() -> {
         catchUp.onDue(now, out);
         for (PeerId leaf : catchUp.findStalledLeaves(now)) {
@@ -544,7 +552,7 @@ public final class PeerCore {
         served.forEach(id -> submissions.onFetchedByStream(from, id, now, out));
       }
       case Frame.Body(var claimed, var transaction) -> {
-        if (!refills.onBody(from, claimed, transaction, out) && !senders.isReadOnly(from)) {
+        if (!refills.onBody(from, claimed, transaction, now, out) && !senders.isReadOnly(from)) {
           incoming.onBody(from, claimed, transaction, now, out);
         }
       }
@@ -553,7 +561,7 @@ public final class PeerCore {
           incoming.onPush(from, entries, wantsCustody, now, out);
       case Frame.NotFound(var ids) -> {
         for (TxId id : ids) {
-          refills.onNotFound(from, id, out);
+          refills.onNotFound(from, id, now, out);
           incoming.onNotServed(from, id, false, now, out);
         }
       }
@@ -671,12 +679,12 @@ public final class PeerCore {
     switch (response) {
       case Response.Ack ack -> submissions.onAck(from, ack, now, out);
       case Response.Found(var get, var transaction) -> {
-        if (!refills.onBody(from, get.id(), transaction, out)) {
+        if (!refills.onBody(from, get.id(), transaction, now, out)) {
           incoming.onFound(from, get, transaction, now, out);
         }
       }
       case Response.NotFound(var get) -> {
-        refills.onNotFound(from, get.id(), out);
+        refills.onNotFound(from, get.id(), now, out);
         gossip.bodies().onNotServed(from, get.id(), out);
       }
       case Response.Part(var request, var chunkIndex, var size, var chunk) ->
@@ -735,7 +743,7 @@ public final class PeerCore {
   private void onCallFailed(PeerId to, Request request, Failure failure, Instant now, Effects out) {
     switch (request) {
       case Request.Get(var id) -> {
-        refills.onNotFound(to, id, out);
+        refills.onNotFound(to, id, now, out);
         gossip.bodies().onNotServed(to, id, out);
       }
       // The outbox announces own submissions again until custody. Other peers announce the rest,

@@ -132,6 +132,82 @@ final class RefillTest {
   }
 
   @Test
+  void bodyThatGossipAwaitsIsStoredAlthoughAReaderAskedForItToo() {
+    PeerId slow = linked(1).getFirst();
+    asks();
+    node.announces(slow, ONE);
+    node.fired(new Timer.RefillExpired(1, slow));
+    node.written();
+
+    node.serves(slow, ONE);
+
+    assertThat(only(Effect.Save.class, node.written())).hasSize(1);
+  }
+
+  @Test
+  void readerSharesTheRequestOfGossip() {
+    PeerId slow = linked(1).getFirst();
+    node.announces(slow, ONE);
+    assertThat(node.framesTo(slow, node.written())).contains(GET);
+    asks();
+
+    node.serves(slow, ONE);
+
+    List<Effect> written = node.written();
+    assertThat(node.framesTo(slow, written)).doesNotContain(GET);
+    assertThat(told(written)).containsExactly(new Report.Refilled(ID, Optional.of(ONE)));
+    assertThat(only(Effect.Save.class, written)).hasSize(1);
+  }
+
+  @Test
+  void bodyThatIsBeingSavedIsNotRequestedAgain() {
+    PeerId peer = linked(1).getFirst();
+    node.announces(peer, ONE);
+    node.written();
+    node.sends(peer, new Frame.Body(ID, ONE));
+
+    asks();
+
+    List<Effect> written = node.written();
+    assertThat(node.framesTo(peer, written)).doesNotContain(GET);
+    assertThat(told(written)).containsExactly(new Report.Refilled(ID, Optional.of(ONE)));
+  }
+
+  @Test
+  void readerThatPollsPutsOneCopyOnASlowLine() {
+    PeerId slow = linked(1).getFirst();
+    for (int poll = 1; poll <= 10; poll++) {
+      asks();
+      node.passes(Duration.ofSeconds(5));
+      node.happens(new Input.BytesRead(slow, 20_000));
+      node.fired(new Timer.RefillExpired(poll, slow));
+    }
+    asks();
+    assertThat(node.framesTo(slow, node.written())).containsOnlyOnce(GET);
+
+    node.serves(slow, ONE);
+
+    assertThat(told(node.written())).containsExactly(new Report.Refilled(ID, Optional.of(ONE)));
+  }
+
+  @Test
+  void requestIsRepeatedOnASilentLineAndOnANewLink() {
+    List<PeerId> linked = linked(1);
+    asks();
+    PeerId peer = asked(linked);
+    node.fired(new Timer.RefillExpired(1, peer));
+    asks();
+    assertThat(asked(linked)).isEqualTo(peer);
+
+    node.peerDown(peer);
+    node.peerUp(1);
+    node.happens(new Input.BytesRead(peer, 20_000));
+    asks();
+
+    assertThat(asked(linked)).isEqualTo(peer);
+  }
+
+  @Test
   void failsWithoutPeers() {
     linked(0);
     asks();

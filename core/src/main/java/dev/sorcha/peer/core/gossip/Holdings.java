@@ -180,7 +180,12 @@ public final class Holdings {
   }
 
   Optional<Transaction> inMemory(TxId id) {
-    return pool.find(id).or(() -> Optional.ofNullable(saving.get(id)).map(Saving::transaction));
+    return pool.find(id).or(() -> beingSaved(id));
+  }
+
+  /** Returns a body from a peer that is on its way to the disk. */
+  public Optional<Transaction> beingSaved(TxId id) {
+    return Optional.ofNullable(saving.get(id)).map(Saving::transaction);
   }
 
   /**

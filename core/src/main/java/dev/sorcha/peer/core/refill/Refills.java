@@ -3,19 +3,23 @@ package dev.sorcha.peer.core.refill;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -24,6 +28,9 @@ import java.util.function.Predicate;
  * is damaged in the store is saved.
  *
  * <p>Only bodies that fit into one message ({@link Frame#MAX_WHOLE}) are fetched.
+ *
+ * <p>A reader may poll for a body that takes minutes on a thin line. So a question shares a request
+ * that is already being answered, whether gossip or an earlier question sent it.
  */
 public final class Refills {
 
@@ -45,15 +52,26 @@ public final class Refills {
   /** Peers asked for one damaged body. The next attempt begins with other ones. A guess. */
   private static final int MAX_ASKED_FOR_REPAIR = 16;
 
-  private static final int MAX_OVERDUE = 4_096;
+  private static final int MAX_UNANSWERED = 4_096;
 
-  private record Overdue(PeerId peer, TxId id, boolean isRepair) {}
+  private record Request(PeerId peer, TxId id) {}
 
   /**
-   * How often each request has timed out. On a thin line the bodies still arrive, and gossip would
-   * take them for new transactions.
+   * @param copies how many bodies may still arrive
+   * @param route the transport of the latest request; none once a body has arrived, because the
+   *     other copies may have been lost with earlier links
    */
-  private final LinkedHashMap<Overdue, Integer> overdue = new LinkedHashMap<>();
+  private record Unanswered(int copies, boolean isRepair, Router.Route route) {}
+
+  private final Router router;
+  private final LineActivity line;
+  private final BiPredicate<PeerId, TxId> isPulled;
+
+  /**
+   * Requests outlive their questions. On a thin line the bodies still arrive, and gossip would take
+   * them for new transactions.
+   */
+  private final LinkedHashMap<Request, Unanswered> unanswered = new LinkedHashMap<>();
 
   private final LinkedHashMap<Long, Question> open = new LinkedHashMap<>();
   private long lastNumber;
@@ -71,16 +89,26 @@ public final class Refills {
   }
 
   /**
+   * @param isPulled whether gossip is waiting for a body from a peer
+   */
+  public Refills(Router router, LineActivity line, BiPredicate<PeerId, TxId> isPulled) {
+    this.router = router;
+    this.line = line;
+    this.isPulled = isPulled;
+  }
+
+  /**
    * A reader wants a pruned body.
    *
    * @param peers peers that can be asked; successive questions begin with different peers
    */
-  public void onAsked(TxId id, List<PeerId> peers, ReplyTo<Report.Refilled> replyTo, Effects out) {
+  public void onAsked(
+      TxId id, List<PeerId> peers, ReplyTo<Report.Refilled> replyTo, Instant now, Effects out) {
     if (peers.isEmpty() || open.size() >= MAX_OPEN) {
       out.tell(replyTo, new Report.Refilled(id, Optional.empty()));
       return;
     }
-    begin(id, peers, MAX_ASKED, Optional.of(replyTo), out);
+    begin(id, peers, MAX_ASKED, Optional.of(replyTo), now, out);
   }
 
   /**
@@ -89,12 +117,12 @@ public final class Refills {
    * @param peers at least one
    * @return false if too many questions are open
    */
-  public boolean repair(TxId id, List<PeerId> peers, Effects out) {
+  public boolean repair(TxId id, List<PeerId> peers, Instant now, Effects out) {
     if (open.size() >= MAX_OPEN_FOR_REPAIRS) {
       return false;
     }
     if (open.values().stream().noneMatch(it -> it.reader().isEmpty() && it.id().equals(id))) {
-      begin(id, peers, MAX_ASKED_FOR_REPAIR, Optional.empty(), out);
+      begin(id, peers, MAX_ASKED_FOR_REPAIR, Optional.empty(), now, out);
     }
     return true;
   }
@@ -104,6 +132,7 @@ public final class Refills {
       List<PeerId> peers,
       int maxAsked,
       Optional<ReplyTo<Report.Refilled>> reader,
+      Instant now,
       Effects out) {
     long number = ++lastNumber;
     ArrayDeque<PeerId> asked = new ArrayDeque<>();
@@ -112,13 +141,33 @@ public final class Refills {
     }
     Question question = new Question(id, reader, asked);
     open.put(number, question);
-    ask(number, question, out);
+    ask(number, question, now, out);
   }
 
-  private static void ask(long number, Question question, Effects out) {
+  private void ask(long number, Question question, Instant now, Effects out) {
     PeerId peer = question.peers().getFirst();
-    out.send(peer, new Frame.Get(List.of(question.id())));
+    if (!isPulled.test(peer, question.id())) {
+      request(new Request(peer, question.id()), question.reader().isEmpty(), now, out);
+    }
     out.schedule(TIMEOUT, new Timer.RefillExpired(number, peer));
+  }
+
+  private void request(Request request, boolean isRepair, Instant now, Effects out) {
+    Router.Route route = router.route(request.peer());
+    Unanswered earlier = unanswered.getOrDefault(request, new Unanswered(0, false, route));
+    int copies = earlier.copies();
+    boolean isOnItsWay =
+        copies > 0
+            && earlier.route().equals(route)
+            && line.isSendingSince(request.peer(), now.minus(LineActivity.SHORT_PAUSE));
+    if (!isOnItsWay) {
+      out.send(request.peer(), new Frame.Get(List.of(request.id())));
+      copies++;
+    }
+    unanswered.putLast(request, new Unanswered(copies, isRepair || earlier.isRepair(), route));
+    if (unanswered.size() > MAX_UNANSWERED) {
+      unanswered.pollFirstEntry();
+    }
   }
 
   /** Used and maximum entries for open questions. */
@@ -130,70 +179,48 @@ public final class Refills {
    * A body arrived.
    *
    * @param claimed the ID that its sender gave
-   * @return whether this peer was asked for it, and the bytes match
+   * @return whether the body is dealt with; otherwise it is for gossip to judge
    */
-  public boolean onBody(PeerId from, TxId claimed, Transaction body, Effects out) {
-    List<Long> asking = asking(from, claimed);
+  public boolean onBody(PeerId from, TxId claimed, Transaction body, Instant now, Effects out) {
     if (!body.id().equals(claimed) || body.size() > Frame.MAX_WHOLE) {
-      asking.forEach(number -> next(number, out));
+      onNotFound(from, claimed, now, out);
       return false;
     }
-    if (!asking.isEmpty()) {
-      asking.forEach(number -> answer(number, from, body, out));
-      return true;
-    }
-    boolean wasRepair = takeOverdue(new Overdue(from, claimed, true));
-    if (!wasRepair && !takeOverdue(new Overdue(from, claimed, false))) {
+    Optional<Unanswered> request = takeCopy(new Request(from, claimed));
+    if (request.isEmpty() && !isAsked(from, claimed)) {
       return false;
     }
-    List<Long> waiting = numbersOf(question -> question.id().equals(claimed));
-    for (long number : waiting) {
-      markOverdue(Objects.requireNonNull(open.get(number)));
-      answer(number, from, body, out);
+    boolean isRepair = request.filter(Unanswered::isRepair).isPresent();
+    for (long number : numbersOf(question -> question.id().equals(claimed))) {
+      var reader = Objects.requireNonNull(open.remove(number)).reader();
+      reader.ifPresent(it -> out.tell(it, new Report.Refilled(claimed, Optional.of(body))));
+      isRepair |= reader.isEmpty();
     }
-    if (wasRepair && waiting.isEmpty()) {
+    if (isRepair) {
       out.save(Change.Keep.repair(body, from));
     }
-    return true;
+    return request.isPresent() && !isPulled.test(from, claimed);
   }
 
-  private void answer(long number, PeerId from, Transaction body, Effects out) {
-    Objects.requireNonNull(open.remove(number))
-        .reader()
-        .ifPresentOrElse(
-            reader -> out.tell(reader, new Report.Refilled(body.id(), Optional.of(body))),
-            () -> out.save(Change.Keep.repair(body, from)));
-  }
-
-  private boolean takeOverdue(Overdue request) {
-    boolean wasOverdue = overdue.containsKey(request);
-    overdue.computeIfPresent(request, (_, count) -> count > 1 ? count - 1 : null);
-    return wasOverdue;
-  }
-
-  private void markOverdue(Question question) {
-    overdue.merge(
-        new Overdue(question.peers().getFirst(), question.id(), question.reader().isEmpty()),
-        1,
-        Integer::sum);
-    if (overdue.size() > MAX_OVERDUE) {
-      overdue.pollFirstEntry();
+  private Optional<Unanswered> takeCopy(Request request) {
+    Unanswered taken = unanswered.remove(request);
+    if (taken != null && taken.copies() > 1) {
+      unanswered.put(request, new Unanswered(taken.copies() - 1, false, new Router.Route.None()));
     }
+    return Optional.ofNullable(taken);
   }
 
   /** A peer does not have the body, or does not serve it. */
-  public void onNotFound(PeerId from, TxId id, Effects out) {
-    overdue.remove(new Overdue(from, id, true));
-    overdue.remove(new Overdue(from, id, false));
-    asking(from, id).forEach(number -> next(number, out));
+  public void onNotFound(PeerId from, TxId id, Instant now, Effects out) {
+    unanswered.remove(new Request(from, id));
+    asking(from, id).forEach(number -> next(number, now, out));
   }
 
   /** The time of a peer is over. */
-  public void onExpired(long number, PeerId peer, Effects out) {
+  public void onExpired(long number, PeerId peer, Instant now, Effects out) {
     Question question = open.get(number);
     if (question != null && question.isAsked(peer, question.id())) {
-      markOverdue(question);
-      next(number, out);
+      next(number, now, out);
     }
   }
 
@@ -213,7 +240,7 @@ public final class Refills {
         .toList();
   }
 
-  private void next(long number, Effects out) {
+  private void next(long number, Instant now, Effects out) {
     Question question = open.get(number);
     if (question == null) {
       return;
@@ -224,7 +251,7 @@ public final class Refills {
       Report.Refilled nothing = new Report.Refilled(question.id(), Optional.empty());
       question.reader().ifPresent(reader -> out.tell(reader, nothing));
     } else {
-      ask(number, question, out);
+      ask(number, question, now, out);
     }
   }
 }

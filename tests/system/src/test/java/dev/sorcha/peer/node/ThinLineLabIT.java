@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class ThinLineLabIT {
 
   private static final int LARGE = 600_000;
+  private static final String CONFIG =
+      "network-address: {stun-servers: [], http-lookup-services: [], port-mapping: false}";
 
   @TempDir Path root;
 
@@ -36,9 +38,10 @@ final class ThinLineLabIT {
     NetLab.Sites sites = new NetLab.Sites(1);
     sites.add("s", "linux");
     try (NetLab lab = NetLab.up(sites)) {
-      lab.node("pub1", root.resolve("pub1"));
+      String config = Files.writeString(root.resolve("node.yaml"), CONFIG).toString();
+      lab.node("pub1", root.resolve("pub1"), "--config", config);
       lab.waitForApi("pub1");
-      lab.node("s1", root.resolve("s1"), "--bootstrap", "pub1:5001");
+      lab.node("s1", root.resolve("s1"), "--config", config, "--bootstrap", "pub1:5001");
       lab.waitForApi("s1");
       awaitAtHub(lab, submit(lab, randomBytes(10)));
       lab.line("s", "256kbit", "50ms");

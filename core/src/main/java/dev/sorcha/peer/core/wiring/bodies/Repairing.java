@@ -83,7 +83,7 @@ public final class Repairing {
     if (!peers.isEmpty()) {
       queue.drain(
           now,
-          what -> refills.repair(what.id(), peers, out),
+          what -> refills.repair(what.id(), peers, now, out),
           what -> large.repair(what, peers, now, out));
     } else if (isAlone) {
       out.save(new Change.NoRepairSource());

@@ -96,7 +96,7 @@ public final class UnaryTransactions {
   public void onPost(
       PeerId from, Request.Post post, ReplyTo<Response> replyTo, Instant now, Effects out) {
     boolean isBanned = senders.isBanned(from, now);
-    if (!isBanned && refills.onBody(from, post.id(), post.body(), out)) {
+    if (!isBanned && refills.onBody(from, post.id(), post.body(), now, out)) {
       out.respond(replyTo, new Response.Posted(post, true));
     } else if (isBanned || senders.isReadOnly(from)) {
       out.respond(replyTo, new Response.Posted(post, false));
