@@ -67,6 +67,8 @@ final class KafkaDestination implements Destination {
     settings.put("listeners", "PLAINTEXT://" + arguments[1] + ",CONTROLLER://" + arguments[2]);
     settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
     settings.put("log.dirs", folder.toString());
+    // The default of 128 MiB is one array, for which this heap does not always have room.
+    settings.put("log.cleaner.dedupe.buffer.size", String.valueOf(2 << 20));
     settings.put("offsets.topic.num.partitions", "1");
     settings.put("offsets.topic.replication.factor", "1");
     settings.put("transaction.state.log.num.partitions", "1");
