@@ -130,8 +130,9 @@ final class Ledger {
                 && Stream.of(origin, peer)
                     .allMatch(it -> it.isHealthy() && it.disturbedAt < calmSince);
     if (isCalm.getAsBoolean()) {
+      Duration limit = SPREAD_TIME.plus(backlogTime(origin, peer));
       simulation.after(
-          SPREAD_TIME,
+          limit,
           () -> {
             if (!peer.history.latest.containsKey(tracked.id()) && isCalm.getAsBoolean()) {
               transcript.violated(
@@ -140,10 +141,27 @@ final class Ledger {
                   peer,
                   tracked,
                   origin,
-                  SPREAD_TIME);
+                  limit);
             }
           });
     }
+  }
+
+  /**
+   * An outbox keeps its order, so a new entry waits for each full window before it. On a thin line,
+   * a window takes up to two round trips: for the announcement and for the bodies.
+   */
+  private Duration backlogTime(Node origin, Node peer) {
+    if (!scenario.hasThinLine(origin) && !scenario.hasThinLine(peer)) {
+      return Duration.ZERO;
+    }
+    long unsent =
+        all.stream()
+            .filter(it ->
+                it.pending.containsKey(origin)
+                    && it.acknowledgements.getOrDefault(origin, Map.of()).isEmpty())
+            .count();
+    return ThinLine.LATENCY.multipliedBy(4 * (unsent / scenario.maxInFlight()));
   }
 
   void imported(Node node, Tracked tracked) {

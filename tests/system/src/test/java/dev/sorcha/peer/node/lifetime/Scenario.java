@@ -246,7 +246,7 @@ record Scenario(
   }
 
   /** In half of the runs, most of a full outbox is outside the window in memory. */
-  private int maxInFlight() {
+  int maxInFlight() {
     return ids % 2 == 0 ? 4 + ids % 7 : ids;
   }
 
