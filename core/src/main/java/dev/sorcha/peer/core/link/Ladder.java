@@ -189,7 +189,8 @@ public final class Ladder {
 
   /** Whether the breaker permits a dial of this peer. */
   public boolean permits(PeerId peer, Instant now) {
-    return find(peer).map(results -> results.breaker.permits(now)).orElse(true);
+    TransportResults results = peers.get(peer);
+    return results == null || results.breaker.permits(now);
   }
 
   /** The peer sent something. */

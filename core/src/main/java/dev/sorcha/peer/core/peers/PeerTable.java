@@ -103,8 +103,9 @@ final class PeerTable {
   }
 
   List<PeerRecord> at(PeerAddress address) {
+    NetGroup group = NetGroup.of(address);
     return rows.values().stream()
-        .filter(row -> row.info.port() == address.port())
+        .filter(row -> row.info.port() == address.port() && row.group().equals(group))
         .filter(row -> row.address().equals(Optional.of(address)))
         .toList();
   }

@@ -52,14 +52,20 @@ final class Selection {
 
   /** Counts all rows, not only verified ones, because an attacker's peers answer first. */
   private static boolean isOneOperators(PeerTable table) {
-    Map<NetGroup, Integer> counts = new LinkedHashMap<>();
-    int largest = 0;
+    // Such a group has a majority, which Boyer and Moore's vote finds without a table of counts.
+    NetGroup leader = null;
+    int lead = 0;
     int all = 0;
     for (PeerRecord row : table.rows()) {
       if (row.info.hasAddress()) {
         all++;
-        largest = Math.max(largest, counts.merge(row.group(), 1, Integer::sum));
+        leader = lead == 0 ? row.group() : leader;
+        lead += row.group().equals(leader) ? 1 : -1;
       }
+    }
+    int largest = 0;
+    for (PeerRecord row : table.rows()) {
+      largest += row.info.hasAddress() && row.group().equals(leader) ? 1 : 0;
     }
     return largest > 1 && largest >= ONE_OPERATOR * all;
   }

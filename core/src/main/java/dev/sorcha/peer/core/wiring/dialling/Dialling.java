@@ -89,11 +89,7 @@ public final class Dialling {
     boolean few = links.dials().wanted(false, counted) > 0;
     // The breaker does not apply to lost peers: they have their own pauses, and a partition must
     // heal.
-    Predicate<PeerId> left =
-        peer ->
-            excluded.test(peer)
-                || !links.ladder().permits(peer, now)
-                || (!few && mesh.isLeftTo(peer, now));
+    Predicate<PeerId> left = cannotDial(now).or(peer -> !few && mesh.isLeftTo(peer, now));
     dial(candidates.draw(links.dials().wanted(all, counted), all, dialled, left, now), now, out);
     dialUnidentified(
         links.dials().wanted(all, candidates.countedLinks(links.dialledAddresses())), now, out);
@@ -188,7 +184,9 @@ public final class Dialling {
   }
 
   private Predicate<PeerId> cannotDial(Instant now) {
-    return peer -> isExcluded(peer, now) || !links.ladder().permits(peer, now);
+    // An offline node asks this about its whole table many times a second. The breaker comes first
+    // because it allocates nothing, and a node that keeps allocating never returns its memory.
+    return peer -> !links.ladder().permits(peer, now) || isExcluded(peer, now);
   }
 
   private Optional<PeerId> dialOne(Optional<PeerInfo> peer, Instant now, Effects out) {
