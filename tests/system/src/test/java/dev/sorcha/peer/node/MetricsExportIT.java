@@ -83,12 +83,20 @@ final class MetricsExportIT {
           .containsEntry("sorcha.node.name", "alder")
           .containsEntry("deployment.environment.name", "test");
 
+      // The first garbage collection adds metrics, which the page shows before the next export.
+      System.gc();
+      await()
+          .atMost(Nodes.SOON)
+          .untilAsserted(() -> {
+            Set<String> exported = latest(collector).keySet();
+            Set<String> page = new TreeSet<>(names(scrape(alder)));
+            assertThat(page).contains("jvm_gc_pause_seconds").containsAll(exported);
+            page.removeAll(exported);
+            // Values that are not a number are unknown, and an unknown value is not exported.
+            assertThat(page).isSubsetOf("peer_clock_offset_seconds", "peer_externally_reachable");
+          });
+
       Map<String, Metric> metrics = latest(collector);
-      Set<String> page = new TreeSet<>(names(scrape(alder)));
-      // Values that are not a number are unknown, and an unknown value is not exported.
-      assertThat(page).containsAll(metrics.keySet());
-      page.removeAll(metrics.keySet());
-      assertThat(page).isSubsetOf("peer_clock_offset_seconds", "peer_externally_reachable");
 
       assertThat(named(metrics, "bandwidth_sent_bytes_total").getUnit()).isEqualTo("By");
       assertThat(named(metrics, "bandwidth_sent_bytes_total").getSum().getIsMonotonic()).isTrue();
