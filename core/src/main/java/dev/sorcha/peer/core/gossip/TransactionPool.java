@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -53,19 +54,17 @@ final class TransactionPool {
     if (young.isEmpty() && old.isEmpty()) {
       return;
     }
-    LinkedHashMap<TxId, Transaction> stays = new LinkedHashMap<>();
-    for (Transaction body : old.values()) {
+    for (Iterator<Transaction> bodies = old.values().iterator(); bodies.hasNext(); ) {
+      Transaction body = bodies.next();
       if (onDisk.test(body.id())) {
         bytes -= body.size();
-      } else {
-        stays.put(body.id(), body);
+        bodies.remove();
       }
     }
-    if (stays.isEmpty()) {
+    if (old.isEmpty()) {
       old = young;
     } else {
-      stays.putAll(young);
-      old = stays;
+      old.putAll(young);
     }
     young = new LinkedHashMap<>();
   }

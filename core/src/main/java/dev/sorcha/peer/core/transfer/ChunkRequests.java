@@ -3,9 +3,12 @@ package dev.sorcha.peer.core.transfer;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Request;
+import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Chooses the peer for each request, within three bounds: bodies at a time, peers per body, and
@@ -82,23 +85,23 @@ final class ChunkRequests {
   }
 
   private int begin(boolean doubtful, int room, Instant now, Effects out) {
+    // A second body would delay the one that a slow peer is already sending.
+    Set<PeerId> fullLines = new LinkedHashSet<>();
+    transfers.forEach(transfer -> transfer.addSlowPeersTo(fullLines));
     int begun = 0;
     for (Transfer transfer : transfers) {
       if (begun >= room) {
         break;
       }
-      if (!transfer.keeping && transfer.busy() == 0 && !hasOnlyFullLines(transfer)) {
+      if (!transfer.keeping
+          && transfer.busy() == 0
+          && !fullLines.containsAll(transfer.sources.keySet())) {
         ask(transfer, doubtful, config.ahead(), now, out);
         begun += transfer.busy() > 0 ? 1 : 0;
+        transfer.addSlowPeersTo(fullLines);
       }
     }
     return begun;
-  }
-
-  /** Whether every source is already slow with another body, which a second one would delay. */
-  private boolean hasOnlyFullLines(Transfer transfer) {
-    return transfer.sources.keySet().stream()
-        .allMatch(peer -> transfers.stream().anyMatch(other -> other.isSlowWith(peer)));
   }
 
   /**

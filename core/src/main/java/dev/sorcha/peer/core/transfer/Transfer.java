@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -243,7 +244,11 @@ final class Transfer {
 
   /** Number of sources with an awaited answer. */
   int busy() {
-    return (int) sources.values().stream().filter(Source::isBusy).count();
+    int busy = 0;
+    for (Source source : sources.values()) {
+      busy += source.isBusy() ? 1 : 0;
+    }
+    return busy;
   }
 
   /**
@@ -280,9 +285,12 @@ final class Transfer {
     return source != null && source.isBusy();
   }
 
-  /** Whether an answer of this peer is awaited, and the peer is slow. */
-  boolean isSlowWith(PeerId peer) {
-    Source source = sources.get(peer);
-    return source != null && source.isBusy() && source.window.isSlow();
+  /** Adds the slow peers from which an answer is awaited. */
+  void addSlowPeersTo(Set<PeerId> peers) {
+    for (Source source : sources.values()) {
+      if (source.isBusy() && source.window.isSlow()) {
+        peers.add(source.peer);
+      }
+    }
   }
 }
