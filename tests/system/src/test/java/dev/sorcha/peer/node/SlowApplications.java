@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
 /**
@@ -53,12 +54,16 @@ final class SlowApplications implements AutoCloseable {
   private final String grpc;
   private final String token;
   private final ManagedChannel channel;
+  private final NodeServiceGrpc.NodeServiceStub stub;
   private final IntFunction<byte[]> queued;
   private final List<RawHttp2> waiting = new ArrayList<>();
   private final List<RawHttp2> connections = new ArrayList<>();
 
   /** Requests over HTTP that go on. */
   private final List<Request> requests = new ArrayList<>();
+
+  /** Streams of submissions that are not open. The node ends one for which it has no memory. */
+  private final AtomicInteger missingStreams = new AtomicInteger(WAITING_STREAMS);
 
   private final Thread thread;
 
@@ -75,7 +80,7 @@ final class SlowApplications implements AutoCloseable {
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-    NodeServiceGrpc.NodeServiceStub stub =
+    stub =
         NodeServiceGrpc.newStub(channel)
             .withMaxInboundMessageSize(64 << 20)
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
@@ -90,9 +95,7 @@ final class SlowApplications implements AutoCloseable {
 
     // They have begun before the memory for bodies is in use.
     TimeUnit.SECONDS.sleep(2);
-    for (int i = 0; i < WAITING_STREAMS; i++) {
-      var _ = stub.submitStream(new WaitingForCopies(queued));
-    }
+    openMissingStreams();
     for (int i = 0; i < 15 - WAITING_STREAMS; i++) {
       // The large body in one message, or only headers.
       stub.subscribe(
@@ -120,6 +123,12 @@ final class SlowApplications implements AutoCloseable {
       waiting.add(waitingCalls(i));
     }
     thread = Thread.ofPlatform().daemon().name("slow applications").start(this::run);
+  }
+
+  private void openMissingStreams() {
+    for (int i = missingStreams.getAndSet(0); i > 0; i--) {
+      var _ = stub.submitStream(new WaitingForCopies());
+    }
   }
 
   /** Submits queued transactions again in single calls, which wait for copies that never come. */
@@ -213,6 +222,7 @@ final class SlowApplications implements AutoCloseable {
     try {
       for (int pauses = 1; true; pauses++) {
         Thread.sleep(PAUSE_MILLIS);
+        openMissingStreams();
         for (int i = 0; pauses % PAUSES_PER_WAIT == 0 && i < WAITING_CONNECTIONS; i++) {
           waiting.get(i).close();
           waiting.set(i, waitingCalls(i));
@@ -232,15 +242,10 @@ final class SlowApplications implements AutoCloseable {
   }
 
   /** Submits queued transactions again, and waits for copies that never come. */
-  private static final class WaitingForCopies
+  private final class WaitingForCopies
       implements ClientResponseObserver<SubmitRequest, SubmitStreamResponse> {
 
-    private final IntFunction<byte[]> queued;
     private int sent;
-
-    WaitingForCopies(IntFunction<byte[]> queued) {
-      this.queued = queued;
-    }
 
     @Override
     public void beforeStart(ClientCallStreamObserver<SubmitRequest> call) {
@@ -256,7 +261,9 @@ final class SlowApplications implements AutoCloseable {
     public void onNext(SubmitStreamResponse answer) {}
 
     @Override
-    public void onError(Throwable ended) {}
+    public void onError(Throwable ended) {
+      missingStreams.incrementAndGet();
+    }
 
     @Override
     public void onCompleted() {}
