@@ -4,7 +4,9 @@ import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.model.Durations;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Decides when a node's summary is worth a new edition, which every other node then receives. A
@@ -21,6 +23,12 @@ final class Editions {
 
   /** Other programs write to the disk all the time, so a change below this fraction is ignored. */
   private static final int DISK_TOLERANCE = 20;
+
+  /**
+   * An absent member's lag grows with every transaction, so growth below this fraction waits for
+   * the refresh.
+   */
+  private static final int LAG_TOLERANCE = 10;
 
   private Editions() {}
 
@@ -40,7 +48,7 @@ final class Editions {
         && age.compareTo(Durations.times(LINKS_INTERVAL_PER_MEMBER, members)) >= 0) {
       return true;
     }
-    return !hasSameFigures(last.summary(), now)
+    return (!hasSameFigures(last.summary(), now) || hasGrownLag(last.summary(), now))
         && age.compareTo(FIGURES_INTERVAL) >= 0
         && age.compareTo(Durations.times(FIGURES_INTERVAL_PER_MEMBER, members)) >= 0;
   }
@@ -58,6 +66,16 @@ final class Editions {
   /** Leaves out the details of findings, which contain times and change with every look. */
   private static List<String> kinds(NodeSummary summary) {
     return summary.findings().stream().map(one -> one.code() + " " + one.severity()).toList();
+  }
+
+  private static boolean hasGrownLag(NodeSummary last, NodeSummary now) {
+    Map<Integer, Long> shared = new LinkedHashMap<>();
+    last.lags().forEach(lag -> shared.merge(lag.member(), lag.transactions(), Math::max));
+    return now.lags().stream()
+        .anyMatch(lag -> {
+          long before = shared.getOrDefault(lag.member(), 0L);
+          return lag.transactions() - before > before / LAG_TOLERANCE;
+        });
   }
 
   private static boolean hasSameFigures(NodeSummary last, NodeSummary now) {
