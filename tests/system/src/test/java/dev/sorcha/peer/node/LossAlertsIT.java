@@ -109,6 +109,31 @@ final class LossAlertsIT {
     }
   }
 
+  @Test
+  void lagIsCountedInTransactionsOnceSomeOfItsMessagesArePruned() {
+    submit(1);
+    await()
+        .atMost(Nodes.SOON)
+        .until(() -> Nodes.status(hub).catchingUp().readers().containsKey(depot.id()));
+    depot.close();
+    command("shop", "publish", "stock", "4 crates");
+    awaitRowOfDepot(" 1 msg");
+
+    Transaction oldest = submit(1);
+    submit(2 * RETAINED);
+    await().atMost(Nodes.SOON).until(() -> Nodes.find(hub, oldest.id()).isEmpty());
+    command("hub", "publish", "stock", "5 crates");
+
+    awaitRowOfDepot("  [6-9]\\d tx ");
+  }
+
+  private void awaitRowOfDepot(String pattern) {
+    await()
+        .atMost(Nodes.SOON)
+        .untilAsserted(
+            () -> assertThat(run("hub", "members").out()).containsPattern("depot .*" + pattern));
+  }
+
   private void returnAfterPruning(Transaction missed) throws StartException {
     Transaction newest = submit(RETAINED + 4);
     await()

@@ -196,7 +196,7 @@ final class StatusRows {
         (status.lastSequence() == 0 ? "nothing yet" : "up to sequence " + status.lastSequence())
             + (pulling == 0
                 ? ""
-                : "; " + Formats.count(pulling, "transaction") + " being fetched"));
+                : "; " + Formats.count(pulling, "transaction") + " announced but not received"));
   }
 
   /** Adds a row if the node takes part in transfers of old transactions. */

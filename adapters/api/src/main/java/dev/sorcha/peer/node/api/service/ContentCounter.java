@@ -77,7 +77,12 @@ public final class ContentCounter {
     Map<Facts.Unread, Long> countable = new HashMap<>();
     for (Facts.Unread unread : members) {
       Long cursor = cursors.get(unread.member());
-      if (cursor != null && !unread.isLeaf() && unread.transactions() <= MAX_UNREAD_TRANSACTIONS) {
+      // The index no longer knows how many messages the pruned transactions held.
+      boolean isRetained = unread.retentionShare() < 1;
+      if (cursor != null
+          && !unread.isLeaf()
+          && isRetained
+          && unread.transactions() <= MAX_UNREAD_TRANSACTIONS) {
         countable.put(unread, cursor);
       }
     }
