@@ -665,6 +665,7 @@ final class PeerCoreTest {
     PeerId u = node.unaryPeerUp(1);
     node.accepts(t);
     assertThat(callsTo(u, node.written())).contains(new Request.Notify(has(t)));
+    node.answers(u, new Response.Ack(new Request.Notify(has(t)), false, true));
     node.calls(1, new Request.Get(t.id()));
     assertThat(node.written()).contains(new Effect.Save(new Change.Release(t.id())));
   }

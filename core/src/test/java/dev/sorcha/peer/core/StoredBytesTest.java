@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node says about a transaction that it has seen depends on the bytes in its store. */
 final class StoredBytesTest {
@@ -163,6 +165,33 @@ final class StoredBytesTest {
     node.calls(1, new Request.Get(own.id()));
 
     assertThat(node.status().outbox()).isZero();
+  }
+
+  @Test
+  void fetchByCallIsNoCustodyWhileAPeerThatConfirmsIsUnreachable() {
+    PeerId peer = node.peerUp(1);
+    Transaction own = tx("own");
+    node.accepts(own);
+    node.written();
+    node.peerDown(peer);
+    node.calls(1, new Request.Get(own.id()));
+
+    assertThat(node.status().outbox()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void fetchThatOvertakesThePeersFirstResponseIsJudgedByThatResponse(boolean canConfirm) {
+    PeerId peer = node.unaryPeerUp(1);
+    Transaction own = tx("own");
+    Request.Notify notify = new Request.Notify(has(own));
+    node.accepts(own);
+    node.written();
+    node.calls(1, new Request.Get(own.id()));
+    node.answers(
+        peer, canConfirm ? ack(notify, false, true, false) : new Response.Ack(notify, false, true));
+
+    assertThat(node.status().outbox()).isEqualTo(canConfirm ? 1 : 0);
   }
 
   private boolean isHeld() {

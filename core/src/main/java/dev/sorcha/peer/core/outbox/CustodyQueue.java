@@ -507,6 +507,15 @@ public final class CustodyQueue {
     }
   }
 
+  /**
+   * A legacy peer responded that it will fetch a body. The fetch may have overtaken that response.
+   */
+  public void onWantedByLegacyPeer(PeerId peer, TxId id, Instant now, Effects out) {
+    receipt(id)
+        .filter(it -> it.isFetched(peer) && !it.hasCustody(peer) && !it.isToldAgain(peer))
+        .ifPresent(_ -> onStored(peer, id, now, out));
+  }
+
   /** A peer refuses the transaction. */
   public void onDeclined(PeerId peer, TxId id, DeclineReason reason, Instant now, Effects out) {
     Entry entry = entries.get(id);

@@ -12,7 +12,6 @@ import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.tunnel.Relays;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -46,8 +45,8 @@ public final class KnownPeers implements PeerSnapshot {
   /** Cached because every ack needs the net group of its sender. */
   private final LinkedHashMap<PeerId, Grouped> grouped = new LinkedHashMap<>();
 
-  /** Peers that say in the answer to a notification whether their copy is durable. */
-  private final LinkedHashSet<PeerId> confirming = new LinkedHashSet<>();
+  /** Whether each peer says in its response to a notification that its copy is durable. */
+  private final LinkedHashMap<PeerId, Boolean> confirming = new LinkedHashMap<>();
 
   private record Grouped(PeerAddress address, NetGroup group) {}
 
@@ -173,16 +172,29 @@ public final class KnownPeers implements PeerSnapshot {
 
   /** Notes whether a peer acknowledges copies when it is called. */
   public void setConfirming(PeerId peer, boolean confirms) {
-    confirming.remove(peer);
-    if (confirms && confirming.add(peer) && confirming.size() > MAX_CONFIRMING) {
-      confirming.removeFirst();
+    confirming.putLast(peer, confirms);
+    if (confirming.size() > MAX_CONFIRMING) {
+      confirming.pollFirstEntry();
     }
   }
 
   @Override
   public boolean acknowledges(PeerId peer) {
     return links.streams().speaksOurs(peer)
-        || (confirming.contains(peer) && links.route(peer) instanceof Router.Route.Unary);
+        || (confirming.getOrDefault(peer, false)
+            && links.route(peer) instanceof Router.Route.Unary);
+  }
+
+  /**
+   * Whether a peer is known to send no acknowledgements, so that its fetch has to count as a copy.
+   * That does not follow from being unreachable, or from not having responded yet.
+   */
+  public boolean cannotAcknowledge(PeerId peer) {
+    return switch (links.route(peer)) {
+      case Router.Route.Stream _ -> !links.streams().speaksOurs(peer);
+      case Router.Route.Polled _ -> true;
+      case Router.Route.Unary _, Router.Route.None _ -> !confirming.getOrDefault(peer, true);
+    };
   }
 
   /**

@@ -267,7 +267,7 @@ public final class Submissions {
 
   public void onFetchedByCall(PeerId peer, TxId id, Instant now, Effects out) {
     outbox.custody().onFetched(peer, id, now);
-    if (!knownPeers.acknowledges(peer)) {
+    if (knownPeers.cannotAcknowledge(peer)) {
       outbox.custody().onStored(peer, id, now, out);
     }
   }
@@ -285,6 +285,8 @@ public final class Submissions {
       outbox.custody().onKnownToLegacyPeer(from, id, now, out);
     } else if (!ack.alreadyKnown() && !ack.willRequest()) {
       outbox.custody().onDeclined(from, id, DeclineReason.OTHER, now, out);
+    } else if (ack.durable().isEmpty()) {
+      outbox.custody().onWantedByLegacyPeer(from, id, now, out);
     }
   }
 }
