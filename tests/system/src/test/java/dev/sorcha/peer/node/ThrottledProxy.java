@@ -14,6 +14,11 @@ public final class ThrottledProxy implements AutoCloseable {
 
   private static final int BUFFER = 16 << 10;
 
+  /**
+   * A sleep lasts longer than requested. The proxy makes up this much, or it would miss its rate.
+   */
+  private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   private final ServerSocket listener;
   private final PeerAddress target;
   private final long bytesPerSecond;
@@ -37,6 +42,9 @@ public final class ThrottledProxy implements AutoCloseable {
         Socket near = listener.accept();
         Socket far = new Socket();
         far.setReceiveBufferSize(BUFFER);
+        // A line does not hold back small packets until earlier ones are acknowledged.
+        near.setTcpNoDelay(true);
+        far.setTcpNoDelay(true);
         far.connect(new java.net.InetSocketAddress(target.host(), target.port()));
         Thread.ofPlatform().daemon().start(() -> copy(near, far));
         Thread.ofPlatform().daemon().start(() -> copy(far, near));
@@ -55,7 +63,8 @@ public final class ThrottledProxy implements AutoCloseable {
       long due = System.nanoTime();
       for (int read = in.read(bytes); read >= 0; read = in.read(bytes)) {
         long now = System.nanoTime();
-        due = Math.max(due, now) + read * TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
+        due =
+            Math.max(due, now - BURST_NANOS) + read * TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
         TimeUnit.NANOSECONDS.sleep(due - now);
         out.write(bytes, 0, read);
       }
