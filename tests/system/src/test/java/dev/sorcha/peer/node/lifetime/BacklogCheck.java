@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,6 +38,12 @@ final class BacklogCheck {
       announce.entries().forEach(it -> onSent(from, it.id()));
     } else if (frame instanceof Frame.Push push) {
       push.entries().forEach(it -> onSent(from, it.transaction().id()));
+    }
+  }
+
+  void onCalled(NodeRun from, Request request) {
+    if (request instanceof Request.Notify notify) {
+      onSent(from, notify.announcement().id());
     }
   }
 

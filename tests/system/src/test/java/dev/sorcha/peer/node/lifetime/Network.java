@@ -415,6 +415,7 @@ final class Network {
 
     @Override
     public void call(PeerId to, PeerAddress at, Protocol rung, Request request) {
+      world.backlogCheck.onCalled(run, request);
       Function<Failure, Input> failed = failure -> new Input.CallFailed(to, request, failure);
       connect(
           at,
