@@ -5,6 +5,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reader that remembers 240 IDs fetches nothing twice from neighbours that keep more. */
 @Tag("system")
@@ -109,6 +111,33 @@ final class ForgottenTransactionsTest {
           script.changeHub(reader, archive);
           script.awaitAll(reader, missed);
           script.pass(Script.EXCHANGE);
+
+          script.expectNoRepeat(reader);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void backlogThatExceedsAllRememberedIdsDoesNotRepeatWhatOvertookIt(boolean restarts) {
+    Script.check(
+        Scenario.small(false, 2).with(Mode.THIN_LINE),
+        script -> {
+          Node hub = script.start();
+          Node archive = script.startArchive();
+          Node reader = script.startBehind(archive);
+          script.stop(reader);
+          List<Tracked> missed = script.submit(archive, 900);
+          script.changeHub(reader, hub);
+          script.restart(reader);
+          script.awaitAll(reader, missed.subList(800, 900));
+
+          script.changeHub(reader, archive);
+          script.awaitAll(reader, missed.subList(0, 550));
+          if (restarts) {
+            script.restart(reader);
+          }
+          script.awaitAll(reader, missed);
+          script.pass(Script.EVICTION);
 
           script.expectNoRepeat(reader);
         });

@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.log.LogReads;
 import dev.sorcha.peer.node.store.log.LogRecord;
 import dev.sorcha.peer.node.store.log.TransactionLog;
+import dev.sorcha.peer.node.store.retention.DisplacedIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -131,10 +132,15 @@ public final class LogPages {
               missing.add(id);
             }
           }
-          return missing;
+          return needsBodies || missing.isEmpty() ? missing : withoutDisplaced(missing);
         },
         request.ids(),
         missing -> then.accept(new Input.MissingFound(request.peer(), request.through(), missing)));
+  }
+
+  private List<TxId> withoutDisplaced(List<TxId> ids) {
+    return StoreReader.orElse(
+        () -> reader.queryOnThisThread(on -> DisplacedIds.unknown(on, ids)), ids);
   }
 
   /** Measures how far back the log recognises duplicates. */

@@ -95,22 +95,22 @@ final class StoreReader implements AutoCloseable {
 
   /** Reads rows of the database, and waits for the result. */
   <T> T query(Sql.Query<T> query) throws StoreException {
-    return readBlocking(() -> {
-      try {
-        connection = connection == null ? queue.openReader() : connection;
-        return query.on(connection);
-      } catch (SQLException e) {
-        DiskFiles.close(connection);
-        connection = null;
-        throw Database.isDamage(e)
-            ? new StoreException(
-                queue.file(),
-                "is damaged",
-                e,
-                "start the node again: it then saves all intact rows")
-            : StoreException.unreadable(queue.file(), e);
-      }
-    });
+    return readBlocking(() -> queryOnThisThread(query));
+  }
+
+  /** Reads rows of the database from within a {@link Read}. */
+  <T> T queryOnThisThread(Sql.Query<T> query) throws StoreException {
+    try {
+      connection = connection == null ? queue.openReader() : connection;
+      return query.on(connection);
+    } catch (SQLException e) {
+      DiskFiles.close(connection);
+      connection = null;
+      throw Database.isDamage(e)
+          ? new StoreException(
+              queue.file(), "is damaged", e, "start the node again: it then saves all intact rows")
+          : StoreException.unreadable(queue.file(), e);
+    }
   }
 
   /** Completes waiting reads, refuses new ones, and closes the file. */

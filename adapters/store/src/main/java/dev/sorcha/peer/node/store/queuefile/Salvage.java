@@ -136,6 +136,7 @@ public final class Salvage {
             "publication_keys",
             "publication_heads",
             "signing_keys",
+            "displaced_ids",
             "retention",
             "gaps")) {
       select(from, "SELECT * FROM " + table, inserter(into, table));

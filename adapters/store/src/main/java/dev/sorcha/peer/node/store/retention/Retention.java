@@ -92,6 +92,7 @@ public final class Retention {
   private final LongSupplier nanos;
   private final Horizon horizon;
   private final LowDiskPruning relief;
+  private final DisplacedIds displaced;
 
   /** Later records may have idempotency keys that the database lacks. No limit passes them. */
   private final LongSupplier recordedThrough;
@@ -138,6 +139,7 @@ public final class Retention {
     this.nanos = nanos;
     this.horizon = transactions.horizon();
     this.relief = new LowDiskPruning(transactions, outbox, stages, diskSpace, nanos);
+    this.displaced = new DisplacedIds(2L * config.heldIds());
     this.limits = new Limits(config.peers(), config.own());
   }
 
@@ -252,7 +254,11 @@ public final class Retention {
    * smallest store has, which is twice the IDs in memory.
    */
   private long maxIds() {
-    return config.maxRows() + (horizon.marks().ids() < idsHeldThrough ? 2L * config.heldIds() : 0);
+    return config.maxRows() + (holdsIds() ? 2L * config.heldIds() : 0);
+  }
+
+  private boolean holdsIds() {
+    return horizon.marks().ids() < idsHeldThrough;
   }
 
   /** Sets the sequence after which the topic index or its subscribers need the log. Any thread. */
@@ -268,6 +274,7 @@ public final class Retention {
   /** Counts a new record. */
   public void added(LogRecord record) {
     sums = sums.plus(asCounted(SegmentEntry.of(record, 0)));
+    displaced.onAdded(record);
   }
 
   /** A body that arrived during a partition counts towards the limits of own ones. */
@@ -405,6 +412,7 @@ public final class Retention {
     Horizon.Marks marks = horizon.marks();
     long reached = Math.min(Math.min(through, recordedThrough.getAsLong()), transactions.last());
     List<SegmentEntry> pruned = new ArrayList<>();
+    List<TxId> overtakers = new ArrayList<>();
     long amount = 0;
     LogCursor at = transactions.reads().after(kind.from(marks));
     for (int passed = 0;
@@ -424,12 +432,16 @@ public final class Retention {
       } else if (isMeant) {
         pruned.add(entry);
         amount += weight.applyAsLong(entry);
+        if (kind.ids() && holdsIds() && displaced.isAheadOfBacklog(at)) {
+          overtakers.add(entry.id());
+        }
       }
     }
     // Forgetting the IDs of bodies that are already pruned does not shorten the retention.
     if (pruned.stream().anyMatch(horizon::hasBody)) {
       lastPruning = cause;
     }
+    remember(overtakers);
     List<Input.Suspended> gaps = suspend(pruned);
     pruned.forEach(entry -> forget(entry, horizon.hasBody(entry), kind.ids()));
     horizon.move(
@@ -437,6 +449,22 @@ public final class Retention {
             kind.ids() ? reached : 0, kind.own() ? reached : 0, kind.peers() ? reached : 0));
     gaps.forEach(sink);
     return !pruned.isEmpty();
+  }
+
+  /** A failure must not stop the pruning, which a full disk needs. */
+  private void remember(List<TxId> overtakers) {
+    if (overtakers.isEmpty()) {
+      return;
+    }
+    try {
+      file.commit(true, on -> displaced.add(on, overtakers));
+    } catch (StoreException e) {
+      log.error(
+          "cannot save the IDs of {} transactions, which may be delivered again: {}; check the"
+              + " disk",
+          overtakers.size(),
+          e.toString());
+    }
   }
 
   /** Runs before the marks move, so that no reader skips transactions without learning of it. */

@@ -243,6 +243,12 @@ public record Schema(String content, int applicationId, int before, List<String>
               UPDATE rejections SET is_verdict = 1 WHERE length(index_entry) = 0 AND EXISTS (
                 SELECT 1 FROM verdicts v WHERE NOT v.accepted AND v.hash = rejections.hash
                   AND v.subscriber = rejections.subscriber AND v.reason = rejections.reason);
+
+              -- Transactions that overtook a backlog, which then displaced their IDs from the log.
+              CREATE TABLE displaced_ids (
+                number INTEGER PRIMARY KEY,
+                hash BLOB NOT NULL UNIQUE
+              ) STRICT;
               """));
 
   /** Known peers. */

@@ -227,6 +227,7 @@ final class StoredBacklogTest {
       OpenStore.run(shell, "DROP TABLE publication_keys");
       OpenStore.run(shell, "DROP TABLE publication_heads");
       OpenStore.run(shell, "DROP TABLE signing_keys");
+      OpenStore.run(shell, "DROP TABLE displaced_ids");
       OpenStore.run(shell, "DROP TABLE publication_progress");
       OpenStore.run(shell, "DROP TABLE backlog");
       OpenStore.run(shell, "DROP TABLE rejections");

@@ -1,0 +1,86 @@
+package dev.sorcha.peer.node.store.retention;
+
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.store.log.LogCursor;
+import dev.sorcha.peer.node.store.log.LogRecord;
+import dev.sorcha.peer.node.store.sql.Sql;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps the IDs of transactions that overtook a backlog, when that backlog displaces them from the
+ * log. The neighbour lists them after the backlog, and the node would otherwise fetch them again.
+ *
+ * <p>Only the store thread uses an instance.
+ */
+public final class DisplacedIds {
+
+  /** A backlog has ended once this fraction of the table's limit has followed its last record. */
+  private static final int END_PART = 10;
+
+  private final long maxRows;
+
+  /** How far the backlog has come. After a start that is unknown, so everything may be ahead. */
+  private Instant backlogTime = Instant.MIN;
+
+  private long recordsSinceBacklog;
+
+  DisplacedIds(long maxRows) {
+    this.maxRows = maxRows;
+  }
+
+  void onAdded(LogRecord record) {
+    backlogTime = record.firstSeen().orElse(backlogTime);
+    recordsSinceBacklog = record.firstSeen().isPresent() ? 0 : recordsSinceBacklog + 1;
+  }
+
+  /** Whether the neighbour that supplies a backlog may yet list this record. */
+  boolean isAheadOfBacklog(LogCursor at) {
+    if (recordsSinceBacklog > maxRows / END_PART) {
+      return false;
+    }
+    // An own transaction may have waited in the outbox for the whole absence.
+    return at.entry().is(LogRecord.OWN) || timeOf(at).filter(backlogTime::isAfter).isEmpty();
+  }
+
+  private static Optional<Instant> timeOf(LogCursor at) {
+    try {
+      return at.head().map(head -> head.firstSeen().orElse(head.at()));
+    } catch (IOException unreadable) {
+      // A damaged record must not stop the pruning that removes it.
+      return Optional.empty();
+    }
+  }
+
+  /** Adds IDs, and drops the oldest ones above the limit. */
+  void add(Connection on, List<TxId> ids) throws SQLException {
+    Sql.updateEach(
+        on,
+        "INSERT OR REPLACE INTO displaced_ids (hash) VALUES (?)",
+        ids,
+        id -> List.of(id.toBytes()));
+    Sql.update(
+        on,
+        "DELETE FROM displaced_ids WHERE number <= (SELECT max(number) FROM displaced_ids) - ?",
+        maxRows);
+  }
+
+  /** Returns those IDs that the table does not have. */
+  public static List<TxId> unknown(Connection on, List<TxId> ids) throws SQLException {
+    if (Sql.number(on, "SELECT EXISTS (SELECT 1 FROM displaced_ids)") == 0) {
+      return ids;
+    }
+    List<TxId> unknown = new ArrayList<>();
+    for (TxId id : ids) {
+      if (Sql.number(on, "SELECT count(*) FROM displaced_ids WHERE hash = ?", id.toBytes()) == 0) {
+        unknown.add(id);
+      }
+    }
+    return unknown;
+  }
+}
