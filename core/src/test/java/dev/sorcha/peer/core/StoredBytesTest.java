@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node says about a transaction that it has seen depends on the bytes in its store. */
 final class StoredBytesTest {
@@ -180,8 +180,9 @@ final class StoredBytesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void fetchThatOvertakesThePeersFirstResponseIsJudgedByThatResponse(boolean canConfirm) {
+  @CsvSource({"true, true", "false, true", "false, false"})
+  void fetchThatOvertakesThePeersFirstResponseIsJudgedByThatResponse(
+      boolean canConfirm, boolean willRequest) {
     PeerId peer = node.unaryPeerUp(1);
     Transaction own = tx("own");
     Request.Notify notify = new Request.Notify(has(own));
@@ -189,7 +190,10 @@ final class StoredBytesTest {
     node.written();
     node.calls(1, new Request.Get(own.id()));
     node.answers(
-        peer, canConfirm ? ack(notify, false, true, false) : new Response.Ack(notify, false, true));
+        peer,
+        canConfirm
+            ? ack(notify, false, willRequest, false)
+            : new Response.Ack(notify, false, willRequest));
 
     assertThat(node.status().outbox()).isEqualTo(canConfirm ? 1 : 0);
   }

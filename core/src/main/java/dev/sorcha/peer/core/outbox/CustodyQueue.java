@@ -508,12 +508,16 @@ public final class CustodyQueue {
   }
 
   /**
-   * A legacy peer responded that it will fetch a body. The fetch may have overtaken that response.
+   * Whether a legacy peer fetched a body before a response showed that it cannot acknowledge.
+   *
+   * @param wantsIt whether the response asks for the body; after a repeated notification, that
+   *     means that the earlier fetch failed
    */
-  public void onWantedByLegacyPeer(PeerId peer, TxId id, Instant now, Effects out) {
-    receipt(id)
-        .filter(it -> it.isFetched(peer) && !it.hasCustody(peer) && !it.isToldAgain(peer))
-        .ifPresent(_ -> onStored(peer, id, now, out));
+  public boolean hasUncountedFetch(PeerId peer, TxId id, boolean wantsIt) {
+    return receipt(id)
+        .filter(
+            it -> it.isFetched(peer) && !it.hasCustody(peer) && !(wantsIt && it.isToldAgain(peer)))
+        .isPresent();
   }
 
   /** A peer refuses the transaction. */

@@ -283,10 +283,11 @@ public final class Submissions {
       outbox.custody().onStored(from, id, now, out);
     } else if (ack.alreadyKnown() && ack.durable().isEmpty()) {
       outbox.custody().onKnownToLegacyPeer(from, id, now, out);
+    } else if (ack.durable().isEmpty()
+        && outbox.custody().hasUncountedFetch(from, id, ack.willRequest())) {
+      outbox.custody().onStored(from, id, now, out);
     } else if (!ack.alreadyKnown() && !ack.willRequest()) {
       outbox.custody().onDeclined(from, id, DeclineReason.OTHER, now, out);
-    } else if (ack.durable().isEmpty()) {
-      outbox.custody().onWantedByLegacyPeer(from, id, now, out);
     }
   }
 }
