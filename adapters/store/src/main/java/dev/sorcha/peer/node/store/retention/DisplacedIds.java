@@ -20,28 +20,36 @@ import java.util.Optional;
  */
 public final class DisplacedIds {
 
-  /** A backlog has ended once this fraction of the table's limit has followed its last record. */
-  private static final int END_PART = 10;
+  /** New records are observed in windows of this fraction of the table's limit. */
+  private static final int WINDOW_PART = 10;
 
   private final long maxRows;
 
-  /** How far the backlog has come. After a start that is unknown, so everything may be ahead. */
-  private Instant backlogTime = Instant.MIN;
+  /** The time of the oldest late record in this window, which may have several backlogs. */
+  private Instant oldest = Instant.MAX;
 
-  private long recordsSinceBacklog;
+  /** The same for the previous window. After a start it is unknown, so anything may be ahead. */
+  private Instant oldestBefore = Instant.MIN;
+
+  private long recordsInWindow;
 
   DisplacedIds(long maxRows) {
     this.maxRows = maxRows;
   }
 
   void onAdded(LogRecord record) {
-    backlogTime = record.firstSeen().orElse(backlogTime);
-    recordsSinceBacklog = record.firstSeen().isPresent() ? 0 : recordsSinceBacklog + 1;
+    oldest = record.firstSeen().filter(oldest::isAfter).orElse(oldest);
+    if (++recordsInWindow > maxRows / WINDOW_PART) {
+      oldestBefore = oldest;
+      oldest = Instant.MAX;
+      recordsInWindow = 0;
+    }
   }
 
   /** Whether the neighbour that supplies a backlog may yet list this record. */
   boolean isAheadOfBacklog(LogCursor at) {
-    if (recordsSinceBacklog > maxRows / END_PART) {
+    Instant backlogTime = oldest.isBefore(oldestBefore) ? oldest : oldestBefore;
+    if (backlogTime.equals(Instant.MAX)) {
       return false;
     }
     // An own transaction may have waited in the outbox for the whole absence.

@@ -304,6 +304,13 @@ public final class Retention {
       // Their cursors are refused all the same.
       log.error("cannot suspend subscribers: {}; check the disk", e.toString());
     }
+    if (holdsIds()) {
+      remember(
+          pruned.stream()
+              .filter(it -> it.position() <= horizon.marks().ids())
+              .map(SegmentEntry::id)
+              .toList());
+    }
     ids.forEach(horizon::drop);
     pruned.forEach(entry -> forget(entry, !entry.is(LogRecord.PRUNED), !horizon.hasId(entry)));
   }
@@ -457,7 +464,8 @@ public final class Retention {
       return;
     }
     try {
-      file.commit(true, on -> displaced.add(on, overtakers));
+      // The next checkpoint flushes these rows together with the marks.
+      file.commit(false, on -> displaced.add(on, overtakers));
     } catch (StoreException e) {
       log.error(
           "cannot save the IDs of {} transactions, which may be delivered again: {}; check the"
