@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.engine.LogPages;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.topics.LeafReaders;
+import dev.sorcha.peer.node.topics.leaves.LeafReaders;
 import dev.sorcha.peer.node.topics.index.TopicBacklog;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -18,7 +18,7 @@ import dev.sorcha.peer.node.api.service.Services;
 import dev.sorcha.peer.node.api.service.SharedSubscription;
 import dev.sorcha.peer.node.api.service.TopicQuery;
 import dev.sorcha.peer.node.facts.ShareOwner;
-import dev.sorcha.peer.node.topics.RequestChain;
+import dev.sorcha.peer.node.topics.publishing.RequestChain;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import java.time.Instant;

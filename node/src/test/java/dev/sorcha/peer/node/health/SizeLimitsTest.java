@@ -9,7 +9,7 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.members.StatementSet;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.topics.EnvelopeOutbox;
+import dev.sorcha.peer.node.topics.publishing.EnvelopeOutbox;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

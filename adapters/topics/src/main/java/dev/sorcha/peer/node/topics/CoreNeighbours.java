@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.topics;
 
+import dev.sorcha.peer.node.topics.context.Neighbours;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.members.Roster;

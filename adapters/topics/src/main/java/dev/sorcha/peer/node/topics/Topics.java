@@ -1,5 +1,21 @@
 package dev.sorcha.peer.node.topics;
 
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
+import dev.sorcha.peer.node.topics.context.MessageCounter;
+import dev.sorcha.peer.node.topics.publishing.Publisher;
+import dev.sorcha.peer.node.topics.publishing.EnvelopeOutbox;
+import dev.sorcha.peer.node.topics.publishing.PublishResult;
+import dev.sorcha.peer.node.topics.publishing.RequestChain;
+import dev.sorcha.peer.node.topics.indexing.Indexer;
+import dev.sorcha.peer.node.topics.indexing.IndexRun;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
+import dev.sorcha.peer.node.topics.indexing.EnvelopeScanner;
+import dev.sorcha.peer.node.topics.indexing.EnvelopeCheck;
+import dev.sorcha.peer.node.topics.indexing.PositionLease;
+import dev.sorcha.peer.node.topics.indexing.TopicStatus;
+import dev.sorcha.peer.node.topics.ordering.WaitingStream;
+import dev.sorcha.peer.node.topics.leaves.LeafReaders;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.health.TopicFacts;

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.topics;
 
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static dev.sorcha.peer.node.topics.IndexedNode.HUB;
 import static dev.sorcha.peer.node.topics.IndexedNode.MILL;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,5 +1,10 @@
 package dev.sorcha.peer.node.topics;
 
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
+import dev.sorcha.peer.node.topics.context.Neighbours;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 

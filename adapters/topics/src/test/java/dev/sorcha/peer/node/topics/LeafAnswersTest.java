@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics;
 
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Announcement;

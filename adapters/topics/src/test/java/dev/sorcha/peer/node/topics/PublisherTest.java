@@ -1,5 +1,9 @@
 package dev.sorcha.peer.node.topics;
 
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
+import dev.sorcha.peer.node.topics.publishing.PublishResult;
+import dev.sorcha.peer.node.topics.publishing.RequestChain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

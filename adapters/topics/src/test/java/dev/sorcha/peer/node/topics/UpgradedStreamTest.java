@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics;
 
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static dev.sorcha.peer.node.topics.IndexedNode.MILL;
 import static dev.sorcha.peer.node.topics.IndexedNode.NEW_KEY;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -18,7 +18,7 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.Publications;
 import dev.sorcha.peer.node.api.service.PublishedBodies;
 import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.topics.RequestChain;
+import dev.sorcha.peer.node.topics.publishing.RequestChain;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import io.javalin.http.Context;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.sorcha.peer.node.topics.WaitingStream;
+import dev.sorcha.peer.node.topics.ordering.WaitingStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

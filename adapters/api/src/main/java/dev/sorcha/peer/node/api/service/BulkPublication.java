@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.topics.PublishResult;
+import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.topics.TopicStatus;
+import dev.sorcha.peer.node.topics.indexing.TopicStatus;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;

@@ -7,7 +7,7 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.topics.PublishResult;
+import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -16,7 +16,7 @@ import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.topics.RequestChain;
+import dev.sorcha.peer.node.topics.publishing.RequestChain;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.support.Checkout;

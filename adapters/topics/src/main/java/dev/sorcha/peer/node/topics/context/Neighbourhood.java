@@ -1,0 +1,29 @@
+package dev.sorcha.peer.node.topics.context;
+
+import dev.sorcha.peer.core.model.PeerId;
+import java.util.Set;
+
+/**
+ * A node's neighbours at one moment.
+ *
+ * @param isPrivate whether the node is a member of a private network
+ * @param hasLink whether any peer can send it transactions
+ * @param isUpToDate whether it is connected or standalone, and waits for no transaction
+ * @param awaitsArchive whether it expects the history from an archive, and has not read it since
+ *     its start
+ * @param answering the linked members that serve their logs and answer questions about streams
+ * @param unanswering all other peers that can send it transactions
+ */
+public record Neighbourhood(
+    boolean isPrivate,
+    boolean hasLink,
+    boolean isUpToDate,
+    boolean awaitsArchive,
+    Set<PeerId> answering,
+    Set<PeerId> unanswering) {
+
+  public Neighbourhood {
+    answering = Set.copyOf(answering);
+    unanswering = Set.copyOf(unanswering);
+  }
+}

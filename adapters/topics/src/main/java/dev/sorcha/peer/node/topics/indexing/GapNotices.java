@@ -1,0 +1,105 @@
+package dev.sorcha.peer.node.topics.indexing;
+
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.index.IndexProgress;
+import dev.sorcha.peer.node.topics.index.IndexWriter;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Turns each gap of the log into one notice for the readers of topics. */
+final class GapNotices {
+  private static final long NONE = Long.MAX_VALUE;
+
+  private final TransactionStore store;
+  private Optional<Gap.Cause> due = Optional.empty();
+  private long scannedThrough;
+
+  /** Whether the log is being read again for envelopes that have no row yet. */
+  private boolean seeksEnvelopes = true;
+
+  /** Where the log ended at the last notice about its end, and the store's count of gaps then. */
+  private long endNoticedAt;
+
+  private long gapsAtEndNotice;
+
+  /** The first damaged sequence that was passed, and the store's count of repairs by then. */
+  private long damagedFrom = NONE;
+
+  private long repairs;
+
+  GapNotices(TransactionStore store, IndexProgress saved) {
+    this.store = store;
+    this.scannedThrough = saved.gapsThrough();
+    this.endNoticedAt = saved.endNoticedAt();
+  }
+
+  /** The scan passes a gap. A second scan reports only what may have taken an envelope. */
+  void onGap(Gap gap) {
+    if (gap.cause() == Gap.Cause.DAMAGED && damagedFrom == NONE) {
+      damagedFrom = gap.after() + 1;
+      repairs = store.gaps().repairs();
+    }
+    boolean isNew = gap.through() > scannedThrough || gap.after() == scannedThrough;
+    if ((isNew && !wasNoticedAtEnd(gap)) || (seeksEnvelopes && gap.cause().isCertain())) {
+      add(gap.cause());
+    }
+  }
+
+  private boolean wasNoticedAtEnd(Gap gap) {
+    return gap.after() == endNoticedAt
+        && gap.through() == endNoticedAt
+        && gapsAtEndNotice == store.addedGaps();
+  }
+
+  /** The scan has got this far. A gap there does not wait for a later transaction. */
+  void onScanned(long cursor) {
+    if (cursor < scannedThrough) {
+      return;
+    }
+    scannedThrough = cursor;
+    seeksEnvelopes = false;
+    long added = store.addedGaps();
+    Optional<Gap> atEnd = store.gaps().notice(cursor, cursor + 1);
+    if (atEnd.isPresent() && !wasNoticedAtEnd(atEnd.get())) {
+      endNoticedAt = cursor;
+      gapsAtEndNotice = added;
+      add(atEnd.get().cause());
+    }
+  }
+
+  void add(Gap.Cause cause) {
+    due = due.filter(Gap.Cause::isCertain).or(() -> Optional.of(cause));
+  }
+
+  boolean isDue() {
+    return due.isPresent();
+  }
+
+  void writeTo(IndexWriter entries, InstantSource wallClock) throws StoreException {
+    if (due.isPresent()) {
+      entries.addNotice(due.get(), wallClock.millis());
+      due = Optional.empty();
+    }
+  }
+
+  /** Returns the first sequence that has to be read again, if damage has been repaired. */
+  OptionalLong takeRepaired() {
+    if (damagedFrom == NONE || store.gaps().repairs() == repairs) {
+      return OptionalLong.empty();
+    }
+    long from = damagedFrom;
+    damagedFrom = NONE;
+    return OptionalLong.of(from);
+  }
+
+  long scannedThrough() {
+    return scannedThrough;
+  }
+
+  long endNoticedAt() {
+    return endNoticedAt;
+  }
+}

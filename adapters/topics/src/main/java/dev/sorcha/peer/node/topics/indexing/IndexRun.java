@@ -1,0 +1,280 @@
+package dev.sorcha.peer.node.topics.indexing;
+
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.context.MessageCounter;
+import dev.sorcha.peer.node.topics.ordering.MessageOrder;
+import dev.sorcha.peer.node.topics.ordering.HoleJudge;
+import dev.sorcha.peer.node.topics.leaves.LeafAnswers;
+import dev.sorcha.peer.node.topics.leaves.LeafReaders;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.envelope.TopicLimits;
+import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
+import dev.sorcha.peer.node.topics.index.IndexFile;
+import dev.sorcha.peer.node.topics.index.IndexProgress;
+import dev.sorcha.peer.node.topics.index.IndexTables;
+import dev.sorcha.peer.node.topics.index.IndexWriter;
+import dev.sorcha.peer.node.topics.index.KeyBackfill;
+import dev.sorcha.peer.node.topics.index.LeafRows;
+import dev.sorcha.peer.node.topics.index.MessageSelection;
+import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.TopicIndex;
+import dev.sorcha.peer.node.topics.index.WaitingTable;
+import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The work on an open index, from one start until an error or the node's stop.
+ *
+ * <p>Invariant: between two turns, every envelope up to the scanner's cursor has an entry or is
+ * waiting, so any commit is a state to start from.
+ */
+public final class IndexRun implements EnvelopeScanner.Listener {
+
+  /** More than a scan adds, so that freed envelopes leave faster than new ones queue up. */
+  private static final int MAX_STEPS_PER_TURN = 1_024;
+
+  private static final int STRANGERS_PER_TICK = 64;
+
+  /** What outlasts a run. */
+  public record Shared(
+      TopicContext context,
+      IndexFile file,
+      TopicIndex index,
+      EnvelopeScanner scanner,
+      EnvelopeCheck check,
+      PositionLease lease,
+      MessageCounter counter,
+      LeafReaders leaves,
+      Runnable wake) {}
+
+  final IndexTables tables;
+  public final MessageOrder order;
+  public final HoleJudge judge;
+  public final LeafRows leafRows;
+  public final LeafAnswers leaves;
+
+  private final Shared shared;
+  private final TopicContext context;
+  private final EnvelopeScanner scanner;
+  private final GapNotices notices;
+  private final IndexSaver saver;
+  private final IndexPruner pruner;
+  private final IndexStart start;
+  private final long startSequence;
+
+  /** The rights with which the strangers' streams of each leaf were last compared. */
+  private final Map<PeerId, LeafRights> comparedRights = new HashMap<>();
+
+  private String lastStranger = "";
+  private boolean isPruning;
+
+  IndexRun(Shared shared, IndexLimits limits, boolean followsError)
+      throws StoreException, IOException {
+    this.shared = shared;
+    this.context = shared.context();
+    this.scanner = shared.scanner();
+    TransactionStore store = context.store();
+    IndexFile file = shared.file();
+    start = IndexStart.load(context, file, shared.index());
+    IndexProgress progress = start.progress();
+    new KeyBackfill(file, store, context.origins()).run(progress);
+    tables =
+        new IndexTables(
+            new IndexWriter(
+                file, shared.index(), context.origins(), start.assigned(), followsError),
+            new StreamTable(file, limits.maxStreams()),
+            new WaitingTable(file),
+            new EnvelopeCopies(file, limits.maxCopiedBytes()));
+    order = new MessageOrder(tables, store, shared.counter(), progress.knownSince());
+    judge = new HoleJudge(context, tables, order, progress, shared.wake());
+    Optional<IndexProgress> saved = Optional.of(progress).filter(_ -> start.isSaved());
+    saver = new IndexSaver(store, file, tables, saved, shared.wake());
+    if (!start.isSaved()) {
+      // After a crash, an index without a commit would count as lost, which ends waits.
+      saver.begin(true);
+    }
+    pruner = new IndexPruner(store, shared.index(), tables);
+    leafRows = new LeafRows(file);
+    leaves = new LeafAnswers(context, shared.index(), tables.entries(), leafRows, shared.leaves());
+    notices = new GapNotices(store, progress);
+    if (start.mayLackMessages()) {
+      notices.add(Gap.Cause.PRUNED);
+    }
+    if (shared.index().newestEnvelope().isPresent()) {
+      shared.check().onSeen();
+    }
+    scanner.start(progress.indexedThrough(), start.isSaved() ? 0 : progress.gapsThrough());
+    startSequence = store.lastSequence();
+  }
+
+  /** Runs about once a second, before {@link #work}. */
+  void onTick(long elapsedMillis) throws StoreException {
+    notices.onScanned(scanner.cursor());
+    notices.takeRepaired().ifPresent(from -> scanner.rewind(from - 1));
+    adoptAdmittedKeys();
+    judge.onTick(elapsedMillis);
+    isPruning = true;
+  }
+
+  /** Returns whether more work is due at once. */
+  boolean work(boolean isTick) throws StoreException {
+    boolean hasMore = scanner.scan(this);
+    notices.onScanned(scanner.cursor());
+    if (notices.isDue() && hasPositions()) {
+      notices.writeTo(tables.entries(), context.wallClock());
+    }
+    hasMore |= judge.prepare();
+    hasMore |= releaseWaiting();
+    isPruning = isPruning && pruner.prune();
+    if (!notices.isDue()) {
+      if (isTick || shared.index().isSaveWanted()) {
+        saver.begin(isTick);
+      }
+      hasMore |= saver.finish(progress()) && !scanner.isAtEnd();
+    }
+    shared.leaves().wake(shared.index(), leafRows);
+    if (isTick) {
+      pruner.reviewSubscribers(
+          Math.min(saver.savedThrough(), shared.leaves().review(shared.index())));
+    }
+    return hasMore || isPruning;
+  }
+
+  /** Delivers what is ready, and only then judges the next hole. */
+  private boolean releaseWaiting() throws StoreException {
+    for (int step = 0; step < MAX_STEPS_PER_TURN; step++) {
+      if (tables.waiting().envelopes() > 0 && !hasPositions()) {
+        return false;
+      }
+      if (order.mayHaveReady()) {
+        order.releaseReady();
+      } else if (judge.isDue(scanner.cursor())) {
+        judge.step();
+      } else {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether there are positions for a notice and an envelope. */
+  private boolean hasPositions() {
+    long needed = tables.entries().last() + 1 + TopicLimits.MAX_MESSAGES;
+    return shared.lease().covers(needed, context.nanos().getAsLong());
+  }
+
+  @Override
+  public boolean admits(Delivery row) {
+    return hasPositions() && saver.admit(row.sequence());
+  }
+
+  @Override
+  public void onCandidate(Delivery row, Transaction body) throws StoreException {
+    notices.writeTo(tables.entries(), context.wallClock());
+    if (row.sequence() <= notices.scannedThrough() && isIndexed(row.sequence())) {
+      return;
+    }
+    Optional<VerifiedEnvelope> envelope = shared.check().verify(row, body, judge.now());
+    if (envelope.isPresent()) {
+      Origin signer = context.origins().apply(envelope.get().key());
+      if (signer.isReplaced()) {
+        tables.streams().noteReplaced(envelope.get().stream(), signer);
+      }
+      PeerId origin = envelope.get().stream().origin();
+      order.offer(envelope.get(), row.from().isEmpty() && origin.equals(context.ownId()));
+    }
+  }
+
+  /** A stranger's entry does not count, because its key may have been admitted since. */
+  private boolean isIndexed(long sequence) throws StoreException {
+    return tables.waiting().after(sequence - 1).filter(it -> it.sequence() == sequence).isPresent()
+        || tables.entries().inLog(sequence - 1, sequence, 1).stream()
+            .anyMatch(entry -> !MessageSelection.isOfStrangers(entry.listing()));
+  }
+
+  @Override
+  public void onGap(Gap gap) {
+    notices.onGap(gap);
+  }
+
+  /** Reads the envelopes of a key again, as its member's, once its admission has arrived. */
+  private void adoptAdmittedKeys() throws StoreException {
+    var strangers = tables.streams().strangersAfter(lastStranger, STRANGERS_PER_TICK);
+    lastStranger = strangers.size() < STRANGERS_PER_TICK ? "" : strangers.getLast().key().hex();
+    for (StreamTable.Stranger stranger : strangers) {
+      if (forgetAdmitted(stranger.key())) {
+        scanner.rewind(stranger.firstSequence() - 1);
+        if (stranger.firstSequence() < context.store().firstSequence()) {
+          notices.add(Gap.Cause.PRUNED);
+        }
+      }
+    }
+  }
+
+  /** Forgets a stranger's streams in the topics that are now its own. Returns whether any are. */
+  private boolean forgetAdmitted(PeerId key) throws StoreException {
+    Origin origin = context.origins().apply(key);
+    if (!origin.isTrusted()) {
+      return false;
+    }
+    if (origin.leaf().isPresent()) {
+      LeafRights rights = origin.leaf().get();
+      if (rights.equals(comparedRights.put(key, rights))) {
+        return false;
+      }
+      List<StreamKey> all = tables.streams().ofStranger(key);
+      List<StreamKey> granted =
+          all.stream().filter(it -> rights.mayHavePublished(it.topic())).toList();
+      if (granted.size() < all.size()) {
+        for (StreamKey stream : granted) {
+          tables.waiting().forget(stream);
+          tables.streams().forget(stream);
+        }
+        return !granted.isEmpty();
+      }
+    }
+    tables.waiting().forgetStranger(key);
+    tables.streams().forgetStranger(key);
+    return true;
+  }
+
+  private IndexProgress progress() {
+    return new IndexProgress(
+        scanner.cursor(),
+        Math.max(scanner.cursor(), notices.scannedThrough()),
+        start.progress().knownSince(),
+        notices.endNoticedAt(),
+        judge.rebuiltThrough(),
+        judge.importedThrough(),
+        judge.now());
+  }
+
+  /** Whether the index has all that the log had at the start. */
+  public boolean hasCaughtUp() {
+    return scanner.cursor() >= startSequence && judge.rebuiltThrough() == 0;
+  }
+
+  /** The first index of a node is no rebuild, because no reader waits for it. */
+  boolean isRebuilding() {
+    return judge.rebuiltThrough() > 0 && start.assigned() > 0;
+  }
+
+  /** Saves everything, so that the next start repeats nothing. Returns whether that has ended. */
+  boolean finish() throws StoreException {
+    saver.begin(true);
+    return (notices.isDue() || saver.finish(progress()))
+        && shared.lease().release(tables.entries().last());
+  }
+}

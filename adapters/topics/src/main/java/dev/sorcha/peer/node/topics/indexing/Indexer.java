@@ -1,0 +1,213 @@
+package dev.sorcha.peer.node.topics.indexing;
+
+import dev.sorcha.peer.node.topics.ordering.WaitingStream;
+import dev.sorcha.peer.node.lifecycle.Errors;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.topics.index.IndexScrub;
+import dev.sorcha.peer.node.topics.index.MessageSelection;
+import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.order.OriginStream;
+import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.worker.Worker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread's side of the topic index. It opens the index, gives it turns, serves other threads'
+ * requests, and begins again from the last commit after an error.
+ */
+public final class Indexer implements Worker {
+  private static final Logger log = LoggerFactory.getLogger(Indexer.class);
+
+  /** Holes are judged, and the index is saved and pruned, at this interval. */
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  private static final Duration SCRUB_INTERVAL = Duration.ofHours(6);
+  private static final Duration STALL = Duration.ofMinutes(1);
+  private static final int MAX_STALLED = 3;
+  private static final int MAX_REQUESTS = 1_024;
+
+  /** Something that another thread wants from the open index. */
+  public interface Task<T> {
+    T on(IndexRun run) throws StoreException;
+  }
+
+  private record Request<T>(Task<T> task, CompletableFuture<T> result) {
+    void serve(IndexRun run) throws StoreException {
+      result.complete(task.on(run));
+    }
+  }
+
+  private final IndexRun.Shared shared;
+  private final IndexLimits limits;
+  private final LongSupplier nanos;
+  private final BlockingQueue<Request<?>> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
+  private final CompletableFuture<Void> opened = new CompletableFuture<>();
+  private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+
+  private @Nullable IndexRun run;
+
+  /** The streams of the run, once it has caught up. */
+  private volatile @Nullable StreamTable streams;
+
+  private IndexScrub scrub = new IndexScrub();
+  private long scrubAt;
+  private long tickedAt;
+  private List<WaitingStream> stalled = List.of();
+  private String damage = "";
+  private String problem = "";
+  private volatile TopicStatus status = new TopicStatus(0, 0, List.of(), 0, 0, false, "", "");
+  private volatile boolean isStopping;
+
+  public Indexer(IndexRun.Shared shared, IndexLimits limits) {
+    this.shared = shared;
+    this.limits = limits;
+    this.nanos = shared.context().nanos();
+    this.tickedAt = nanos.getAsLong();
+    this.scrubAt = tickedAt;
+  }
+
+  @Override
+  public long turn() {
+    try {
+      if (isStopping) {
+        return run == null || run.finish() ? end() : TICK.toNanos();
+      }
+      boolean hasMore = work(run == null || shared.file().hasFailed() ? open() : run);
+      return hasMore ? 0 : Math.max(0, tickedAt + TICK.toNanos() - nanos.getAsLong());
+    } catch (StoreException | IOException | RuntimeException failure) {
+      return isStopping ? end() : onFailure(failure);
+    } finally {
+      updateStatus();
+    }
+  }
+
+  private IndexRun open() throws StoreException, IOException {
+    run = null;
+    streams = null;
+    damage = shared.file().isDamaged() ? shared.file().damage() : damage;
+    shared.file().abandon();
+    run = new IndexRun(shared, limits, opened.isDone());
+    scrub = new IndexScrub();
+    updateStatus();
+    opened.complete(null);
+    return run;
+  }
+
+  private boolean work(IndexRun current) throws StoreException {
+    long now = nanos.getAsLong();
+    boolean isTick = now - tickedAt >= TICK.toNanos();
+    if (isTick) {
+      long elapsed = now - tickedAt;
+      tickedAt = now;
+      current.onTick(TimeUnit.NANOSECONDS.toMillis(elapsed));
+    }
+    // A request stays in the queue until it is served, so that a failure reaches it.
+    for (int left = requests.size(); left > 0; left--) {
+      requests.element().serve(current);
+      requests.remove();
+    }
+    boolean hasMore = current.work(isTick);
+    if (current.hasCaughtUp()) {
+      streams = current.tables.streams();
+      caughtUp.complete(null);
+    }
+    if (isTick) {
+      stalled =
+          current.judge.longest(new MessageSelection(TopicFilter.ALL, false), MAX_STALLED).stream()
+              .filter(stream -> stream.stalledFor().compareTo(STALL) >= 0)
+              .toList();
+      if (now - scrubAt >= 0 && !scrub.step(shared.file())) {
+        scrubAt = now + SCRUB_INTERVAL.toNanos();
+      }
+    }
+    problem = shared.file().hasChanges() ? problem : "";
+    return hasMore;
+  }
+
+  private long onFailure(Exception failure) {
+    if (failure instanceof RuntimeException) {
+      // It may have left a change half done.
+      shared.file().abandon();
+    }
+    if (problem.isEmpty()) {
+      log.error("cannot index topics; the node retries: check the disk", failure);
+    }
+    problem = Errors.messageOf(failure);
+    failRequests(failure);
+    return TICK.toNanos();
+  }
+
+  private void updateStatus() {
+    status =
+        new TopicStatus(
+            run == null ? status.waiting() : run.tables.waiting().envelopes(),
+            run == null ? status.waitingStreams() : run.tables.waiting().streams(),
+            stalled,
+            run == null ? status.streams() : run.tables.streams().size(),
+            shared.check().invalid(),
+            shared.file().isDamaged() || (run != null && run.isRebuilding()),
+            damage,
+            problem);
+  }
+
+  private long end() {
+    shared.file().close();
+    failRequests(new StoreException("the node is stopping"));
+    return OVER;
+  }
+
+  private void failRequests(Exception failure) {
+    for (Request<?> next = requests.poll(); next != null; next = requests.poll()) {
+      next.result().completeExceptionally(failure);
+    }
+  }
+
+  /** Runs a task on the indexer's thread. Does not block. */
+  public <T> CompletableFuture<T> request(Task<T> task) {
+    var request = new Request<>(task, new CompletableFuture<>());
+    if (isStopping || !requests.offer(request)) {
+      return CompletableFuture.failedFuture(new StoreException("the topic index is busy"));
+    }
+    shared.wake().run();
+    return request.result();
+  }
+
+  public void stop() {
+    isStopping = true;
+    shared.wake().run();
+  }
+
+  /** Completes when readers may use the index. */
+  public CompletableFuture<Void> opened() {
+    return opened;
+  }
+
+  /** Completes when the index has all that the log had at the start. */
+  public CompletableFuture<Void> caughtUp() {
+    return caughtUp;
+  }
+
+  /** The last message of this member in a topic. It may read the disk. */
+  public OriginStream.Head ownHead(String topic) throws StoreException {
+    StreamTable table = streams;
+    if (table == null || shared.file().hasFailed()) {
+      throw new StoreException("the topic index is being rebuilt; try again");
+    }
+    return table.read(new StreamKey(shared.context().ownId(), topic, true), OriginStream::head);
+  }
+
+  public TopicStatus status() {
+    return status;
+  }
+}

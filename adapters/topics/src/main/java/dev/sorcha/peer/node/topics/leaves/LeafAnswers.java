@@ -1,0 +1,120 @@
+package dev.sorcha.peer.node.topics.leaves;
+
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LeafPage;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
+import dev.sorcha.peer.node.topics.index.IndexWriter;
+import dev.sorcha.peer.node.topics.index.LeafRows;
+import dev.sorcha.peer.node.topics.index.MessageSelection;
+import dev.sorcha.peer.node.topics.index.TopicIndex;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Answers what the core asks about leaves, in one run of the index and on its thread. */
+public final class LeafAnswers {
+
+  private final TopicContext context;
+  private final TopicIndex index;
+  private final IndexWriter entries;
+  private final LeafRows rows;
+  private final LeafReaders readers;
+  private final LeafListing listing;
+
+  public LeafAnswers(
+      TopicContext context,
+      TopicIndex index,
+      IndexWriter entries,
+      LeafRows rows,
+      LeafReaders readers)
+      throws StoreException {
+    this.context = context;
+    this.index = index;
+    this.entries = entries;
+    this.rows = rows;
+    this.readers = readers;
+    this.listing = new LeafListing(context, index, rows);
+  }
+
+  public Input answer(Effect.OfLeafIndex request) throws StoreException {
+    Optional<LeafRights> rights = readers.rightsOf(request.leaf());
+    if (rights.isEmpty()) {
+      return request.refusal();
+    }
+    return switch (request) {
+      case Effect.ListForLeaf list -> {
+        LeafPage page = listing.page(list, rights.get().receive(), readers.cursors());
+        if (page.details().isLast()) {
+          readers.onAtEnd(list.leaf());
+        }
+        yield new Input.ListedForLeaf(list, Optional.of(page));
+      }
+      case Effect.LookUpForLeaf lookUp ->
+          new Input.LookedUpForLeaf(lookUp, Optional.of(permitted(lookUp, rights.get())));
+    };
+  }
+
+  /** A leaf may have the members' envelopes in its topics, and its own. */
+  private List<Announcement> permitted(Effect.LookUpForLeaf request, LeafRights rights)
+      throws StoreException {
+    Map<TxId, Announcement> found = new HashMap<>();
+    if (request.page().isPresent()) {
+      for (LeafRows.Item item :
+          rows.between(
+              rights.receive(), request.page().getAsLong(), entries.last(), LeafPage.MAX)) {
+        if (item instanceof LeafRows.Stored stored) {
+          found.put(stored.what().id(), stored.what());
+        }
+      }
+    }
+    List<TxId> others = request.ids().stream().filter(id -> !found.containsKey(id)).toList();
+    if (!others.isEmpty()) {
+      PeerId member = context.origins().apply(request.leaf()).id();
+      Set<TxId> inLog = context.store().withBodies(others);
+      for (TxId id : others) {
+        Optional<IndexEntry> stored = inLog.contains(id) ? entryOf(id) : rows.withCopy(id);
+        stored
+            .filter(entry ->
+                entry.origin().equals(member)
+                    || (!MessageSelection.isOfStrangers(entry.listing())
+                        && rights.mayReceive(entry.listing())))
+            .ifPresent(entry -> found.put(id, new Announcement(id, entry.sizeBytes())));
+      }
+    }
+    return request.ids().stream().distinct().filter(found::containsKey).map(found::get).toList();
+  }
+
+  /** Adds the permitted envelopes that only the index still has to those from the log. */
+  public Input.LogBodiesLoaded withCopies(Input.LogBodiesLoaded loaded) throws StoreException {
+    Map<TxId, Transaction> found = new HashMap<>();
+    loaded.bodies().forEach(body -> found.put(body.id(), body));
+    for (TxId id : loaded.ids()) {
+      Optional<IndexEntry> entry = found.containsKey(id) ? Optional.empty() : rows.withCopy(id);
+      if (entry.isPresent()) {
+        index.copyOf(entry.get()).ifPresent(copy -> found.put(id, copy));
+      }
+    }
+    return new Input.LogBodiesLoaded(
+        loaded.reader(),
+        loaded.ids(),
+        loaded.ids().stream().filter(found::containsKey).map(found::get).toList());
+  }
+
+  private Optional<IndexEntry> entryOf(TxId id) throws StoreException {
+    long sequence = context.store().deliveryOf(id).map(Delivery::sequence).orElse(0L);
+    return entries.inLog(sequence - 1, sequence, 1).stream()
+        .filter(entry -> entry.hash().equals(id))
+        .findFirst();
+  }
+}

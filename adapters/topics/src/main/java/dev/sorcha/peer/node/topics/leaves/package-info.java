@@ -1,0 +1,5 @@
+/** Presents each leaf's part of the index to it as a log. {@code LeafAnswers} is the entry point. */
+@NullMarked
+package dev.sorcha.peer.node.topics.leaves;
+
+import org.jspecify.annotations.NullMarked;

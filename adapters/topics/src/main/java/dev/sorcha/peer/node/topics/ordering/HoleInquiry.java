@@ -1,0 +1,121 @@
+package dev.sorcha.peer.node.topics.ordering;
+
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.node.topics.index.Wait;
+import dev.sorcha.peer.node.topics.index.WaitingTable;
+import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.Uptime;
+import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Asks the neighbours about the holes that last, one batch at a time. */
+final class HoleInquiry {
+  private static final long MAX_PAUSE_MILLIS = 30_000;
+
+  /** With many waiting streams the pause grows, so that about ten are asked about each second. */
+  private static final long PAUSE_MILLIS_PER_STREAM = 100;
+
+  /**
+   * What a question and the reads after it have shown about one stream.
+   *
+   * @param askedAt the end of the log at the question. It says nothing about later envelopes
+   * @param passed the highest number of the epoch that a neighbour has delivered or given up
+   */
+  record Evidence(StreamMark mark, long askedAt, long passed) {
+    StreamKey stream() {
+      return new StreamKey(mark.origin(), mark.topic(), true);
+    }
+
+    boolean showsPassed(VerifiedEnvelope envelope) {
+      return envelope.header().epoch() == mark.epoch() && envelope.header().firstNumber() <= passed;
+    }
+  }
+
+  private final TopicContext context;
+  private final WaitingTable waiting;
+  private final MessageOrder order;
+  private final Runnable onAnswered;
+  private Optional<CompletableFuture<List<Evidence>>> open = Optional.empty();
+
+  HoleInquiry(TopicContext context, WaitingTable waiting, MessageOrder order, Runnable onAnswered) {
+    this.context = context;
+    this.waiting = waiting;
+    this.order = order;
+    this.onAnswered = onAnswered;
+  }
+
+  /** Whether a stream is this node's own, or its origin was removed. */
+  boolean hasNoOrigin(StreamKey stream) {
+    return stream.origin().equals(context.ownId())
+        || context.origins().apply(stream.origin()).standing() == Origin.Standing.REMOVED;
+  }
+
+  /** The time until a wait is looked at again, if nothing happens. */
+  long pauseMillis(Wait wait, Uptime now) {
+    return Math.clamp(
+        (now.runningMillis() - wait.progressAt()) / 4,
+        WaitingTable.FIRST_QUESTION_MILLIS,
+        Math.max(MAX_PAUSE_MILLIS, PAUSE_MILLIS_PER_STREAM * waiting.streams()));
+  }
+
+  /** Asks about the streams that are due, unless a question is open. */
+  void ask(Uptime now) throws StoreException {
+    if (open.isPresent()) {
+      return;
+    }
+    List<StreamMark> marks = new ArrayList<>();
+    boolean alwaysReads = false;
+    for (Wait wait : waiting.dueForQuestion(now, StreamMark.MAX_PER_QUESTION)) {
+      waiting.planQuestion(wait, now.runningMillis() + pauseMillis(wait, now));
+      if (wait.stream().isTrusted()) {
+        EnvelopeHeader first = order.firstOf(wait).header();
+        marks.add(
+            new StreamMark(
+                wait.stream().origin(),
+                first.topic(),
+                first.epoch(),
+                first.clockSetbacks(),
+                first.time(),
+                first.firstNumber()));
+        alwaysReads |= hasNoOrigin(wait.stream());
+      }
+    }
+    if (!marks.isEmpty()) {
+      open = Optional.of(send(marks, alwaysReads));
+      var _ = open.get().thenRun(onAnswered);
+    }
+  }
+
+  private CompletableFuture<List<Evidence>> send(List<StreamMark> marks, boolean alwaysReads) {
+    long askedAt = context.store().lastSequence();
+    return context
+        .neighbours()
+        .inquire(marks, alwaysReads)
+        .exceptionally(_ -> Optional.empty())
+        .thenApply(answers -> {
+          List<Long> passed = answers.orElse(List.of());
+          return IntStream.range(0, passed.size())
+              .filter(i -> alwaysReads || passed.get(i) >= marks.get(i).needed())
+              .mapToObj(i -> new Evidence(marks.get(i), askedAt, passed.get(i)))
+              .toList();
+        });
+  }
+
+  /** Ends the open question if it has its result. */
+  List<Evidence> takeEvidence() {
+    if (open.filter(CompletableFuture::isDone).isEmpty()) {
+      return List.of();
+    }
+    List<Evidence> evidence = open.get().join();
+    open = Optional.empty();
+    return evidence;
+  }
+}

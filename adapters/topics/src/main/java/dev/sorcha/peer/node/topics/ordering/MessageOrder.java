@@ -1,0 +1,189 @@
+package dev.sorcha.peer.node.topics.ordering;
+
+import dev.sorcha.peer.node.topics.context.MessageCounter;
+import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
+import dev.sorcha.peer.node.topics.index.IndexTables;
+import dev.sorcha.peer.node.topics.index.IndexWriter;
+import dev.sorcha.peer.node.topics.index.MessageSelection;
+import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.Wait;
+import dev.sorcha.peer.node.topics.index.WaitingTable;
+import dev.sorcha.peer.node.topics.order.OriginStream;
+import dev.sorcha.peer.node.topics.order.Placement;
+import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Gives an envelope its positions once those before it have theirs, and otherwise lets it wait.
+ * Streams do not wait for each other. {@link HoleJudge} says when a hole is given up.
+ */
+public final class MessageOrder {
+
+  /** Limits a walk along waiting epochs. Only a forger can make them a circle. */
+  private static final int MAX_EPOCH_STEPS = 1_024;
+
+  /** An epoch that has advanced, so that waiting envelopes may be ready. */
+  private record Advance(StreamKey stream, long epoch) {}
+
+  private final IndexWriter entries;
+  private final StreamTable streams;
+  private final WaitingTable waiting;
+  private final EnvelopeCopies copies;
+  private final TransactionStore store;
+  private final MessageCounter counter;
+  private final long knownSince;
+  private final LinkedHashSet<Advance> advances = new LinkedHashSet<>();
+
+  /**
+   * @param knownSince messages from before this time, in Unix milliseconds, predate this node
+   */
+  public MessageOrder(
+      IndexTables tables, TransactionStore store, MessageCounter counter, long knownSince) {
+    this.entries = tables.entries();
+    this.streams = tables.streams();
+    this.waiting = tables.waiting();
+    this.copies = tables.copies();
+    this.store = store;
+    this.counter = counter;
+    this.knownSince = knownSince;
+  }
+
+  /**
+   * Takes the next envelope of the log.
+   *
+   * @param isLocal whether this node has published it, so that nothing older can be on its way
+   */
+  public void offer(VerifiedEnvelope envelope, boolean isLocal) throws StoreException {
+    Optional<Wait> wait = waiting.of(envelope.stream());
+    if (!envelope.stream().isTrusted()) {
+      streams.noteStranger(envelope);
+    }
+    if (!isReady(envelope) && !(isLocal && wait.isEmpty())) {
+      waiting.add(envelope);
+      return;
+    }
+    boolean isNext = deliver(envelope, false);
+    if (wait.isPresent()) {
+      advances.add(new Advance(envelope.stream(), envelope.header().epoch()));
+      if (isNext) {
+        waiting.onArrived(wait.get(), envelope);
+      }
+    }
+  }
+
+  boolean isReady(VerifiedEnvelope envelope) throws StoreException {
+    return streams.read(envelope.stream(), stream -> stream.isReady(envelope));
+  }
+
+  /** Whether the message before this envelope was published before this node's log began. */
+  boolean followsEarlierHistory(VerifiedEnvelope envelope) {
+    return envelope.header().previousTime() < knownSince;
+  }
+
+  boolean isFirstOfStream(VerifiedEnvelope envelope) throws StoreException {
+    return streams.read(envelope.stream(), OriginStream::isEmpty);
+  }
+
+  /** Returns whether the envelope is the newest of its stream. */
+  private boolean deliver(VerifiedEnvelope envelope, boolean hasLostPast) throws StoreException {
+    Optional<IndexEntry> known = entries.find(envelope.identity());
+    if (known.isPresent()) {
+      if (!envelope.stream().isTrusted()
+          || !MessageSelection.isOfStrangers(known.get().listing())) {
+        return false;
+      }
+      entries.delete(known.get(), false);
+    }
+    boolean beganEarlier =
+        isFirstOfStream(envelope)
+            && !new OriginStream().isReady(envelope)
+            && (hasLostPast
+                || followsEarlierHistory(envelope)
+                || streams.mayBeForgotten(envelope.stream(), envelope.header().previousTime()));
+    Placement inStream = streams.deliver(envelope);
+    Placement placement = beganEarlier ? inStream.asBegunEarlier() : inStream;
+    counter.onIndexed(envelope.count(), placement);
+    entries.add(envelope, placement, Math.min(envelope.sequence(), waiting.firstSequence()));
+    return placement.kind() == Placement.Kind.NEXT;
+  }
+
+  /**
+   * Delivers a waiting envelope, and gives up whatever it lacks.
+   *
+   * @param hasLostPast whether an earlier index may have delivered that
+   */
+  void release(Wait wait, VerifiedEnvelope envelope, boolean hasLostPast) throws StoreException {
+    waiting.remove(wait, envelope);
+    copies.onDelivered(envelope.sequence(), store.lastSequence());
+    var _ = deliver(envelope, hasLostPast);
+    advances.addLast(new Advance(envelope.stream(), envelope.header().epoch()));
+  }
+
+  public boolean mayHaveReady() {
+    return !advances.isEmpty();
+  }
+
+  /** Delivers one envelope that has become ready, if there is one. Streams take turns. */
+  public void releaseReady() throws StoreException {
+    Advance advance = advances.removeFirst();
+    Optional<Wait> wait = waiting.of(advance.stream());
+    if (wait.isPresent()) {
+      Optional<VerifiedEnvelope> next = readyAfter(wait.get(), advance.epoch());
+      if (next.isPresent()) {
+        release(wait.get(), next.get(), false);
+      }
+    }
+  }
+
+  private Optional<VerifiedEnvelope> readyAfter(Wait wait, long epoch) throws StoreException {
+    Optional<VerifiedEnvelope> own = waiting.firstOf(wait, epoch);
+    if (own.isPresent() && isReady(own.get())) {
+      return own;
+    }
+    Optional<VerifiedEnvelope> follower = waiting.firstFollowing(wait, epoch);
+    return follower.isPresent() && isReady(follower.get()) ? follower : Optional.empty();
+  }
+
+  /** The envelope behind the first hole. Where the chain of epochs is broken, times decide. */
+  VerifiedEnvelope firstOf(Wait wait) throws StoreException {
+    long headEpoch = streams.read(wait.stream(), OriginStream::head).epoch();
+    Optional<VerifiedEnvelope> next = waiting.firstOf(wait, headEpoch);
+    next = next.isPresent() ? next : waiting.firstFollowing(wait, headEpoch);
+    if (next.isPresent()) {
+      return next.get();
+    }
+    VerifiedEnvelope first = waiting.oldest(wait);
+    first = waiting.firstOf(wait, first.header().epoch()).orElse(first);
+    for (int i = 0; i < MAX_EPOCH_STEPS && first.header().followsEarlierEpoch(); i++) {
+      Optional<VerifiedEnvelope> earlier = waiting.firstOf(wait, first.header().followsEpoch());
+      if (earlier.isEmpty()) {
+        break;
+      }
+      first = earlier.get();
+    }
+    return first;
+  }
+
+  /**
+   * Answers a neighbour: the highest number of an epoch that this node has delivered or given up.
+   *
+   * @param isFinal whether this node is the origin and is up to date, so that nobody knows more
+   */
+  public long passed(StreamMark mark, boolean isFinal) throws StoreException {
+    StreamKey key = new StreamKey(mark.origin(), mark.topic(), true);
+    OptionalLong known = streams.read(key, stream -> stream.passedThrough(mark.epoch()));
+    if (waiting.of(key).isPresent() || (known.isPresent() && !isFinal)) {
+      return known.orElse(0);
+    }
+    return isFinal || streams.read(key, it -> it.hasPassed(mark.clockSetbacks(), mark.time()))
+        ? Long.MAX_VALUE
+        : 0;
+  }
+}

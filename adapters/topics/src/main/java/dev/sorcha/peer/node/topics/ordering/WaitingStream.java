@@ -1,0 +1,33 @@
+package dev.sorcha.peer.node.topics.ordering;
+
+import dev.sorcha.peer.core.health.TopicFacts;
+import dev.sorcha.peer.core.model.PeerNames;
+import dev.sorcha.peer.node.topics.order.NumberRange;
+import dev.sorcha.peer.node.topics.order.Origin;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Messages that wait for earlier ones of their origin and topic.
+ *
+ * @param lacking the first hole; empty if it has just been filled
+ * @param stalledFor the node's running time since an awaited message last arrived
+ */
+public record WaitingStream(
+    Origin origin,
+    String topic,
+    long messages,
+    List<NumberRange> lacking,
+    Duration stalledFor,
+    boolean awaitsArchive) {
+
+  public TopicFacts.Stall asStall() {
+    return new TopicFacts.Stall(
+        origin.name().isEmpty() ? PeerNames.NONE.label(origin.id()) : origin.name(),
+        topic,
+        messages,
+        lacking.stream().map(NumberRange::numbers).toList(),
+        stalledFor,
+        awaitsArchive);
+  }
+}

@@ -1,0 +1,29 @@
+package dev.sorcha.peer.node.topics.publishing;
+
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.TxId;
+
+/** The outcome of a request to publish. */
+public sealed interface PublishResult {
+
+  /**
+   * The messages are on this node's disk.
+   *
+   * @param envelope the hash of the transaction that carries them
+   * @param already whether an earlier request with the same ID has published them
+   */
+  record Published(TxId envelope, long epoch, long firstNumber, int count, boolean already)
+      implements PublishResult {}
+
+  /** The node has refused the envelope. After some codes, it may have kept it nevertheless. */
+  record Refused(Report.Refusal code, String detail) implements PublishResult {}
+
+  /** The node is overloaded, and the outcome is unknown. */
+  record Busy(String detail) implements PublishResult {}
+
+  /** An earlier request had the same ID and other messages. */
+  record IdReused(String key) implements PublishResult {}
+
+  /** An earlier request of the same {@link RequestChain} has failed. */
+  record Skipped() implements PublishResult {}
+}

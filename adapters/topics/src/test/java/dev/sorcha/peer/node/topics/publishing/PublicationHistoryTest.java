@@ -1,0 +1,241 @@
+package dev.sorcha.peer.node.topics.publishing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.node.topics.publishing.PublishResult.Published;
+import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.node.topics.order.OriginStream.Head;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what an origin remembers of its keys and its last messages, without a topic index. */
+@Timeout(120)
+final class PublicationHistoryTest {
+  private Path folder;
+  private PublishingNode node;
+  private int starts;
+
+  @BeforeEach
+  void open(@TempDir Path temporary) throws StoreException {
+    folder = temporary;
+    node = new PublishingNode(folder, "self", starts);
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private void restart(String... statements) throws Exception {
+    node.close();
+    try (Connection on = Database.connect(folder.resolve(TransactionStore.QUEUE_FILE), false)) {
+      for (String statement : statements) {
+        Sql.execute(on, statement);
+      }
+    }
+    node = new PublishingNode(folder, "self", ++starts);
+  }
+
+  private Published pay(String key) throws InterruptedException {
+    return (Published) node.publish("payments", key, "10 EUR");
+  }
+
+  private static Published again(Published first) {
+    return new Published(first.envelope(), first.epoch(), first.firstNumber(), first.count(), true);
+  }
+
+  private void assertNextFollows(long epoch, long number) throws Exception {
+    Published next = pay("");
+    assertThat(next.epoch()).isNotEqualTo(epoch);
+    assertThat(
+            List.of(
+                next.firstNumber(),
+                node.lastHeader().followsEpoch(),
+                node.lastHeader().followsNumber()))
+        .containsExactly(1L, epoch, number);
+  }
+
+  @Test
+  void keyAndHeadOutliveTheirEnvelopeAndARestart() throws Exception {
+    Published first = pay("a");
+    node.prune();
+    restart();
+
+    assertThat(node.store.find(first.envelope())).isEmpty();
+    assertThat(pay("a")).isEqualTo(again(first));
+    assertThat(node.publish("payments", "a", "11 EUR")).isInstanceOf(PublishResult.IdReused.class);
+    assertNextFollows(first.epoch(), 1);
+  }
+
+  @Test
+  void commitThatSavesPruningAlsoSavesTheKeys() throws Exception {
+    pay("a");
+    node.prune();
+    pay("b");
+    node.prune();
+
+    assertThat(node.store.firstSequence()).isEqualTo(3);
+    assertThat(node.store.publications().savedProgress().through()).isEqualTo(2);
+  }
+
+  @Test
+  void envelopeThatThePublisherHasNotRecordedIsNotPrunedAndIsRecovered() throws Exception {
+    Published first = pay("a");
+    var _ = node.request("payments", "b", "10 EUR");
+    node.storeEnvelopes();
+    node.prune();
+    restart();
+
+    assertThat(node.store.find(first.envelope())).isEmpty();
+    assertThat(pay("b").already()).isTrue();
+    assertNextFollows(first.epoch(), 2);
+  }
+
+  @Test
+  void keyLastsForTheWindowInUptimeWhateverTheClockSays() throws Exception {
+    pay("a");
+    node.pass(PublishingNode.WINDOW.dividedBy(2));
+    restart();
+    node.wallTime = node.wallTime.plus(Duration.ofDays(365));
+    node.pass(PublishingNode.WINDOW.dividedBy(2));
+    assertThat(pay("a").already()).isTrue();
+
+    node.pass(Duration.ofSeconds(1));
+    restart();
+
+    assertThat(node.store.publications().blockNumbers()).isEmpty();
+    assertThat(pay("a").already()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE publication_keys SET content = zeroblob(length(content))",
+        "UPDATE publication_progress SET content = x'7f'",
+        "DELETE FROM publication_keys; DELETE FROM publication_heads; DELETE FROM"
+            + " publication_progress"
+      })
+  void damagedOrMissingRowsAreRecoveredFromTheLog(String damage) throws Exception {
+    Published first = pay("a");
+    pay("b");
+    restart(damage);
+
+    assertThat(pay("a")).isEqualTo(again(first));
+    assertNextFollows(first.epoch(), 2);
+  }
+
+  @Test
+  void forgedEnvelopeInTheLogUsesNoKey() throws Exception {
+    pay("key-1");
+    String bytes = new String(node.envelopes.getLast().bytes(), StandardCharsets.ISO_8859_1);
+    node.store.save(
+        new Change.Accept(
+            Transaction.owning(
+                bytes.replace("key-1", "key-2").getBytes(StandardCharsets.ISO_8859_1)),
+            false));
+    restart("DELETE FROM publication_keys", "DELETE FROM publication_progress");
+
+    assertThat(pay("key-1").already()).isTrue();
+    assertThat(pay("key-2").already()).isFalse();
+  }
+
+  @Test
+  void restoredNodeFollowsItsLaterMessagesThatCameBackFromPeers() throws Exception {
+    long epoch = pay("").epoch();
+    restart();
+    node.indexed = new Head(epoch, 9, 0, 0);
+    assertNextFollows(epoch, 9);
+
+    restart();
+    node.indexed = new Head(77, 3, node.wallTime.toEpochMilli() + 1, 0);
+    assertNextFollows(77, 3);
+  }
+
+  @Test
+  void retiredKeyCannotSilenceItsSuccessorByUsingUpTheNumbers() throws Exception {
+    node.indexed = new Head(77, (1L << 52) + 1, Long.MAX_VALUE, Integer.MAX_VALUE);
+
+    assertNextFollows(77, 1L << 52);
+  }
+
+  @Test
+  void indexThatIsBehindIsNotFollowedEvenIfItsTimeIsLater() throws Exception {
+    long earlier = pay("").epoch();
+    restart();
+    long later = pay("").epoch();
+    restart();
+    node.indexed = new Head(earlier, 1, Long.MAX_VALUE, 0);
+
+    assertNextFollows(later, 1);
+  }
+
+  @Test
+  void setbacksOfTheClockAreCountedAcrossRestarts() throws Exception {
+    pay("");
+    node.wallTime = node.wallTime.minusSeconds(3_600);
+    pay("");
+    pay("");
+    restart();
+    pay("");
+
+    assertThat(node.lastHeader().clockSetbacks()).isEqualTo(1);
+  }
+
+  @Test
+  void nodeWithAnotherIdentityFollowsNothing() throws Exception {
+    pay("");
+    node.close();
+    node = new PublishingNode(folder, "other", 1);
+
+    assertNextFollows(0, 0);
+  }
+
+  @Test
+  @Tag("system")
+  void busyTopicDoesNotEndTheRetriesOfAnother() throws Exception {
+    Published first = pay("a");
+    for (int i = 0; i < 70_000; i++) {
+      var _ = node.request("readings", "r" + i, "");
+    }
+    assertThat(((Published) node.publish("readings", "", "")).firstNumber()).isEqualTo(70_001);
+    restart();
+
+    assertThat(pay("a")).isEqualTo(again(first));
+    assertThat(((Published) node.publish("readings", "r34567", "")).firstNumber())
+        .isEqualTo(34_568);
+  }
+
+  @Test
+  @Tag("system")
+  void evictedWriterContinuesItsEpochAlthoughTheIndexHasSeenNothing() throws Exception {
+    long earlier = pay("").epoch();
+    restart();
+    long epoch = pay("").epoch();
+    for (int i = 0; i < Publisher.MAX_WRITERS; i++) {
+      var _ = node.request("order." + i, "", "");
+    }
+    node.publish("order.last", "", "");
+    pay("");
+
+    long time = node.wallTime.toEpochMilli();
+    assertThat(node.lastHeader())
+        .isEqualTo(new EnvelopeHeader("payments", epoch, 2, earlier, 1, time, time));
+  }
+}
