@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -19,9 +20,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,6 +83,34 @@ final class ArchitectureTest {
           "guard",
           "health");
 
+  private static final String[] LANGUAGE = {
+    "java.lang",
+    "java.lang.annotation",
+    "java.lang.invoke",
+    "java.lang.runtime",
+    "java.math",
+    "java.nio",
+    "java.nio.charset",
+    "java.security",
+    "java.time",
+    "java.util",
+    "java.util.function",
+    "java.util.random",
+    "java.util.regex",
+    "java.util.stream",
+    "org.jspecify.annotations"
+  };
+
+  private static final DescribedPredicate<JavaClass> THREADS_AND_PROCESSES =
+      belongToAnyOf(
+          Process.class,
+          ProcessBuilder.class,
+          Runtime.class,
+          Thread.class,
+          ThreadLocal.class,
+          Timer.class,
+          TimerTask.class);
+
   private static final Pattern TEST_OR_GENERATED =
       Pattern.compile(".*(-tests\\.jar|/peer/(support|wire)/).*");
 
@@ -107,24 +139,8 @@ final class ArchitectureTest {
             .that()
             .resideInAPackage(CORE + "..")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                CORE + "..",
-                "java.lang",
-                "java.lang.annotation",
-                "java.lang.invoke",
-                "java.lang.runtime",
-                "java.math",
-                "java.nio",
-                "java.nio.charset",
-                "java.security",
-                "java.time",
-                "java.util",
-                "java.util.function",
-                "java.util.random",
-                "java.util.regex",
-                "java.util.stream",
-                "org.jspecify.annotations"));
+            .onlyDependOnClassesThat(
+                resideInAPackage(CORE + "..").or(resideInAnyPackage(LANGUAGE))));
   }
 
   @Test
@@ -134,15 +150,7 @@ final class ArchitectureTest {
             .that()
             .resideInAPackage(CORE + "..")
             .should()
-            .dependOnClassesThat(
-                belongToAnyOf(
-                    Process.class,
-                    ProcessBuilder.class,
-                    Runtime.class,
-                    Thread.class,
-                    ThreadLocal.class,
-                    Timer.class,
-                    TimerTask.class)));
+            .dependOnClassesThat(THREADS_AND_PROCESSES));
     checkCore(
         "wait, wake or fork",
         access ->
@@ -246,6 +254,23 @@ final class ArchitectureTest {
     String fallback =
         List.of("gossip", "reconcile").contains(machine) ? CORE + ".fallback" : itself;
     knowsOfOurs(itself, List.of(itself, settings, fallback, CORE + ".boundary", CORE + ".model"));
+  }
+
+  /** The rules get their facts as values, so that table tests can cover them. */
+  @Test
+  void decisionsAboutOrderAndHolesUseNoSqlThreadOrFuture() {
+    String rules = NODE + ".topics.order";
+    check(
+        classes()
+            .that()
+            .resideInAPackage(rules)
+            .should()
+            .onlyDependOnClassesThat(
+                resideInAnyPackage(rules, CORE + "..")
+                    .or(resideInAnyPackage(LANGUAGE))
+                    .or(belongToAnyOf(Delivery.class, EnvelopeHeader.class))
+                    .and(not(THREADS_AND_PROCESSES))
+                    .and(not(belongToAnyOf(System.class, Clock.class, InstantSource.class)))));
   }
 
   @Test

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.context.Neighbours;
-import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.node.loop.Mailbox;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
+import dev.sorcha.peer.node.topics.context.Neighbours;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,12 @@
  * Topics: signed and ordered messages above transactions. {@code Topics} is the entry point.
  *
  * <pre>
- *   Publisher ─► envelope ─► the network and the log ─► Indexer ─► order ─► index ─► readers
+ *   publishing ─► the network and the log ─► indexing ─► ordering ─► index ─► readers and leaves
  * </pre>
  *
- * <p>The rest of the node treats an envelope like any other transaction.
+ * <p>These steps share a {@code context}. They build on the format in {@code envelope}, the
+ * idempotency keys in {@code retry} and the rules in {@code order}. The rest of the node treats an
+ * envelope like any other transaction.
  */
 @NullMarked
 package dev.sorcha.peer.node.topics;

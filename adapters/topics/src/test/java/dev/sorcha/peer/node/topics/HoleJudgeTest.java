@@ -1,7 +1,5 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.context.Neighbourhood;
-import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static dev.sorcha.peer.node.topics.IndexedNode.HUB;
 import static dev.sorcha.peer.node.topics.IndexedNode.MILL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.order.NumberRange;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.nio.file.Path;

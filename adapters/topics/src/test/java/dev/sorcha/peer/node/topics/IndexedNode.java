@@ -1,10 +1,5 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
-import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
-import dev.sorcha.peer.node.topics.context.Neighbours;
-import dev.sorcha.peer.node.topics.context.Neighbourhood;
-import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +13,10 @@ import dev.sorcha.peer.node.store.RetentionLimits;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
+import dev.sorcha.peer.node.topics.context.Neighbours;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
@@ -27,6 +26,7 @@ import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.order.NumberRange;
 import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.node.topics.order.Placement;

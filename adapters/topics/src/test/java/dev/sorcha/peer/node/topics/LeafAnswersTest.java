@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Announcement;
@@ -16,6 +15,7 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.support.TestKeys;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.context.Neighbourhood;
-import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.order.HoleRule;
 import java.nio.file.Path;
 import java.sql.Connection;

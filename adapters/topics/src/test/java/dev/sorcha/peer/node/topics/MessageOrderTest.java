@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static dev.sorcha.peer.node.topics.IndexedNode.MILL;
 import static dev.sorcha.peer.node.topics.IndexedNode.NEW_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.nio.file.Path;
 import java.time.Duration;

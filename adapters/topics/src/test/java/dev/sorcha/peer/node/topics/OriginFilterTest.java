@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicBacklog;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.topics.order.KeyValidity;
 import dev.sorcha.peer.node.topics.order.Origin;

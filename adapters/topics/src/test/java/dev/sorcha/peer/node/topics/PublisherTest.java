@@ -1,9 +1,5 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
-import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
-import dev.sorcha.peer.node.topics.publishing.PublishResult;
-import dev.sorcha.peer.node.topics.publishing.RequestChain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +11,8 @@ import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
@@ -22,6 +20,8 @@ import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.topics.publishing.PublishResult;
+import dev.sorcha.peer.node.topics.publishing.RequestChain;
 import dev.sorcha.peer.node.worker.WorkerThread;
 import dev.sorcha.peer.support.TestKeys;
 import java.nio.file.Path;

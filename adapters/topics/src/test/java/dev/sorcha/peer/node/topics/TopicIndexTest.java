@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Change;
@@ -16,6 +15,7 @@ import dev.sorcha.peer.node.topics.index.EnvelopeCount;
 import dev.sorcha.peer.node.topics.index.IndexScrub;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicBacklog;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.topics;
 
-import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import static dev.sorcha.peer.node.topics.IndexedNode.MILL;
 import static dev.sorcha.peer.node.topics.IndexedNode.NEW_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.topics.order.KeyValidity;
 import dev.sorcha.peer.node.topics.order.Origin;

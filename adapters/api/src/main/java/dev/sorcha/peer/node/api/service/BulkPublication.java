@@ -2,9 +2,9 @@ package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
+import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

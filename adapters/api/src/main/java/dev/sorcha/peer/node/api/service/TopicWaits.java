@@ -2,9 +2,9 @@ package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.topics.Topics;
-import dev.sorcha.peer.node.topics.ordering.WaitingStream;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.topics.ordering.WaitingStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.topics.indexing;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeVerifier;

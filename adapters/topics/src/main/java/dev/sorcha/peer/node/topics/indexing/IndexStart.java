@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.topics.indexing;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.KnownGaps;
@@ -8,6 +7,7 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.store.sequence.RestoredHistory;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.IndexFile;
 import dev.sorcha.peer.node.topics.index.IndexProgress;
 import dev.sorcha.peer.node.topics.index.TopicIndex;

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.topics.indexing;
 
-import dev.sorcha.peer.node.topics.ordering.WaitingStream;
 import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
@@ -9,6 +8,7 @@ import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.StreamTable;
 import dev.sorcha.peer.node.topics.order.OriginStream;
 import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.ordering.WaitingStream;
 import dev.sorcha.peer.node.worker.Worker;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.topics.leaves;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.HistoryPage;
@@ -12,6 +11,7 @@ import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.LeafRows;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import java.time.Duration;

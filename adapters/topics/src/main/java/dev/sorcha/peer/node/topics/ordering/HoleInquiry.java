@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.topics.ordering;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.index.Wait;
 import dev.sorcha.peer.node.topics.index.WaitingTable;

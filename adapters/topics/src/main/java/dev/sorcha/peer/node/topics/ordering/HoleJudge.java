@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.topics.ordering;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
-import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.IndexProgress;
 import dev.sorcha.peer.node.topics.index.IndexTables;
 import dev.sorcha.peer.node.topics.index.MessageSelection;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.topics.ordering;
 
-import dev.sorcha.peer.node.topics.context.MessageCounter;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.context.MessageCounter;
 import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.IndexTables;

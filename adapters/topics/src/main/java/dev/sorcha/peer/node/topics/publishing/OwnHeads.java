@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.topics.publishing;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.PublicationStore;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.order.OriginStream.Head;
 import dev.sorcha.peer.node.topics.retry.EnvelopeKeys;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.topics.publishing;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.PublicationStore;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.retry.KeyJournal;
 import dev.sorcha.peer.node.topics.retry.RetryWindow;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package dev.sorcha.peer.node.topics.publishing;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeVerifier;

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.topics.publishing;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
-import dev.sorcha.peer.node.topics.context.MessageCounter;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.MessageCounter;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.retry.RequestKey;
@@ -90,7 +90,7 @@ public final class Publisher implements Worker {
     return request.result();
   }
 
-  /** See {@link Topics#publishAll}. */
+  /** See {@code Topics.publishAll}. */
   public List<CompletableFuture<PublishResult>> publishAll(
       String topic, List<MessageBatch> batches, boolean isUrgent) {
     RequestChain chain = new RequestChain();

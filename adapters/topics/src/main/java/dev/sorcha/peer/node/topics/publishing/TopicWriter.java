@@ -1,7 +1,5 @@
 package dev.sorcha.peer.node.topics.publishing;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
-import dev.sorcha.peer.node.topics.context.MessageCounter;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.LeafRights;
@@ -9,6 +7,8 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.MessageCounter;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;

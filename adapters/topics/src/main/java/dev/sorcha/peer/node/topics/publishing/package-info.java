@@ -1,4 +1,7 @@
-/** Numbers, packs and signs this node's messages, and submits their envelopes. {@code Publisher} is the entry point. */
+/**
+ * Numbers, packs and signs this node's messages, and submits their envelopes. {@code Publisher} is
+ * the entry point.
+ */
 @NullMarked
 package dev.sorcha.peer.node.topics.publishing;
 

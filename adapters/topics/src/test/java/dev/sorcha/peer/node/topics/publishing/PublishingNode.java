@@ -1,9 +1,5 @@
 package dev.sorcha.peer.node.topics.publishing;
 
-import dev.sorcha.peer.node.topics.context.TopicContext;
-import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
-import dev.sorcha.peer.node.topics.context.MessageCounter;
-import dev.sorcha.peer.node.topics.CoreNeighbours;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Report;
@@ -16,6 +12,10 @@ import dev.sorcha.peer.node.store.RetentionLimits;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.CoreNeighbours;
+import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
+import dev.sorcha.peer.node.topics.context.MessageCounter;
+import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
