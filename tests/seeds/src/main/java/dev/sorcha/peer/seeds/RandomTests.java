@@ -40,6 +40,7 @@ final class RandomTests {
   private final Map<String, String> uniqueIds = new TreeMap<>();
   private final Set<String> mainTests = new TreeSet<>();
   private final Map<String, Long> reached = new TreeMap<>();
+  private final ExcusedShares excused = new ExcusedShares();
 
   enum Outcome {
     PASSED,
@@ -77,12 +78,18 @@ final class RandomTests {
     return Collections.unmodifiableMap(reached);
   }
 
-  private final class SituationCounter implements TestExecutionListener {
+  /** What the runs so far have excused. */
+  ExcusedShares excused() {
+    return excused;
+  }
+
+  private final class EntryCounter implements TestExecutionListener {
     @Override
     public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
       entry
           .getKeyValuePairs()
           .forEach((key, count) -> {
+            excused.addEntry(key, count);
             if (key.startsWith(SeedSearch.REACHED)) {
               reached.merge(
                   key.substring(SeedSearch.REACHED.length()), Long.parseLong(count), Long::sum);
@@ -110,7 +117,7 @@ final class RandomTests {
               .configurationParameter("junit.jupiter.execution.timeout.default", TIMEOUT)
               .build(),
           listener,
-          new SituationCounter());
+          new EntryCounter());
       TestExecutionSummary summary = listener.getSummary();
       summary.printFailuresTo(new PrintWriter(captured, true, UTF_8), MAX_STACK_LINES);
       if (summary.getTotalFailureCount() > 0) {

@@ -109,6 +109,7 @@ public final class SeedSearch {
       }
     }
     reportSituations(budget.compareTo(FULL_SEARCH) >= 0);
+    tests.excused().lines().forEach(report::println);
   }
 
   /** Prints how often each situation was reached. In a full search, a count of 0 is a failure. */

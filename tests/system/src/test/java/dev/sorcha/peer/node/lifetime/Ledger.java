@@ -51,13 +51,16 @@ final class Ledger {
   private final Scenario scenario;
   private final List<Node> nodes;
   private final Network network;
+  private final Holdings holdings;
 
   Ledger(
       Simulation simulation,
       Transcript transcript,
       Scenario scenario,
       List<Node> nodes,
-      Network network) {
+      Network network,
+      Holdings holdings) {
+    this.holdings = holdings;
     this.simulation = simulation;
     this.transcript = transcript;
     this.scenario = scenario;
@@ -427,5 +430,8 @@ final class Ledger {
   /** A fault has damaged or removed a node's copy of a transaction. */
   void destroyed(Node node, Tracked tracked) {
     node.history.destroyedAt.put(tracked.id(), simulation.nanos());
+    holdings
+        .copies(node, tracked)
+        .forEach(it -> it.end(Holdings.Fate.DESTROYED, simulation.nanos()));
   }
 }

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.seeds.ExcusedShares;
 import dev.sorcha.peer.seeds.SeedSearch;
 import dev.sorcha.peer.seeds.Seeds;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class LifetimeTest {
   @Tag(SeedSearch.MAIN_TAG)
   void aFewLivesKeepEveryPromise(TestReporter reporter) {
     List<Transcript> lives = requireEveryPromiseKept(Seeds.of(6));
+    sharesOf(lives).toEntries().forEach(reporter::publishEntry);
     for (Situation situation : Situation.values()) {
       long count = lives.stream().filter(it -> it.hasReached(situation)).count();
       reporter.publishEntry(SeedSearch.REACHED + situation, Long.toString(count));
@@ -146,10 +148,17 @@ final class LifetimeTest {
         System.out.println("Repeat it with: " + command(seed));
       }
     }
+    sharesOf(lives).lines().forEach(System.out::println);
     assertThat(failures)
         .as("failures among %d seeds; the output has their histories", seeds.length)
         .isEmpty();
     return lives;
+  }
+
+  private static ExcusedShares sharesOf(List<Transcript> lives) {
+    ExcusedShares shares = new ExcusedShares();
+    lives.forEach(it -> it.excuses.addTo(shares));
+    return shares;
   }
 
   private static String command(long seed) {

@@ -20,6 +20,7 @@ import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
 import dev.sorcha.peer.node.store.engine.SimulatedStore;
@@ -62,6 +63,7 @@ final class NodeRun implements SimulatedStore.Hardware {
 
   private final World world;
   private final DataDirectory directory;
+  private final LogObserver observer;
   private final SteppedWorker loop = new SteppedWorker();
   private final SteppedWorker writer = new SteppedWorker();
   private final SteppedWorker indexer = new SteppedWorker();
@@ -82,16 +84,13 @@ final class NodeRun implements SimulatedStore.Hardware {
     this.world = world;
     Scenario scenario = world.scenario;
     NodeSettings settings = scenario.settings(node, world.bootstrapOf(node));
+    StoreConfig limits = scenario.scale(SteppedNode.storeConfig(settings), node);
     directory = DataDirectory.open(node.disk.folder);
     try {
       store =
           SimulatedStore.open(
-              node.disk.mounted(),
-              scenario.scale(SteppedNode.storeConfig(settings), node),
-              mailbox::put,
-              this::committed,
-              this,
-              writer);
+              node.disk.mounted(), limits, mailbox::put, this::committed, this, writer);
+      observer = new LogObserver(world, node, SimulatedStore.logOf(store), limits);
       var _ = store.failure().thenAccept(this::crashed);
       var around =
           new SteppedNode.Surroundings(
@@ -133,7 +132,13 @@ final class NodeRun implements SimulatedStore.Hardware {
       store.publications().report(Long.MAX_VALUE, 0);
     }
     world.simulation.add(loop, Duration.ofMillis(1));
-    world.simulation.add(writer, Duration.ofMillis(5));
+    world.simulation.add(writer, Duration.ofMillis(5), this::observeLog);
+  }
+
+  private void observeLog() {
+    if (isAlive) {
+      observer.update();
+    }
   }
 
   private void stepped(Input input, List<Effect> effects) {
@@ -221,6 +226,7 @@ final class NodeRun implements SimulatedStore.Hardware {
 
   private void committed(List<Delivery> deliveries) {
     if (isAlive) {
+      observeLog();
       deliveries.forEach(it -> world.ledger.delivered(node, it));
       deliveries.forEach(it -> world.messaging.causes.onStored(node, it.id()));
       topics.onCommitted(deliveries);
@@ -273,6 +279,7 @@ final class NodeRun implements SimulatedStore.Hardware {
   }
 
   private void die() {
+    observeLog();
     world.messaging.causes.onEnded(this);
     isAlive = false;
     node.disturbedAt = nanos();

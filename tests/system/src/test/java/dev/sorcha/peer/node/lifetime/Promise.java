@@ -53,6 +53,8 @@ enum Promise {
   /** A leaf is sent no ID or body outside its topics, apart from its own. */
   LEAVES_GET_ONLY_THEIR_TOPICS,
 
+  /** A node prunes only what its limits of age, number or space require. */
+  PRUNING_HAS_A_CAUSE,
   /** An archive node deletes nothing. */
   ARCHIVE_KEEPS,
   /** Nodes start, back up, restore and run without a defect, and blame no honest peer. */

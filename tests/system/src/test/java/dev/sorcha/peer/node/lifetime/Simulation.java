@@ -32,10 +32,12 @@ final class Simulation {
   private static final class Scheduled {
     final SteppedWorker worker;
     final long maxDelayNanos;
+    final Runnable afterSlice;
     long due = Long.MAX_VALUE;
     boolean isWoken;
 
-    Scheduled(SteppedWorker worker, long maxDelayNanos) {
+    Scheduled(SteppedWorker worker, long maxDelayNanos, Runnable afterSlice) {
+      this.afterSlice = afterSlice;
       this.worker = worker;
       this.maxDelayNanos = maxDelayNanos;
     }
@@ -64,7 +66,11 @@ final class Simulation {
 
   /** Adds a worker, which gets each requested time slice after a random delay up to a limit. */
   void add(SteppedWorker worker, Duration maxDelay) {
-    workers.add(new Scheduled(worker, maxDelay.toNanos()));
+    add(worker, maxDelay, () -> {});
+  }
+
+  void add(SteppedWorker worker, Duration maxDelay, Runnable afterSlice) {
+    workers.add(new Scheduled(worker, maxDelay.toNanos(), afterSlice));
   }
 
   void remove(SteppedWorker worker) {
@@ -118,6 +124,7 @@ final class Simulation {
   private void step(Scheduled scheduled) {
     scheduled.isWoken = false;
     long pause = scheduled.worker.step();
+    scheduled.afterSlice.run();
     if (pause == Worker.OVER) {
       workers.remove(scheduled);
     } else {

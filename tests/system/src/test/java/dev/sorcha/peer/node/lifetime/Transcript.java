@@ -11,6 +11,8 @@ import java.util.Set;
 
 /** The history of a run for its reader: what was done to the nodes, and which promises broke. */
 final class Transcript {
+  final Excuses excuses = new Excuses();
+
   private final Simulation simulation;
   private final List<String> lines = new ArrayList<>();
   private final Map<Promise, String> broken = new EnumMap<>(Promise.class);

@@ -27,6 +27,7 @@ final class World {
   final List<Application> applications = new ArrayList<>();
   final Network network;
   final Ledger ledger;
+  final Holdings holdings = new Holdings();
   final GapCauses gapCauses = new GapCauses(this);
   final CursorCheck cursorCheck = new CursorCheck(this);
 
@@ -59,7 +60,7 @@ final class World {
     this.transcript = new Transcript(simulation);
     this.root = root;
     this.network = new Network(this, simulation);
-    this.ledger = new Ledger(simulation, transcript, scenario, nodes, network);
+    this.ledger = new Ledger(simulation, transcript, scenario, nodes, network, holdings);
   }
 
   List<BootstrapNode> bootstrapOf(Node node) {
@@ -115,6 +116,7 @@ final class World {
   /** Takes a stopped node and its applications out of the network for good. */
   void remove(Node node) {
     nodes.remove(node);
+    holdings.copies(node).forEach(it -> it.end(Holdings.Fate.DESTROYED, simulation.nanos()));
     applications.removeIf(it -> it.node == node);
     messaging.disconnect(node);
   }

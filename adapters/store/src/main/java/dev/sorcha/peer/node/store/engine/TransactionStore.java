@@ -25,6 +25,7 @@ import dev.sorcha.peer.node.store.log.Horizon;
 import dev.sorcha.peer.node.store.log.LogReads;
 import dev.sorcha.peer.node.store.log.LogRecord;
 import dev.sorcha.peer.node.store.log.LogSums;
+import dev.sorcha.peer.node.store.log.TransactionLog;
 import dev.sorcha.peer.node.store.sql.Database;
 import java.io.File;
 import java.io.IOException;
@@ -138,6 +139,11 @@ public final class TransactionStore implements AutoCloseable {
       throws StoreException {
     return new TransactionStore(
         dataDir, queueFile, config, sink, committed, StoreEnvironment.real(queueFile));
+  }
+
+  /** The log itself, which only the store thread may use. */
+  TransactionLog log() {
+    return files.log;
   }
 
   /** The reads that serve the core. */

@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.log.LogRecord;
+import dev.sorcha.peer.node.store.log.TransactionLog;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.worker.WorkerRunner;
 import java.io.IOException;
@@ -61,6 +62,11 @@ public final class SimulatedStore {
             _ -> hardware.usableBytes(),
             _ -> new StoreThreads(writer, new Reads(hardware), hardware::later, hardware::later));
     return new TransactionStore(dataDir, queueFile, config, sink, committed, machine);
+  }
+
+  /** The log of a store, for a simulation that runs the store's work in its own thread. */
+  public static TransactionLog logOf(TransactionStore store) {
+    return store.log();
   }
 
   /** Runs a read at once if its caller blocks, and otherwise later. It starts no thread. */
