@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 
 const MANIFESTS = "../kubernetes/sorcha-peer.yaml";
-const HEAD = `# Three nodes in a Kubernetes cluster. They form an open network: see docs/clusters.md.
+const HEAD = `# Three nodes in a Kubernetes cluster. They form an open network: see docs/operate/clusters.md.
 # Rendered from deploy/helm/sorcha-peer by 'deploy/helm/check --update'. Change the chart, not this file.
 `;
 

@@ -1,5 +1,5 @@
 # sorcha-peer run --config docs/examples/peer.yaml
-# Every key and its default: docs/configuration.md
+# Every key and its default: docs/reference/configuration.md
 node-id: alder
 listen-port: 5001
 data-dir: ${PEER_DATA:-./peer-data}

@@ -1,4 +1,4 @@
-# docs/configuration.md describes every key.
+# docs/reference/configuration.md describes every key.
 listen-address: 0.0.0.0
 listen-port: 5001
 api-port: 5002

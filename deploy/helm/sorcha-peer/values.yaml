@@ -1,4 +1,4 @@
-# Values of the chart. docs/clusters.md explains how to use it.
+# Values of the chart. docs/operate/clusters.md explains how to use it.
 
 # Each node has its own key and disk. Peers find each other through the first three.
 replicas: 3
@@ -30,7 +30,7 @@ externalService:
 # The cluster's DNS domain. The APIs accept the full names of the services and pods in it.
 clusterDomain: cluster.local
 
-# Keys of docs/configuration.md. The chart sets names, addresses of the APIs and bootstrap nodes.
+# Keys of docs/reference/configuration.md. The chart sets names, addresses of the APIs and bootstrap nodes.
 config:
   NetworkAddress:
     # The address that an outside server sees is not the pod's.

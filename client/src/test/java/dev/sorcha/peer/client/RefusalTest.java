@@ -36,7 +36,7 @@ final class RefusalTest {
   void everyDocumentedRefusalHasItsException() throws IOException {
     Set<String> documented =
         Pattern.compile("(?m)^\\| `([A-Z_]+)` \\| \\d{3}")
-            .matcher(Files.readString(Path.of("..", "docs", "api.md")))
+            .matcher(Files.readString(Path.of("..", "docs", "reference", "api.md")))
             .results()
             .map(row -> row.group(1))
             .filter(code -> !OF_OTHERS.contains(code))

@@ -47,7 +47,7 @@ final class ChaosIT {
   private static final int MAX_MILLIS_DOWN = 3_000;
   private static final int MAX_MILLIS_BETWEEN = 8_000;
 
-  /** As docs/sinks.md says. */
+  /** As docs/develop/sinks.md says. */
   private static final int MAX_REPEATED = 256;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

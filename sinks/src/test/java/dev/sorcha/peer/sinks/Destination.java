@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The destination of a sink of {@code docs/sinks.md} in a test. */
+/** The destination of a sink of {@code docs/develop/sinks.md} in a test. */
 interface Destination extends AutoCloseable {
 
   /**

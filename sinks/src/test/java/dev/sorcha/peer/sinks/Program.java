@@ -80,7 +80,7 @@ final class Program implements AutoCloseable {
   }
 
   /**
-   * Starts a sink with the example of {@code docs/sinks.md}, from the first transaction.
+   * Starts a sink with the example of {@code docs/develop/sinks.md}, from the first transaction.
    *
    * @param root folder for its configuration and log
    */
@@ -94,7 +94,7 @@ final class Program implements AutoCloseable {
     String section = destination.section();
     String example =
         Pattern.compile("```yaml\\n(.*?)```", Pattern.DOTALL)
-            .matcher(Files.readString(Path.of("../docs/sinks.md")))
+            .matcher(Files.readString(Path.of("../docs/develop/sinks.md")))
             .results()
             .map(found -> found.group(1))
             .filter(text -> text.contains("\n" + section + ":"))

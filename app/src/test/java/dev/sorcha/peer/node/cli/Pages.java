@@ -15,8 +15,8 @@ final class Pages {
 
   private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
 
-  /** Folders of the project that hold pages, and how deep these lie. */
-  private static final List<String> FOLDERS = List.of("", "docs", "docs/adr", "sim");
+  /** Folders of the project that hold pages. */
+  private static final List<String> FOLDERS = List.of("", "docs", "docs/start", "docs/concepts", "docs/develop", "docs/operate", "docs/reference", "docs/internals", "docs/adr", "sim");
 
   private Pages() {}
 

@@ -93,6 +93,6 @@ final class RemediesTest {
 
   /** Returns the page of all keys, which ConfigurationPageTest compares with the program. */
   private static Path page() {
-    return Checkout.file("docs/configuration.md");
+    return Checkout.file("docs/reference/configuration.md");
   }
 }

@@ -257,7 +257,7 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     /**
-     * Sets a key of {@code docs/configuration.md}.
+     * Sets a key of {@code docs/reference/configuration.md}.
      *
      * @param key such as {@code TransactionDistribution.TransactionCacheTTL}
      * @param value as in a file; entries of a list separated by commas

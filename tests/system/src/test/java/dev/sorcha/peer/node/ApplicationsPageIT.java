@@ -41,7 +41,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The programs of {@code docs/applications.md} and {@code docs/transactions.md} work as they stand
+ * The programs of {@code docs/develop/applications.md} and {@code docs/develop/transactions.md} work as they stand
  * there.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -253,7 +253,7 @@ final class ApplicationsPageIT {
 
   /** The page's examples in a language, in their order. */
   private static List<String> programs(String name, String language) throws IOException {
-    String page = Files.readString(Checkout.file("docs/" + name + ".md"));
+    String page = Files.readString(Checkout.file("docs/develop/" + name + ".md"));
     Pattern block = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL);
     return block.matcher(page).results().map(found -> found.group(1)).toList();
   }

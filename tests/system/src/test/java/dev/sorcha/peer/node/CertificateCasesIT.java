@@ -473,7 +473,7 @@ final class CertificateCasesIT {
 
   @Test
   void documentationExplainsEveryReasonForARefusal() throws IOException {
-    String page = Checkout.read("docs/networks.md");
+    String page = Checkout.read("docs/operate/networks.md");
 
     assertThat(Exclusion.values())
         .allSatisfy(reason -> assertThat(page).contains("\n| `" + reason.word() + "` | "));

@@ -179,7 +179,7 @@ public final class FrontServer implements AutoCloseable {
 
   private static String fromManual(String language, Map<String, String> changes)
       throws IOException {
-    String page = Files.readString(Checkout.file("docs/sites.md"));
+    String page = Files.readString(Checkout.file("docs/operate/sites.md"));
     String fence = "```" + language + "\n";
     assertThat(page).contains(fence);
     int start = page.indexOf(fence) + fence.length();

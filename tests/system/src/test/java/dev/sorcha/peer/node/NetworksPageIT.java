@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the first commands of {@code docs/networks.md} in a shell, as they stand there. The second
+ * Runs the first commands of {@code docs/operate/networks.md} in a shell, as they stand there. The second
  * machine is a host of the lab, from which nothing reaches the Internet.
  */
 @Tag("system")
 @Tag("lab")
 final class NetworksPageIT {
 
-  private static final String PAGE = "docs/networks.md";
+  private static final String PAGE = "docs/operate/networks.md";
   private static final String FIRST = "pub1";
   private static final String SECOND = "pub2";
 

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/threats.md} names tests that exist, and has every threat that comments cite. */
+/** {@code docs/internals/threats.md} names tests that exist, and has every threat that comments cite. */
 final class ThreatsPageTest {
 
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))`");
@@ -30,7 +30,7 @@ final class ThreatsPageTest {
             .map(file -> file.getFileName().toString().replace(".java", ""))
             .collect(Collectors.toSet());
 
-    assertThat(found(TEST, Checkout.read("docs/threats.md"))).isNotEmpty().isSubsetOf(tests);
+    assertThat(found(TEST, Checkout.read("docs/internals/threats.md"))).isNotEmpty().isSubsetOf(tests);
   }
 
   @Test
@@ -40,7 +40,7 @@ final class ThreatsPageTest {
       cited.addAll(found(CITED, Files.readString(file)));
     }
 
-    assertThat(cited).isNotEmpty().isSubsetOf(found(KEY, Checkout.read("docs/threats.md")));
+    assertThat(cited).isNotEmpty().isSubsetOf(found(KEY, Checkout.read("docs/internals/threats.md")));
   }
 
   @Test
@@ -55,7 +55,7 @@ final class ThreatsPageTest {
             .forEach(resource -> known.add("{" + resource + "}"));
       }
     }
-    String page = Checkout.read("docs/threats.md");
+    String page = Checkout.read("docs/internals/threats.md");
     List<String[]> bounds =
         page.substring(page.indexOf("## Resource limits"), page.indexOf("## Worst-case memory"))
             .lines()

@@ -50,7 +50,7 @@ final class TutorialPageIT {
 
   /** Follows a page, which works in a folder of the same name. */
   private void follow(String page) throws Exception {
-    List<Step> steps = steps(withFreePorts(Checkout.read("docs/" + page + ".md")));
+    List<Step> steps = steps(withFreePorts(Checkout.read("docs/start/" + page + ".md")));
     assertThat(steps).filteredOn(step -> !step.expected().isEmpty()).hasSizeGreaterThan(5);
 
     String[] outputs = run(steps).split(END_OF_STEP, -1);

@@ -18,7 +18,7 @@ import java.util.Set;
 /**
  * All configuration keys: those of the original services with their defaults, and further ones at
  * the root and in PeerDiscovery. The node refuses unknown keys. A test compares this list with
- * {@code docs/configuration.md}.
+ * {@code docs/reference/configuration.md}.
  */
 final class Keys {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that docs/configuration.md matches the program. */
+/** Tests that docs/reference/configuration.md matches the program. */
 final class ConfigurationPageTest {
 
   private static final Path DOCS = Checkout.file("docs");
@@ -31,7 +31,7 @@ final class ConfigurationPageTest {
         rows().stream()
             .filter(line -> line.startsWith("| `" + key.path() + "` |"))
             .findFirst()
-            .orElseThrow(() -> new AssertionError(key.path() + ": not in docs/configuration.md"));
+            .orElseThrow(() -> new AssertionError(key.path() + ": not in docs/reference/configuration.md"));
 
     List<String> cells = List.of(row.split("\\|", -1)).stream().map(String::strip).toList();
     if (!key.fallback().isEmpty()) {
@@ -46,7 +46,7 @@ final class ConfigurationPageTest {
 
   @Test
   void pageNamesTheKeysThatAReloadChanges() throws IOException {
-    String page = Files.readString(DOCS.resolve("configuration.md"));
+    String page = Files.readString(DOCS.resolve("reference/configuration.md"));
     String list = page.substring(page.indexOf("<!-- live keys -->"), page.indexOf("<!-- end -->"));
 
     assertThat(
@@ -68,7 +68,7 @@ final class ConfigurationPageTest {
         rows().stream()
             .map(row -> row.split(" \\| "))
             .map(cells -> cells[0].replaceAll("[|` ]", "") + "=" + plain(cells[3]) + "\n")
-            .collect(Collectors.joining("", "# From docs/configuration.md\n", ""));
+            .collect(Collectors.joining("", "# From docs/reference/configuration.md\n", ""));
     if (System.getProperty("update") != null) {
       Files.writeString(file, wanted);
     }
@@ -104,7 +104,7 @@ final class ConfigurationPageTest {
   }
 
   private static List<String> rows() throws IOException {
-    try (var lines = Files.lines(DOCS.resolve("configuration.md"))) {
+    try (var lines = Files.lines(DOCS.resolve("reference/configuration.md"))) {
       return lines.filter(line -> line.startsWith("| `")).toList();
     }
   }

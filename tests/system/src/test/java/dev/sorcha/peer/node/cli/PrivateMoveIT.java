@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Moves an open network with a data folder of commit 0fdb649 to a private one, with the commands
- * that docs/networks.md names. Each node is a process of its own.
+ * that docs/operate/networks.md names. Each node is a process of its own.
  */
 @Tag("system")
 final class PrivateMoveIT {

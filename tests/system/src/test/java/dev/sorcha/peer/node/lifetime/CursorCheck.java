@@ -49,7 +49,7 @@ final class CursorCheck {
   }
 
   /**
-   * The one exception that docs/guarantees.md makes between members: a record that was stored while
+   * The one exception that docs/concepts/guarantees.md makes between members: a record that was stored while
    * the clock had lost time looks older after the correction, and so older than the reader.
    */
   private boolean seemsOlderThanReader(NodeHistory.Entry entry, Node keeper, Node reader) {

@@ -326,7 +326,7 @@ final class Ledger {
   /**
    * A delivery may be repeated if a fault has destroyed its record. After the node has forgotten
    * the ID, it may also be repeated if somebody insists on it, if its own clock or the sender's was
-   * wrong, or after a late relay. docs/guarantees.md lists these cases.
+   * wrong, or after a late relay. docs/concepts/guarantees.md lists these cases.
    */
   private boolean mayRepeat(Node node, NodeHistory.Entry earlier, Optional<PeerId> from) {
     Tracked tracked = earlier.tracked;

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
-/** What the ledger checks. The keys in the comments are those of docs/guarantees.md. */
+/** What the ledger checks. The keys in the comments are those of docs/concepts/guarantees.md. */
 enum Promise {
   /** D1, D3: an accepted or imported transaction is on this disk, intact and flushed. */
   ACCEPTED_IS_STORED,

@@ -44,8 +44,8 @@ final class VersionTest {
           client-typescript/package-lock.json; "sorcha-peer-client",\\s+"version": "(.+)"
           deploy/helm/sorcha-peer/Chart.yaml;  (?m)^(?:version|appVersion): (.+)
           deploy/kubernetes/sorcha-peer.yaml;  (?:/version: "|"sorcha-peer:)(.+)"
-          docs/applications.md;                their version is (\\S+)\\.
-          docs/deploy.md;                      sorcha-peer[-_:](\\d+\\.\\d+\\.\\d+(?:-rc\\.\\d+)?)
+          docs/develop/applications.md;                their version is (\\S+)\\.
+          docs/operate/deploy.md;                      sorcha-peer[-_:](\\d+\\.\\d+\\.\\d+(?:-rc\\.\\d+)?)
           examples/README.md;                  sorcha-peer-client-(\\S+)\\.tgz
           examples/nodejs/package.json;        "sorcha-peer-client": "(.+)"
           """)

@@ -61,7 +61,7 @@ import java.util.stream.Stream;
 /**
  * The table of all routes of the API. Each entry has the path, the right that a token needs, the
  * handler, and what {@link OpenApi} says about the route. To add a route, add an entry here and a
- * row to {@code docs/api.md}.
+ * row to {@code docs/reference/api.md}.
  */
 final class Operations {
 

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/api.md} has every route, gRPC call and error code of the program, and no others. */
+/** {@code docs/reference/api.md} has every route, gRPC call and error code of the program, and no others. */
 final class ApiPageTest {
 
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -38,7 +38,7 @@ final class ApiPageTest {
     }
 
     assertThat(listed)
-        .as("the table 'All routes' in docs/api.md must list the routes of Operations")
+        .as("the table 'All routes' in docs/reference/api.md must list the routes of Operations")
         .containsExactlyInAnyOrderElementsOf(Route.all());
   }
 
@@ -145,6 +145,6 @@ final class ApiPageTest {
   }
 
   private static String page() throws IOException {
-    return Files.readString(Checkout.file("docs/api.md"));
+    return Files.readString(Checkout.file("docs/reference/api.md"));
   }
 }
