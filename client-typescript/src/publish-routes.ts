@@ -65,7 +65,7 @@ export async function* postByTopic(api: Api, batches: readonly Batch[], query: s
   );
 }
 
-/** Writes the binary format that docs/concepts/topics.md describes. */
+/** Writes the binary format that docs/reference/messages.md describes. */
 function encode(batches: readonly Batch[]): Buffer {
   const all = batches.flatMap(({ groups }) => groups.flatMap(({ messages }) => messages));
   const body = Buffer.allocUnsafe(all.reduce((sum, { size }) => sum + size, 0));

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table of events in docs/operate/monitoring.md has each event of the log. */
+/** The table of events in docs/reference/events.md has each event of the log. */
 final class EventsPageTest {
 
   private static final Pattern LINE =
@@ -35,7 +35,7 @@ final class EventsPageTest {
   @ParameterizedTest
   @MethodSource("codes")
   void eventHasItsRow(String code) throws IOException {
-    assertThat(Files.readString(Checkout.file("docs/operate/monitoring.md")))
+    assertThat(Files.readString(Checkout.file("docs/reference/events.md")))
         .containsPattern("(?m)^\\|.*`" + code + "`");
   }
 }

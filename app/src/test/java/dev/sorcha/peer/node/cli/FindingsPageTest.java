@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The table of findings in docs/operate/operate.md is that of the program. */
+/** The table of findings in docs/reference/events.md is that of the program. */
 final class FindingsPageTest {
 
   @ParameterizedTest
@@ -23,6 +23,6 @@ final class FindingsPageTest {
   }
 
   private static Path page() {
-    return Checkout.file("docs/operate/operate.md");
+    return Checkout.file("docs/reference/events.md");
   }
 }

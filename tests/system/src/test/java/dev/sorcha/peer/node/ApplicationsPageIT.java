@@ -40,10 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * The programs of {@code docs/develop/applications.md} and {@code docs/develop/transactions.md} work as they stand
- * there.
- */
+/** The programs in {@code docs/develop} work as they stand there. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("system")
 final class ApplicationsPageIT {
@@ -70,8 +67,8 @@ final class ApplicationsPageIT {
               .map(ApplicationsPageIT::withoutIndents)
               .collect(Collectors.joining("\n"));
     }
-    for (String language : List.of("java", "js")) {
-      assertThat(programs("applications", language))
+    for (var blocks : List.of(programs("java", "java"), programs("typescript", "js"))) {
+      assertThat(blocks)
           .isNotEmpty()
           .allSatisfy(code -> assertThat(examples).contains(withoutIndents(code)));
     }
@@ -124,7 +121,7 @@ final class ApplicationsPageIT {
               });
       PeerNode node = nodes.start(settings);
       URI api = node.api().orElseThrow();
-      String program = savePython("applications", "prices.py", api).toString();
+      String program = savePython("python", "prices.py", api).toString();
       assertThat(python(program, "publish", "change-1", "tea", "100")).containsExactly("1");
       assertThat(python(program, "publish", "change-1", "tea", "100")).containsExactly("1");
       call(api, "POST", "/topics/prices/messages", "no JSON");

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tries each limit that {@code docs/reference/api.md} states for requests, at its value and one above, on one
+ * Tries each limit that the manual states for requests, at its value and one above, on one
  * launched node that ends if its small heap runs out.
  */
 @Tag("system")

@@ -79,7 +79,7 @@ final class PageCommandsTest {
   @Test
   void pagesHaveCommands() throws IOException {
     assertThat(commands())
-        .contains("docs/runbook.md: peers refresh", "docs/operate/operate.md: drain --timeout 2m");
+        .contains("docs/runbook.md: peers refresh", "docs/operate/everyday.md: drain --timeout 2m");
   }
 
   @ParameterizedTest

@@ -11,6 +11,7 @@ import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,7 +57,9 @@ final class ApiPageTest {
   @Test
   void examplesCallRoutesThatExist() throws IOException {
     List<Route> examples = new ArrayList<>();
-    find(CURL, page()).forEach(found -> examples.add(example(found.group(1), found.group(2))));
+    for (Path file : Checkout.files(name -> name.endsWith(".md"))) {
+      find(CURL, Files.readString(file)).forEach(found -> examples.add(example(found.group(1), found.group(2))));
+    }
     find(REQUEST, page()).forEach(found -> examples.add(new Route(found.group(1), found.group(2))));
     List<Route> routes = Route.all();
 
