@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The programs in {@code docs/develop} work as they stand there. */
+/** The programs in the README and in {@code docs/develop} work as they stand there. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("system")
 final class ApplicationsPageIT {
@@ -67,7 +68,7 @@ final class ApplicationsPageIT {
               .map(ApplicationsPageIT::withoutIndents)
               .collect(Collectors.joining("\n"));
     }
-    for (var blocks : List.of(programs("java", "java"), programs("typescript", "js"))) {
+    for (var blocks : List.of(programs("docs/develop/java.md", "java"), programs("docs/develop/typescript.md", "js"))) {
       assertThat(blocks)
           .isNotEmpty()
           .allSatisfy(code -> assertThat(examples).contains(withoutIndents(code)));
@@ -87,13 +88,26 @@ final class ApplicationsPageIT {
   }
 
   @Test
+  void readmeProgramReadsWhatItPublishes() throws Exception {
+    try (Nodes nodes = new Nodes(root)) {
+      PeerNode node =
+          nodes.start(nodes.settings("peer-data").with(changes -> changes.localListeners = true));
+      Path program = savePython("README.md", "sales.py", node.api().orElseThrow());
+
+      Process reader = start("python3", "-u", program.toString());
+
+      assertThat(CompletableFuture.supplyAsync(() -> reader.inputReader().lines().findFirst()).get()).contains("tea 2.50");
+    }
+  }
+
+  @Test
   void pythonProgramStoresWhatItSubmits() throws Exception {
     Assumptions.assumeTrue(hasPython(), "python3 is not installed");
     try (Nodes nodes = new Nodes(root)) {
       PeerNode node =
           nodes.start(nodes.settings("peer-data").with(changes -> changes.localListeners = true));
       URI api = node.api().orElseThrow();
-      Path program = savePython("transactions", "orders.py", api);
+      Path program = savePython("docs/develop/transactions.md", "orders.py", api);
 
       Process consumer = start("python3", program.toString());
       await().until(() -> call(api, "GET", "/subscribers").contains("\"streaming\":true"));
@@ -121,7 +135,7 @@ final class ApplicationsPageIT {
               });
       PeerNode node = nodes.start(settings);
       URI api = node.api().orElseThrow();
-      String program = savePython("python", "prices.py", api).toString();
+      String program = savePython("docs/develop/python.md", "prices.py", api).toString();
       assertThat(python(program, "publish", "change-1", "tea", "100")).containsExactly("1");
       assertThat(python(program, "publish", "change-1", "tea", "100")).containsExactly("1");
       call(api, "POST", "/topics/prices/messages", "no JSON");
@@ -250,7 +264,7 @@ final class ApplicationsPageIT {
 
   /** The page's examples in a language, in their order. */
   private static List<String> programs(String name, String language) throws IOException {
-    String page = Files.readString(Checkout.file("docs/develop/" + name + ".md"));
+    String page = Checkout.read(name);
     Pattern block = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL);
     return block.matcher(page).results().map(found -> found.group(1)).toList();
   }
