@@ -22,7 +22,8 @@ final class Main {
   private static final long LAST_WRITE_SECONDS = 20;
 
   private static final String HELP =
-      "usage: sorcha-peer-sink FILE    runs the sink that FILE describes (see docs/develop/sinks.md)";
+      "usage: sorcha-peer-sink FILE    runs the sink that FILE describes (see"
+          + " docs/develop/sinks.md)";
 
   private Main() {}
 

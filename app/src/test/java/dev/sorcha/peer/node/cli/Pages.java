@@ -16,7 +16,18 @@ final class Pages {
   private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
 
   /** Folders of the project that hold pages. */
-  private static final List<String> FOLDERS = List.of("", "docs", "docs/start", "docs/concepts", "docs/develop", "docs/operate", "docs/reference", "docs/internals", "docs/adr", "sim");
+  private static final List<String> FOLDERS =
+      List.of(
+          "",
+          "docs",
+          "docs/start",
+          "docs/concepts",
+          "docs/develop",
+          "docs/operate",
+          "docs/reference",
+          "docs/internals",
+          "docs/adr",
+          "sim");
 
   private Pages() {}
 

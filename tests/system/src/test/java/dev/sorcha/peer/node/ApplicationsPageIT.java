@@ -68,7 +68,10 @@ final class ApplicationsPageIT {
               .map(ApplicationsPageIT::withoutIndents)
               .collect(Collectors.joining("\n"));
     }
-    for (var blocks : List.of(programs("docs/develop/java.md", "java"), programs("docs/develop/typescript.md", "js"))) {
+    for (var blocks :
+        List.of(
+            programs("docs/develop/java.md", "java"),
+            programs("docs/develop/typescript.md", "js"))) {
       assertThat(blocks)
           .isNotEmpty()
           .allSatisfy(code -> assertThat(examples).contains(withoutIndents(code)));
@@ -96,7 +99,9 @@ final class ApplicationsPageIT {
 
       Process reader = start("python3", "-u", program.toString());
 
-      assertThat(CompletableFuture.supplyAsync(() -> reader.inputReader().lines().findFirst()).get()).contains("tea 2.50");
+      assertThat(
+              CompletableFuture.supplyAsync(() -> reader.inputReader().lines().findFirst()).get())
+          .contains("tea 2.50");
     }
   }
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the first commands of {@code docs/operate/networks.md} in a shell, as they stand there. The second
- * machine is a host of the lab, from which nothing reaches the Internet.
+ * Runs the first commands of {@code docs/operate/networks.md} in a shell, as they stand there. The
+ * second machine is a host of the lab, from which nothing reaches the Internet.
  */
 @Tag("system")
 @Tag("lab")

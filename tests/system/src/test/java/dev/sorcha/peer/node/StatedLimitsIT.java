@@ -37,8 +37,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tries each limit that the manual states for requests, at its value and one above, on one
- * launched node that ends if its small heap runs out.
+ * Tries each limit that the manual states for requests, at its value and one above, on one launched
+ * node that ends if its small heap runs out.
  */
 @Tag("system")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

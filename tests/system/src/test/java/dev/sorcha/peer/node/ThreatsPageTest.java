@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/internals/threats.md} names tests that exist, and has every threat that comments cite. */
+/**
+ * {@code docs/internals/threats.md} names tests that exist, and has every threat that comments
+ * cite.
+ */
 final class ThreatsPageTest {
 
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))`");
@@ -30,7 +33,9 @@ final class ThreatsPageTest {
             .map(file -> file.getFileName().toString().replace(".java", ""))
             .collect(Collectors.toSet());
 
-    assertThat(found(TEST, Checkout.read("docs/internals/threats.md"))).isNotEmpty().isSubsetOf(tests);
+    assertThat(found(TEST, Checkout.read("docs/internals/threats.md")))
+        .isNotEmpty()
+        .isSubsetOf(tests);
   }
 
   @Test
@@ -40,7 +45,9 @@ final class ThreatsPageTest {
       cited.addAll(found(CITED, Files.readString(file)));
     }
 
-    assertThat(cited).isNotEmpty().isSubsetOf(found(KEY, Checkout.read("docs/internals/threats.md")));
+    assertThat(cited)
+        .isNotEmpty()
+        .isSubsetOf(found(KEY, Checkout.read("docs/internals/threats.md")));
   }
 
   @Test

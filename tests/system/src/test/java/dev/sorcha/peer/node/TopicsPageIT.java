@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The verifier in {@code docs/internals/envelope.md} shares no code with the node, and agrees with it. */
+/**
+ * The verifier in {@code docs/internals/envelope.md} shares no code with the node, and agrees with
+ * it.
+ */
 @Tag("system")
 final class TopicsPageIT {
 

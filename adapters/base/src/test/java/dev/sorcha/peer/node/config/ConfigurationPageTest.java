@@ -31,7 +31,8 @@ final class ConfigurationPageTest {
         rows().stream()
             .filter(line -> line.startsWith("| `" + key.path() + "` |"))
             .findFirst()
-            .orElseThrow(() -> new AssertionError(key.path() + ": not in docs/reference/configuration.md"));
+            .orElseThrow(
+                () -> new AssertionError(key.path() + ": not in docs/reference/configuration.md"));
 
     List<String> cells = List.of(row.split("\\|", -1)).stream().map(String::strip).toList();
     if (!key.fallback().isEmpty()) {

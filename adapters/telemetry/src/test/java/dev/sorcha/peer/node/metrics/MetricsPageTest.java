@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The table in {@code docs/reference/metrics.md} is the program's. {@code -Dupdate} writes it again. */
+/**
+ * The table in {@code docs/reference/metrics.md} is the program's. {@code -Dupdate} writes it
+ * again.
+ */
 final class MetricsPageTest {
 
   private static final String BEGIN = "<!-- made from the program: MetricsPageTest -->\n";

@@ -49,8 +49,9 @@ final class CursorCheck {
   }
 
   /**
-   * The one exception that docs/concepts/guarantees.md makes between members: a record that was stored while
-   * the clock had lost time looks older after the correction, and so older than the reader.
+   * The one exception that docs/concepts/guarantees.md makes between members: a record that was
+   * stored while the clock had lost time looks older after the correction, and so older than the
+   * reader.
    */
   private boolean seemsOlderThanReader(NodeHistory.Entry entry, Node keeper, Node reader) {
     return entry.sequence <= begunAt.getOrDefault(List.of(reader, keeper), 0L)

@@ -14,7 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Parses the binary body of {@code POST /messages}, which {@code docs/reference/messages.md} describes. */
+/**
+ * Parses the binary body of {@code POST /messages}, which {@code docs/reference/messages.md}
+ * describes.
+ */
 final class BulkBody {
 
   private static final int MAX_TOPICS = 256;

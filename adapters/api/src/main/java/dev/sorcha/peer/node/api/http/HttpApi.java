@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 
-/** The API over HTTP, with or without TLS, with a token. {@code docs/reference/api.md} is its reference. */
+/**
+ * The API over HTTP, with or without TLS, with a token. {@code docs/reference/api.md} is its
+ * reference.
+ */
 public final class HttpApi implements AutoCloseable {
 
   /** Interval of heartbeats on streams: they keep idle connections open and reveal lost readers. */

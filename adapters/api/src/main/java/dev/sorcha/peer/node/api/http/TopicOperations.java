@@ -94,7 +94,8 @@ final class TopicOperations {
               .with(Query.copyWait())
               .takes(
                   new Content.Bytes(
-                      "Topics, keys and messages in the binary format of docs/reference/messages.md."))
+                      "Topics, keys and messages in the binary format of"
+                          + " docs/reference/messages.md."))
               .answers(BULK_RESULTS),
           read("listTopics", "GET /api/v1/topics", "List topics", on -> on.topics::list)
               .with(

@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/reference/api.md} has every route, gRPC call and error code of the program, and no others. */
+/**
+ * {@code docs/reference/api.md} has every route, gRPC call and error code of the program, and no
+ * others.
+ */
 final class ApiPageTest {
 
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -58,7 +61,8 @@ final class ApiPageTest {
   void examplesCallRoutesThatExist() throws IOException {
     List<Route> examples = new ArrayList<>();
     for (Path file : Checkout.files(name -> name.endsWith(".md"))) {
-      find(CURL, Files.readString(file)).forEach(found -> examples.add(example(found.group(1), found.group(2))));
+      find(CURL, Files.readString(file))
+          .forEach(found -> examples.add(example(found.group(1), found.group(2))));
     }
     find(REQUEST, page()).forEach(found -> examples.add(new Route(found.group(1), found.group(2))));
     List<Route> routes = Route.all();
