@@ -1,26 +1,22 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
-import dev.sorcha.peer.node.topics.order.NumberRange;
+import dev.sorcha.peer.node.topics.order.Placement;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * Checks that no message is late or missing without a cause. A cause excuses one envelope, and
- * comes from the deliveries and faults of the life, never from what a node reports. Nodes rely on
- * their neighbours, so a cause at one node holds for all that lack the envelope at that time.
+ * Checks that one node passes over no envelope without a cause, and calls none late that it has not
+ * passed over. A cause concerns that node and that envelope at the moment of the decision. It comes
+ * from the {@link Holdings}, links and faults of the life, and never from what a node reports.
  */
 final class HoleCauses {
+  private static final String LEAF_IS_NOT_ASKED =
+      "LeafFaultsTest#saleIsNotMissingWhileItsShopIsLinked";
+
   /** A store prunes somewhat below its limits. */
   private static final double MARGIN = 0.9;
 
@@ -29,248 +25,224 @@ final class HoleCauses {
 
   private static final Duration PREDATING_TIMEOUT = Duration.ofSeconds(3);
 
-  private record Signed(
-      Tracked tracked, EnvelopeHeader header, Messaging.Series series, long signedAt) {
-    boolean precedes(Signed other) {
-      return series.origin() == other.series.origin()
-          && series.topic().equals(other.series.topic())
-          && tracked.number < other.tracked.number;
-    }
-  }
-
-  private record Copy(Node node, TxId envelope) {}
+  /** An envelope can reach the log between a decision and the time slice that carries it out. */
+  private static final Duration DECISION_TIME = Duration.ofMillis(100);
 
   private final World world;
-  private final Map<TxId, Signed> envelopes = new LinkedHashMap<>();
+  private final Node node;
+  private final IndexRecord index;
+  private final Map<SignedEnvelope, MessageExcuse> givenUp = new HashMap<>();
 
-  /** For every node that has ever run, the sequence below which it may have pruned. */
-  private final Map<Node, Long> prunedBelow = new LinkedHashMap<>();
+  /** When each node last sent this one a frame. */
+  private final Map<Node, Long> heardAt = new LinkedHashMap<>();
 
-  private final Map<Node, Long> startedAt = new HashMap<>();
+  private long importedOfflineAt = -1;
+  private long indexLostAt = -1;
 
-  /** Envelopes that some node could skip, because of an import or a new index. */
-  private final Set<TxId> skipped = new HashSet<>();
-
-  /** Envelopes that were out of a node's reach when it ended. A rollback erases its own record. */
-  private final Set<TxId> onceOutOfReach = new HashSet<>();
-
-  /** Copies that had a cause when they arrived. A later loss is none. */
-  private final Set<Copy> excused = new HashSet<>();
-
-  HoleCauses(World world) {
+  HoleCauses(World world, Node node, IndexRecord index) {
     this.world = world;
+    this.node = node;
+    this.index = index;
   }
 
-  void onSigned(Tracked tracked, EnvelopeHeader header, Messaging.Series series) {
-    envelopes.putIfAbsent(
-        tracked.id(), new Signed(tracked, header, series, world.simulation.nanos()));
+  void onFrameFrom(Node neighbour) {
+    heardAt.put(neighbour, world.simulation.nanos());
   }
 
-  void onStarting(Node node, boolean hasIndex) {
-    startedAt.put(node, world.simulation.nanos());
-    if (!hasIndex) {
-      skipHoles(node);
-    }
+  void onIndexLost() {
+    indexLostAt = world.simulation.nanos();
   }
 
-  void onImported(Node node) {
+  void onImported() {
     if (world.nodes.stream()
         .noneMatch(it -> world.network.areLinked(node, it, Duration.ofSeconds(2)))) {
-      skipHoles(node);
+      importedOfflineAt = world.simulation.nanos();
     }
   }
 
-  private void skipHoles(Node node) {
-    envelopes.values().stream()
-        .filter(it -> !node.history.hasStanding(it.tracked()) && overtakenAt(node, it).isPresent())
-        .forEach(it -> skipped.add(it.tracked().id()));
+  /** How this node has lost a copy of an envelope, if it has. */
+  Optional<MessageExcuse> lossHere(SignedEnvelope envelope) {
+    if (world.holdings.wasPruned(node, envelope.tracked)) {
+      return Optional.of(MessageExcuse.PRUNED_HERE);
+    }
+    return Optional.of(MessageExcuse.DESTROYED_HERE)
+        .filter(_ -> world.holdings.wasDestroyed(node, envelope.tracked));
   }
 
-  void onEnded(NodeRun run) {
-    notePruning(run);
-    envelopes.values().stream()
-        .filter(it -> isOutOfReach(run.node, it))
-        .forEach(it -> onceOutOfReach.add(it.tracked().id()));
-  }
-
-  private void notePruning(NodeRun run) {
-    prunedBelow.put(run.node, run.store.firstSequence());
-  }
-
-  void onStored(Node node, TxId id) {
-    Signed envelope = envelopes.get(id);
-    if (envelope != null && overtakenAt(node, envelope).isPresent()) {
-      world.transcript.reachedIf(
-          envelope.tracked().transaction.size() > Frame.MAX_PUSHED_BYTES,
-          Situation.LARGE_MESSAGE_OVERTAKEN);
-      if (couldNotArrive(node, envelope)) {
-        excused.add(new Copy(node, id));
+  /** The node delivers an envelope in order, and so gives up the earlier ones that it lacks. */
+  void onNext(SignedEnvelope next, Placement placement) {
+    world.transcript.reachedIf(
+        world.scenario.isPrivate() && !placement.missing().isEmpty(),
+        Situation.MESSAGE_GIVEN_UP_BY_A_MEMBER);
+    for (SignedEnvelope earlier : world.messaging.before(next)) {
+      boolean isNamed = placement.missing().stream().anyMatch(earlier::isWithin);
+      if (!isNamed && (index.slotOf(earlier).isPresent() || givenUp.containsKey(earlier))) {
+        continue;
+      }
+      if (next.follows(earlier)) {
+        giveUp(earlier, next, placement);
+        // Nothing names the numbers of an epoch before the one that an envelope follows.
+        boolean isImplied =
+            placement.beganEarlier()
+                || (earlier.header.epoch() != next.header.epoch()
+                    && !placement.missing().isEmpty());
+        if (!isNamed && !isImplied && lossHere(earlier).isEmpty()) {
+          violated(Promise.ORDER_IS_KEPT, earlier, "is passed over in silence by " + next);
+        }
+      } else if (!mayBeAbandoned(earlier, next)) {
+        violated(Promise.ORDER_IS_KEPT, earlier, "is not among the predecessors of " + next);
       }
     }
   }
 
-  void onLate(Node reader, TxId envelope) {
-    check(reader, Objects.requireNonNull(envelopes.get(envelope)), "late");
+  private void giveUp(SignedEnvelope lacking, SignedEnvelope next, Placement placement) {
+    long overtakenAt = world.holdings.copies(node, next.tracked).getFirst().storedAt;
+    causeOfHole(lacking, overtakenAt, placement.beganEarlier())
+        .ifPresentOrElse(
+            cause -> givenUp.put(lacking, cause),
+            () ->
+                violated(
+                    Promise.HOLES_HAVE_A_CAUSE,
+                    lacking,
+                    "is given up for %s, stored at %.1f s, with %s"
+                        .formatted(next, overtakenAt / 1e9, placement)));
+  }
+
+  private Optional<MessageExcuse> causeOfHole(
+      SignedEnvelope lacking, long overtakenAt, boolean beganEarlier) {
+    if (heldSince(node, lacking, world.simulation.nanos() - DECISION_TIME.toNanos())) {
+      return Optional.empty();
+    }
+    if (node.history.hasStanding(lacking.tracked) && lossHere(lacking).isPresent()) {
+      return lossHere(lacking);
+    }
+    if (beganEarlier && overtakenAt <= indexLostAt) {
+      return Optional.of(MessageExcuse.INDEX_LOST);
+    }
+    if (overtakenAt <= importedOfflineAt) {
+      return Optional.of(MessageExcuse.IMPORTED_WITHOUT_A_LINK);
+    }
+    if (!world.scenario.isPrivate()) {
+      Duration timeout = beganEarlier ? PREDATING_TIMEOUT : TIMEOUT;
+      return Optional.of(MessageExcuse.TIMED_OUT)
+          .filter(_ -> world.simulation.since(overtakenAt).compareTo(timeout) > 0);
+    }
+    return isTooOldToAskFor(lacking)
+        ? Optional.of(MessageExcuse.TOO_OLD_TO_ASK_FOR)
+        : causeAtNeighbours(lacking, overtakenAt);
+  }
+
+  private Optional<MessageExcuse> causeAtNeighbours(SignedEnvelope lacking, long overtakenAt) {
+    Node origin = lacking.origin();
+    List<Node> suppliers =
+        world.nodes.stream().filter(it -> couldSupply(it, lacking, overtakenAt)).toList();
+    List<Node> witnesses =
+        heardAt.entrySet().stream()
+            .filter(it -> it.getValue() >= overtakenAt)
+            .map(Map.Entry::getKey)
+            .toList();
+    if (suppliers.isEmpty() && (origin.firstId().equals(node.firstId()) || origin.isRemoved)) {
+      return Optional.of(MessageExcuse.NO_ORIGIN_TO_ASK);
+    }
+    if (suppliers.isEmpty()
+        && witnesses.stream()
+            .anyMatch(it -> world.messaging.indexOf(it).holes.hasPassedWithout(lacking))) {
+      return Optional.of(MessageExcuse.LOST_AT_THE_NEIGHBOURS);
+    }
+    boolean isLeftAtLeaf =
+        origin.isLeaf
+            && witnesses.contains(origin)
+            && suppliers.stream().allMatch(origin::equals)
+            && !lacking.tracked.pending.containsKey(origin);
+    return Optional.of(MessageExcuse.KNOWN_FAULT_LEAF_IS_NOT_ASKED)
+        .filter(_ -> isLeftAtLeaf && WaitingTests.tolerates(LEAF_IS_NOT_ASKED));
+  }
+
+  /** Whether a neighbour has been linked, and has had an envelope for this node, since a time. */
+  private boolean couldSupply(Node neighbour, SignedEnvelope envelope, long since) {
+    boolean isOffered =
+        node.isLeaf
+            ? node.isOwed(envelope.tracked)
+                && world
+                    .messaging
+                    .indexOf(neighbour)
+                    .slotOf(envelope)
+                    .filter(it -> it.isStanding() && it.indexedAt <= since)
+                    .isPresent()
+            : !neighbour.isLeaf || neighbour == envelope.origin();
+    return isOffered
+        && heldSince(neighbour, envelope, since)
+        && world.network.areLinked(node, neighbour, world.simulation.since(since));
+  }
+
+  private boolean heldSince(Node holder, SignedEnvelope envelope, long since) {
+    return world.holdings.copies(holder, envelope.tracked).stream()
+        .anyMatch(it -> it.isHeld() && it.storedAt <= since);
   }
 
   /**
-   * No life clones a machine with its memory, so only a replay reuses a number. The ledger judges
-   * whether a node may store a transaction twice.
+   * Whether this node may tell a neighbour to stop waiting, although it cannot send the envelope.
    */
-  void onReused(Node reader, TxId envelope) {
-    Tracked tracked = Objects.requireNonNull(envelopes.get(envelope)).tracked();
-    if (reader.history.bySequence.values().stream().filter(it -> it.tracked == tracked).count()
-        < 2) {
-      world.transcript.violated(
-          Promise.HOLES_HAVE_A_CAUSE,
-          "%s calls %s reused, but has stored it once",
-          reader,
-          tracked);
-    }
+  private boolean hasPassedWithout(SignedEnvelope envelope) {
+    return givenUp.containsKey(envelope)
+        || lossHere(envelope).isPresent()
+        || isOnAnotherBranch(envelope)
+        || (node == envelope.origin() && world.holdings.copies(node, envelope.tracked).isEmpty());
   }
 
-  void onMissing(Node reader, String topic, NumberRange range) {
-    world.transcript.reachedIf(world.scenario.isPrivate(), Situation.MESSAGE_GIVEN_UP_BY_A_MEMBER);
-    for (Signed envelope : envelopes.values()) {
-      EnvelopeHeader header = envelope.header();
-      if (header.epoch() == range.epoch()
-          && header.topic().equals(topic)
-          && header.firstNumber() >= range.first()
-          && header.firstNumber() <= range.last()
-          && !envelope.tracked().isRefused) {
-        check(reader, envelope, "missing");
-      }
-    }
-  }
-
-  private void check(Node reader, Signed envelope, String claim) {
-    TxId id = envelope.tracked().id();
-    boolean hasCause =
-        reader.history.hasStanding(envelope.tracked())
-            ? excused.contains(new Copy(reader, id))
-                || wasLostBeforeIndexing(reader, envelope.tracked())
-                || wasPrunedByItsOwnCommit(reader, envelope.tracked())
-            : couldNotArrive(reader, envelope);
-    if (!hasCause && !isOnAFork(envelope)) {
-      world.transcript.violated(
-          Promise.HOLES_HAVE_A_CAUSE,
-          "%s calls %s of %s %s: %s, stored at %s",
-          reader,
-          envelope.tracked(),
-          envelope.series().origin(),
-          claim,
-          envelope.header(),
-          describeCopies(id));
-    }
-  }
-
-  private List<String> describeCopies(TxId id) {
-    return world.nodes.stream()
-        .flatMap(node ->
-            Stream.ofNullable(node.history.latest.get(id))
-                .map(it -> node + " after " + it.storedAt / 1_000_000 + " ms"))
-        .toList();
-  }
-
-  /** Its origin went on without it, or a wrong clock lets an abandoned branch seem newer. */
-  private static boolean isOnAFork(Signed envelope) {
-    Node origin = envelope.series().origin();
-    return !origin.history.latest.containsKey(envelope.tracked().id())
-        || envelope.tracked().acceptedAt < 0
-        || envelope.series().rollbacks() != origin.history.rollbacks
-        || (origin.history.rollbacks > 0 && origin.clock.wasEverWrong());
-  }
-
-  /** A node may have to index its log again after a start. */
-  private boolean wasLostBeforeIndexing(Node reader, Tracked tracked) {
-    world.running().forEach(this::notePruning);
-    long storedAt = Objects.requireNonNull(reader.history.latest.get(tracked.id())).storedAt;
-    return reader.history.destroyedAt.containsKey(tracked.id())
-        || (storedAt <= startedAt.getOrDefault(reader, 0L) && hasLost(reader, tracked));
-  }
-
-  /**
-   * A life scales retention down so far that one commit can exceed it, before any reader has a
-   * turn.
-   */
-  private boolean wasPrunedByItsOwnCommit(Node reader, Tracked tracked) {
-    NodeHistory.Entry own = Objects.requireNonNull(reader.history.latest.get(tracked.id()));
-    long laterInCommit =
-        reader.history.bySequence.values().stream()
-            .filter(it -> it.storedAt == own.storedAt && it.sequence > own.sequence)
-            .count();
-    return hasLost(reader, tracked) && laterInCommit > MARGIN * world.scenario.idsOf(reader) / 2;
-  }
-
-  private boolean couldNotArrive(Node reader, Signed envelope) {
-    world.running().forEach(this::notePruning);
-    return skipped.contains(envelope.tracked().id())
-        || !world.nodes.contains(envelope.series().origin())
-        || (!world.scenario.isPrivate() && hasTimedOut(reader, envelope))
-        || onceOutOfReach.contains(envelope.tracked().id())
-        || prunedBelow.keySet().stream().anyMatch(it -> isOutOfReach(it, envelope));
-  }
-
-  private boolean isOutOfReach(Node node, Signed envelope) {
-    return hasLost(node, envelope.tracked())
-        || cannotAskFor(node, envelope)
-        || wasRolledBackAtAHub(node, envelope)
-        || predatesRetention(node, envelope);
-  }
-
-  /** Nobody reads a leaf's log, so a hub cannot fetch from there what a rollback has taken. */
-  private static boolean wasRolledBackAtAHub(Node node, Signed envelope) {
-    TxId id = envelope.tracked().id();
-    return envelope.series().origin().isLeaf
-        && !node.isLeaf
-        && node.history.savedAt.containsKey(id)
-        && !node.history.latest.containsKey(id);
-  }
-
-  /** A new node fetches only as far back as its own retention. */
-  private boolean predatesRetention(Node node, Signed envelope) {
+  /** A node asks for nothing older than its memory of IDs, and a new one only for its retention. */
+  boolean isTooOldToAskFor(SignedEnvelope envelope) {
     long retention = world.scenario.ownAge().multipliedBy(node.retentionFactor).toNanos();
-    return !node.isArchive
-        && !node.wantsHistory
-        && envelope.signedAt() < node.history.joinedAt - retention;
-  }
-
-  private boolean hasTimedOut(Node reader, Signed envelope) {
-    boolean mayPredate =
-        envelope.signedAt() < reader.history.joinedAt
-            || reader.clock.wasEverWrong()
-            || envelope.series().origin().clock.wasEverWrong();
-    Duration timeout = mayPredate ? PREDATING_TIMEOUT : TIMEOUT;
-    return overtakenAt(reader, envelope)
-        .filter(at -> world.simulation.since(at).compareTo(timeout) > 0)
-        .isPresent();
-  }
-
-  private boolean hasLost(Node node, Tracked tracked) {
-    return node.history.destroyedAt.containsKey(tracked.id())
-        || node.history.bySequence.values().stream()
-            .anyMatch(it ->
-                it.tracked == tracked
-                    && (it.isUndone || it.sequence < prunedBelow.getOrDefault(node, 0L)));
-  }
-
-  /** A node does not fetch what is older than its memory, because it may have had that before. */
-  private boolean cannotAskFor(Node node, Signed envelope) {
-    NodeHistory.Entry own = node.history.latest.get(envelope.tracked().id());
-    long until = own == null ? Long.MAX_VALUE : own.storedAt;
-    long storedMeanwhile =
+    long storedSince =
         node.history.bySequence.values().stream()
-            .filter(it -> it.storedAt > envelope.signedAt() && it.storedAt <= until)
+            .filter(it -> it.storedAt > envelope.signedAt)
             .count();
-    return !node.isArchive && storedMeanwhile > MARGIN * world.scenario.idsOf(node);
+    return !node.isArchive
+        && (storedSince > MARGIN * world.scenario.idsOf(node)
+            || (!node.wantsHistory && envelope.signedAt < node.history.joinedAt - retention));
   }
 
-  /** When a node first stored a successor of an envelope. */
-  private Optional<Long> overtakenAt(Node node, Signed envelope) {
-    return envelopes.values().stream()
-        .filter(envelope::precedes)
-        .flatMap(it -> Stream.ofNullable(node.history.latest.get(it.tracked().id())))
-        .map(it -> it.storedAt)
-        .min(Long::compare);
+  /** The node delivers an envelope as late. Returns why it may. */
+  Optional<MessageExcuse> onLate(SignedEnvelope late) {
+    boolean isOvertaken = index.envelopes().anyMatch(late::precedes);
+    Optional<MessageExcuse> cause =
+        Optional.ofNullable(givenUp.get(late))
+            .or(() -> lossHere(late).filter(_ -> isOvertaken))
+            .or(() -> Optional.of(MessageExcuse.FORKED).filter(_ -> isOnAnotherBranch(late)));
+    if (cause.isEmpty()) {
+      violated(Promise.ORDER_IS_KEPT, late, "is late, but nothing has overtaken it");
+    }
+    return cause;
+  }
+
+  /** The newer branch wins, but a wrong clock can make the abandoned one seem newer. */
+  private boolean isOnAnotherBranch(SignedEnvelope envelope) {
+    return index
+        .envelopes()
+        .anyMatch(other ->
+            isFork(envelope, other)
+                || (envelope.origin().clock.wasEverWrong() && isFork(other, envelope)));
+  }
+
+  private boolean isFork(SignedEnvelope older, SignedEnvelope newer) {
+    return older.precedes(newer) && !newer.follows(older) && mayBeAbandoned(older, newer);
+  }
+
+  /** Whether a fault can have made an origin forget an envelope before it signed a later one. */
+  private boolean mayBeAbandoned(SignedEnvelope older, SignedEnvelope newer) {
+    return older.tracked.acceptedAt < 0
+        || !older.series.equals(newer.series)
+        || world.holdings.copies(older.origin(), older.tracked).stream()
+            .anyMatch(it -> it.isDestroyed() && it.endedAt <= newer.signedAt);
+  }
+
+  private void violated(Promise promise, SignedEnvelope envelope, String claim) {
+    world.transcript.violated(
+        promise,
+        "at %s, %s %s; its copies are %s",
+        node,
+        envelope,
+        claim,
+        world.holdings.copies(envelope.tracked));
   }
 }

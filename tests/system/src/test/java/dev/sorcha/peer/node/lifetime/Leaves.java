@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class Leaves {
 
   /** The topic "orders" and plain transactions are the traffic that a leaf must not get. */
-  static final LeafRights RIGHTS = LeafRights.parse("stock", "stock,orders");
+  static final LeafRights RIGHTS = LeafRights.parse("stock,stock.*", "stock,stock.*,orders");
 
   private static final Duration VALIDITY = Duration.ofDays(90);
 

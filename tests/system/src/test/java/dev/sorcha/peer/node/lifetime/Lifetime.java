@@ -52,13 +52,18 @@ final class Lifetime {
    * @param chosen kinds of faults in place of those that the seed draws
    */
   static Transcript run(long seed, Path root, Optional<Set<Fault>> chosen) {
+    return run(seed, root, chosen, Messaging.Bug.NONE);
+  }
+
+  /** The same with a bug in topics or leaves. */
+  static Transcript run(long seed, Path root, Optional<Set<Fault>> chosen, Messaging.Bug topicBug) {
     return run(
         new World(
             seed,
             root,
             random -> Scenario.draw(random, chosen).withLeavesIf(seed % 4 == 0),
             PlantedBug.NONE,
-            Optional.of(Messaging.Bug.NONE)),
+            Optional.of(topicBug)),
         Lifetime::live);
   }
 
@@ -121,7 +126,9 @@ final class Lifetime {
     world.simulation.run(Duration.ofSeconds(2));
     for (int round = 0; round < ROUNDS && world.transcript.broken().isEmpty(); round++) {
       storm(scenario.has(Mode.LARGE_BODIES) && round == 0);
-      settleAndAudit();
+      if (world.transcript.broken().isEmpty()) {
+        settleAndAudit();
+      }
     }
     world.transcript.note(
         "%d transactions, %s deliveries",
@@ -187,6 +194,9 @@ final class Lifetime {
       }
       world.simulation.run(TICK.minus(early));
       applications.forEach(Application::readSometimes);
+      if (!world.transcript.broken().isEmpty()) {
+        return;
+      }
     }
   }
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -33,6 +34,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ExtendWith(QuietNodes.class)
 final class LifetimeTest {
+  /** Together, these lives have every mode. The first has a leaf, and finds most planted bugs. */
+  private static final int[] FURTHER_SEEDS = {28, 27, 37, 2, 3, 17};
 
   @Test
   @Tag("random")
@@ -49,8 +52,7 @@ final class LifetimeTest {
   @Test
   @Tag("system")
   void furtherLivesKeepEveryPromise() {
-    // Together, these lives have every mode.
-    requireEveryPromiseKept(2, 3, 17, 27, 28, 37);
+    requireEveryPromiseKept(FURTHER_SEEDS);
   }
 
   @Test
@@ -82,6 +84,30 @@ final class LifetimeTest {
 
     Transcript buggy = rule.run(rule.bug);
     assertThat(buggy.broken()).as(buggy::toString).containsKey(rule.broken);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DISCARDS_AS_PRUNED, GAPS_HAVE_A_CAUSE",
+    "INVENTS_GAPS, GAPS_HAVE_A_CAUSE",
+    "REBUILDS_AT_EVERY_START, OLD_IS_NEVER_NEW",
+    "DROPS_THE_END_OF_AN_ENVELOPE, PUBLISHED_IS_DELIVERED",
+    "FILTER_IGNORES_THE_ORIGIN, READERS_GET_ONLY_THEIR_SELECTION",
+    "PATTERN_MATCHES_NOTHING, PUBLISHED_IS_DELIVERED",
+    "HUB_LEAVES_ENVELOPES_OUT, CURSOR_IS_TRUE",
+    "HUB_WAKES_NO_LEAF, SPREADS_AT_ONCE",
+    "HUB_IGNORES_THE_RIGHTS, LEAVES_GET_ONLY_THEIR_TOPICS",
+    "HUB_TAKES_LEAVES_FOR_UP_TO_DATE, BACKLOG_OF_A_LEAF_IS_TRUE"
+  })
+  @Tag("system")
+  void fixedLivesFindABugInTopicsOrLeaves(Messaging.Bug bug, Promise broken) {
+    boolean isFound =
+        Arrays.stream(FURTHER_SEEDS)
+            .mapToObj(seed ->
+                Folders.inTemporary(root -> Lifetime.run(seed, root, Optional.empty(), bug)))
+            .anyMatch(life -> life.broken().containsKey(broken));
+
+    assertThat(isFound).as("whether some life breaks %s", broken).isTrue();
   }
 
   @Test

@@ -122,6 +122,7 @@ final class MemberChanges {
     if (world.nodes.size() > 2 && member.host.isHealthy()) {
       operators.remove(authority, member.host.id.hex());
       world.transcript.note("%s is removed", member);
+      member.host.isRemoved = true;
       member.host.disturbedAt = world.simulation.nanos();
       member.host.running().ifPresent(NodeRun::keepPower);
       world.simulation.run(Duration.ofSeconds(1));

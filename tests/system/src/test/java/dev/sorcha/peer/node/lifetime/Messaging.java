@@ -11,14 +11,12 @@ import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.sql.Database;
-import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
 import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.context.Neighbours;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
-import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
@@ -31,11 +29,9 @@ import dev.sorcha.peer.support.TestKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +50,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Messaging {
 
-  /** A break of one guarantee, made by changing what a node is told or submits. */
+  /** A break of one guarantee, made by changing what a node is told, stores or sends. */
   enum Bug {
     NONE,
     /** Some envelopes count as accepted although they were not submitted. */
@@ -66,7 +63,27 @@ final class Messaging {
     /** A node takes every hole for settled, and reads no log. */
     GIVES_UP_WITHOUT_ASKING,
     /** Envelopes lack their request IDs, and a restart loses the saved ones. */
-    FORGETS_REQUEST_IDS
+    FORGETS_REQUEST_IDS,
+
+    /** The index discards every tenth envelope as pruned, although the log has it. */
+    DISCARDS_AS_PRUNED,
+    /** The index warns its readers of absences that the log knows nothing of. */
+    INVENTS_GAPS,
+    /** A node deletes its intact index when it starts, and so repeats all stored messages. */
+    REBUILDS_AT_EVERY_START,
+    /** Readers do not get the last message of a full envelope. */
+    DROPS_THE_END_OF_AN_ENVELOPE,
+    FILTER_IGNORES_THE_ORIGIN,
+    /** A pattern with a prefix selects no topic. */
+    PATTERN_MATCHES_NOTHING,
+
+    /** The pages for a leaf lack every tenth envelope. */
+    HUB_LEAVES_ENVELOPES_OUT,
+    /** A leaf gets new messages only when it polls. */
+    HUB_WAKES_NO_LEAF,
+    HUB_IGNORES_THE_RIGHTS,
+    /** A hub moves the cursors of its leaves to the end of its index. */
+    HUB_TAKES_LEAVES_FOR_UP_TO_DATE
   }
 
   /** The messages of one node in one topic, between two returns to a backup. */
@@ -97,26 +114,56 @@ final class Messaging {
   }
 
   /** The request of a node's publisher, which it repeats until it is accepted. */
-  private record Open(Sent message, NodeRun run, CompletableFuture<PublishResult> result) {}
+  private record Open(List<Sent> messages, NodeRun run, CompletableFuture<PublishResult> result) {}
+
+  static final List<String> TOPICS = List.of("stock", "stock.north", "orders");
+
+  /** The most messages in one request of a drawn life. */
+  static final int MAX_BATCH = 3;
 
   /** Each read of a subscriber costs two commits. */
   private static final int TICKS_PER_READ = 10;
 
   final List<Sent> all = new ArrayList<>();
-  final HoleCauses causes;
+  final TopicSabotage sabotage;
   private final World world;
   private final Bug bug;
   private final Map<PeerId, Node> owners = new HashMap<>();
   private final Map<Node, EnvelopeSigner> signers = new HashMap<>();
   private final Map<Node, Open> open = new LinkedHashMap<>();
-  private final Map<TxId, Tracked> envelopes = new LinkedHashMap<>();
+  private final SequencedMap<TxId, SignedEnvelope> envelopes = new LinkedHashMap<>();
+  private final Map<Node, IndexRecord> indexes = new HashMap<>();
   private final Map<TxId, Tracked> forgeries = new LinkedHashMap<>();
   private final List<TopicApplication> readers = new ArrayList<>();
 
   Messaging(World world, Bug bug) {
     this.world = world;
     this.bug = bug;
-    this.causes = new HoleCauses(world);
+    this.sabotage = new TopicSabotage(world, bug);
+  }
+
+  IndexRecord indexOf(Node node) {
+    return indexes.computeIfAbsent(node, _ -> new IndexRecord(world, node));
+  }
+
+  /** Must be called after each time slice of a node's indexer. */
+  void afterIndexing(NodeRun run) {
+    if (run.isAlive() && run.topics.isOpen()) {
+      sabotage.afterIndexing(run);
+      indexOf(run.node).observe(run);
+    }
+  }
+
+  void onStored(Node node, TxId id) {
+    SignedEnvelope stored = envelopes.get(id);
+    if (stored != null) {
+      indexOf(node).onStored(stored);
+      world.transcript.reachedIf(
+          stored.tracked.transaction.size() > Frame.MAX_PUSHED_BYTES
+              && signed().stream()
+                  .anyMatch(it -> stored.precedes(it) && node.history.hasStanding(it.tracked)),
+          Situation.LARGE_MESSAGE_OVERTAKEN);
+    }
   }
 
   /** Changes a stopped node as its operator might: with a new key, or by deleting the index. */
@@ -133,23 +180,17 @@ final class Messaging {
     if (isDrawn()) {
       loseIndex(node);
     }
-    causes.onStarting(
-        node,
-        Files.exists(node.disk.folder.resolve(FileNames.TOPICS))
-            && !node.history.isDatabaseDamaged);
-    Path queueFile = node.disk.folder.resolve(FileNames.QUEUE);
-    if (bug == Bug.FORGETS_REQUEST_IDS && Files.exists(queueFile)) {
-      try (Connection on = Database.connect(queueFile, false)) {
-        Sql.execute(on, "DELETE FROM publication_keys");
-      } catch (SQLException e) {
-        throw new IOException(e);
-      }
-    }
+    indexOf(node).onStarting(Files.exists(node.disk.folder.resolve(FileNames.TOPICS)));
+    sabotage.beforeStart(node);
   }
 
   /** A script has no nodes at the beginning, and leaves nothing to chance. */
+  private boolean isScripted() {
+    return world.scenario.nodes() == 0;
+  }
+
   private boolean isDrawn() {
-    return world.scenario.nodes() > 0 && world.random.nextInt(5) == 0;
+    return !isScripted() && world.random.nextInt(5) == 0;
   }
 
   void loseIndex(Node node) {
@@ -221,17 +262,12 @@ final class Messaging {
   private CompletableFuture<Report.OfSubmission> submit(
       NodeRun run, Transaction intended, EnvelopeSigner signer, boolean isUrgent) {
     Envelope parsed = parse(intended);
-    Transaction envelope = bug == Bug.NONE ? intended : changed(parsed, signer);
+    Transaction envelope = sabotage.replace(parsed, signer).orElse(intended);
     if (bug == Bug.ACCEPTS_WITHOUT_STORING && all.size() % 4 == 0) {
       return CompletableFuture.completedFuture(new Report.Accepted(envelope.id(), 1, false));
     }
-    Tracked tracked = envelopes.computeIfAbsent(envelope.id(), _ -> world.ledger.track(envelope));
-    tracked.topic = Optional.of(parsed.header().topic());
-    for (MessageBatch batch : parsed.batches()) {
-      Sent message = sentOf(batch.messages().getFirst()).orElseThrow();
-      message.envelopes.add(envelope.id());
-      causes.onSigned(tracked, parsed.header(), message.series);
-    }
+    Tracked tracked =
+        envelopes.computeIfAbsent(envelope.id(), _ -> track(envelope, parsed)).tracked;
     world.ledger.submitted(run.node, tracked);
     return run.submitter
         .submitEnvelope(envelope, "", isUrgent)
@@ -251,16 +287,34 @@ final class Messaging {
     }
   }
 
-  private Transaction changed(Envelope envelope, EnvelopeSigner signer) {
-    EnvelopeHeader header = envelope.header();
-    List<MessageBatch> batches = envelope.batches();
-    if (bug == Bug.FORGETS_THE_ORDER) {
-      int time = Integer.MAX_VALUE - all.size();
-      header = new EnvelopeHeader(header.topic(), all.size(), 1, 0, 0, time, 0);
-    } else if (bug == Bug.FORGETS_REQUEST_IDS) {
-      batches = batches.stream().map(it -> new MessageBatch("", "", it.messages())).toList();
-    }
-    return Transaction.owning(Envelope.seal("", header, batches, signer).bytes());
+  private SignedEnvelope track(Transaction envelope, Envelope parsed) {
+    Tracked tracked = world.ledger.track(envelope);
+    tracked.topic = Optional.of(parsed.header().topic());
+    List<Sent> messages =
+        parsed.batches().stream()
+            .flatMap(it -> it.messages().stream())
+            .map(it -> sentOf(it).orElseThrow())
+            .toList();
+    messages.forEach(it -> it.envelopes.add(envelope.id()));
+    return new SignedEnvelope(
+        tracked,
+        parsed.header(),
+        messages,
+        world.simulation.nanos(),
+        envelopes.reversed().values().stream());
+  }
+
+  Optional<SignedEnvelope> envelopeOf(TxId id) {
+    return Optional.ofNullable(envelopes.get(id));
+  }
+
+  Collection<SignedEnvelope> signed() {
+    return envelopes.values();
+  }
+
+  /** The earlier envelopes of the same origin and topic, on all branches. */
+  List<SignedEnvelope> before(SignedEnvelope envelope) {
+    return signed().stream().filter(it -> it.precedes(envelope)).toList();
   }
 
   Optional<Sent> sentOf(MessageContent content) {
@@ -270,9 +324,16 @@ final class Messaging {
         : Optional.empty();
   }
 
+  /**
+   * Connects a subscriber and a reader with a cursor. In a drawn life, one of them has a filter.
+   */
   void connect(Node node) {
-    readers.add(new TopicApplication(world, node, true));
-    readers.add(new TopicApplication(world, node, false));
+    ReaderFilter filter = isScripted() ? ReaderFilter.ALL : ReaderFilter.draw(world);
+    boolean isSubscriberFiltered = !isScripted() && world.random.nextBoolean();
+    readers.add(
+        new TopicApplication(world, node, true, isSubscriberFiltered ? filter : ReaderFilter.ALL));
+    readers.add(
+        new TopicApplication(world, node, false, isSubscriberFiltered ? ReaderFilter.ALL : filter));
   }
 
   void disconnect(Node node) {
@@ -285,13 +346,20 @@ final class Messaging {
   }
 
   void publish(NodeRun run, String topic, int padding) {
+    publish(run, topic, padding, 1);
+  }
+
+  private void publish(NodeRun run, String topic, int padding, int count) {
     Node node = run.node;
     Open last = open.get(node);
     if (last == null || noteOutcome(last) || !mayRepeat(last, run)) {
-      all.add(new Sent(all.size(), new Series(node, topic, node.history.rollbacks), padding));
-      request(run, all.getLast());
+      var series = new Series(node, topic, node.history.rollbacks);
+      for (int i = 0; i < count; i++) {
+        all.add(new Sent(all.size(), series, i == 0 ? padding : 0));
+      }
+      request(run, List.copyOf(all.subList(all.size() - count, all.size())));
     } else if (last.run() != run || last.result().isDone()) {
-      request(run, last.message());
+      request(run, last.messages());
     }
   }
 
@@ -300,40 +368,44 @@ final class Messaging {
     Open last = open.get(run.node);
     if (last != null && mayRepeat(last, run)) {
       var _ = noteOutcome(last);
-      request(run, last.message());
+      request(run, last.messages());
     }
   }
 
   /** T4 ends at a rollback. */
   private static boolean mayRepeat(Open request, NodeRun run) {
-    return request.message().series.rollbacks() == run.node.history.rollbacks;
+    return request.messages().getFirst().series.rollbacks() == run.node.history.rollbacks;
   }
 
-  private void request(NodeRun run, Sent message) {
-    var content =
-        new MessageContent(
-            ByteString.copyFromUtf8(
-                "#%06d".formatted(message.number) + " ".repeat(message.padding)),
-            Map.of());
-    var batch = new MessageBatch("", "request " + message.number, List.of(content));
+  private void request(NodeRun run, List<Sent> messages) {
+    Sent first = messages.getFirst();
+    var batch =
+        new MessageBatch(
+            "", "request " + first.number, messages.stream().map(Messaging::contentOf).toList());
     open.put(
         run.node,
         new Open(
-            message,
+            messages,
             run,
             run.topics.publish(
-                message.series.topic(), batch, world.random.nextBoolean(), new RequestChain())));
+                first.series.topic(), batch, world.random.nextBoolean(), new RequestChain())));
+  }
+
+  private static MessageContent contentOf(Sent message) {
+    String payload = "#%06d".formatted(message.number) + " ".repeat(message.padding);
+    return new MessageContent(ByteString.copyFromUtf8(payload), Map.of());
   }
 
   private static boolean noteOutcome(Open request) {
-    request.message().isAccepted |=
-        request.result().getNow(new PublishResult.Skipped()) instanceof PublishResult.Published;
-    return request.message().isAccepted;
+    if (request.result().getNow(new PublishResult.Skipped()) instanceof PublishResult.Published) {
+      request.messages().forEach(it -> it.isAccepted = true);
+    }
+    return request.messages().getFirst().isAccepted;
   }
 
   /** Submits an envelope again with another payload, which makes its signature wrong. */
   private void forge(NodeRun run) {
-    byte[] bytes = world.pick(List.copyOf(envelopes.values())).transaction.bytes().clone();
+    byte[] bytes = world.pick(envelopes()).transaction.bytes().clone();
     bytes[Folders.text(bytes).indexOf("#0")] = '!';
     bytes[bytes.length - 1] ^= (byte) world.random.nextInt(256);
     Transaction forged = Transaction.owning(bytes);
@@ -347,12 +419,14 @@ final class Messaging {
 
   /** One step of a drawn life. */
   void tick() {
+    world.leafChecks.checkBacklogs();
     for (NodeRun run : world.running()) {
       Open last = open.get(run.node);
       if (last != null && last.run() != run) {
         repeat(run);
       } else if (world.random.nextInt(6) == 0) {
-        publish(run, world.random.nextBoolean() ? "stock" : "orders", drawPadding(run.node));
+        publish(
+            run, world.pick(TOPICS), drawPadding(run.node), world.random.nextInt(1, MAX_BATCH + 1));
       } else if (world.random.nextInt(200) == 0 && !envelopes.isEmpty() && !run.node.isLeaf) {
         forge(run);
       }
@@ -377,6 +451,7 @@ final class Messaging {
   }
 
   void read() {
+    world.leafChecks.checkBacklogs();
     readers.forEach(TopicApplication::read);
   }
 
@@ -389,28 +464,25 @@ final class Messaging {
 
   /** The envelopes so far, in the order of their publication. */
   List<Tracked> envelopes() {
-    return List.copyOf(envelopes.values());
+    return signed().stream().map(it -> it.tracked).toList();
   }
 
   /** Lets all waits for missing messages end, and checks that the readers have everything. */
   void audit() {
     open.values().forEach(Messaging::noteOutcome);
     readForAWhile();
-    // The notice of a gap travels with the next message.
-    world.running().stream().limit(1).forEach(run -> publish(run, "orders"));
-    readForAWhile();
     for (Sent message : all) {
       if (message.isAccepted && message.envelopes.isEmpty()) {
         world.transcript.violated(Promise.PUBLISHED_IS_DELIVERED, "%s was never stored", message);
       }
     }
-    readers.forEach(TopicApplication::checkComplete);
+    readers.forEach(it -> it.record.audit());
   }
 
   private void readForAWhile() {
     world.simulation.run(Duration.ofSeconds(3));
     read();
-    for (int i = 0; i < 8 && !readers.stream().allMatch(TopicApplication::hasAllRetained); i++) {
+    for (int i = 0; i < 8 && !readers.stream().allMatch(it -> it.record.isComplete()); i++) {
       world.simulation.run(HoleRule.TIMEOUT.dividedBy(3));
       read();
     }

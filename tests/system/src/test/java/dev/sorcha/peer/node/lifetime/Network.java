@@ -370,13 +370,18 @@ final class Network {
         end.isRoundAgreed = ask.query().filter(it -> it.agreedRound() != 0).isPresent();
       }
       End other = ends.get(end.other);
-      Frame frame = world.bug.change(intended, other != null && other.isRoundAgreed);
+      Frame frame =
+          world.bug.change(
+              world.messaging.sabotage.change(intended, end.peer.node),
+              other != null && other.isRoundAgreed);
       world.cursorCheck.onSent(run.node, end.peer.node, frame);
       if (frame instanceof Frame.Stored stored) {
         stored.ids().forEach(id -> world.ledger.acknowledged(run.node, end.peer.node, id));
       }
       world.backlogCheck.onSent(run, frame);
       world.leaves.onSent(end.peer.node, frame);
+      world.leafChecks.onSent(run, end.peer, frame);
+      world.messaging.indexOf(end.peer.node).holes.onFrameFrom(run.node);
       world.transcript.reachedIf(
           frame instanceof Frame.History.Bodies
               && world.scenario.isPrivate()

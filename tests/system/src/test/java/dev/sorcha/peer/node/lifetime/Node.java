@@ -44,6 +44,9 @@ final class Node {
   /** Whether it is a leaf with {@link Leaves#RIGHTS}. */
   boolean isLeaf;
 
+  /** Whether the authority has removed it. Its machine may still be running. */
+  boolean isRemoved;
+
   final WallClock clock = new WallClock();
 
   /** When a fault last began or ended here. */

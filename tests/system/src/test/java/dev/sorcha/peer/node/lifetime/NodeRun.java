@@ -122,10 +122,15 @@ final class NodeRun implements SimulatedStore.Hardware {
             this::runCoreFor);
     topics = world.messaging.topicsOf(this);
     if (world.hasTopics) {
-      engine.leaves().connect(topics, key -> world.leaves.rightsOf(node, key));
+      engine
+          .leaves()
+          .connect(
+              topics,
+              key -> world.leaves.rightsOf(node, key).map(world.messaging.sabotage::change));
       topics.start(indexer, publisher);
       neighbours.answerWith(topics);
-      world.simulation.add(indexer, Duration.ofMillis(5));
+      world.simulation.add(
+          indexer, Duration.ofMillis(5), () -> world.messaging.afterIndexing(this));
       world.simulation.add(publisher, Duration.ofMillis(1));
     } else {
       // Pruning would wait for the publisher, which never starts.
@@ -228,7 +233,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     if (isAlive) {
       observeLog();
       deliveries.forEach(it -> world.ledger.delivered(node, it));
-      deliveries.forEach(it -> world.messaging.causes.onStored(node, it.id()));
+      deliveries.forEach(it -> world.messaging.onStored(node, it.id()));
       topics.onCommitted(deliveries);
     }
   }
@@ -280,7 +285,7 @@ final class NodeRun implements SimulatedStore.Hardware {
 
   private void die() {
     observeLog();
-    world.messaging.causes.onEnded(this);
+
     isAlive = false;
     node.disturbedAt = nanos();
     world.simulation.remove(loop);

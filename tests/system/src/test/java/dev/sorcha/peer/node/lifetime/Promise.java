@@ -52,6 +52,10 @@ enum Promise {
 
   /** A leaf is sent no ID or body outside its topics, apart from its own. */
   LEAVES_GET_ONLY_THEIR_TOPICS,
+  /** A hub never shows a leaf as less far behind than it is. */
+  BACKLOG_OF_A_LEAF_IS_TRUE,
+  /** A reader gets no message outside its topics and origins. */
+  READERS_GET_ONLY_THEIR_SELECTION,
 
   /** A node prunes only what its limits of age, number or space require. */
   PRUNING_HAS_A_CAUSE,

@@ -15,38 +15,33 @@ import dev.sorcha.peer.node.api.service.OpenedMessage;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.api.service.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.Subscriptions;
-import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
-import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.order.Placement;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An application that reads all topics of one node, and checks every message. */
+/** An application that reads some topics of one node, and checks every message. */
 final class TopicApplication {
 
   private static final String NAME = "stock";
-  private static final MessageSelection ALL = new MessageSelection(TopicFilter.ALL, false);
 
   private final World world;
   private final Messaging messaging;
   final Node node;
+  final ReaderRecord record;
 
   /** Each message at its first delivery, such as "4", "4 late" or "4 after 2 missing". */
   final Map<Messaging.Sent, String> deliveries = new LinkedHashMap<>();
 
   private final boolean isNamed;
-  private final Set<Messaging.Sent> received = new HashSet<>();
+  private final ReaderFilter filter;
 
   /** The newest message of each series that the node's present process has delivered in order. */
   private final Map<Messaging.Series, Messaging.Sent> newest = new HashMap<>();
@@ -55,14 +50,13 @@ final class TopicApplication {
   private long cursor;
   private int rollbacks;
 
-  /** The number of messages that existed when the application was last told of a gap. */
-  private int toldOfGapAt;
-
-  TopicApplication(World world, Node node, boolean isNamed) {
+  TopicApplication(World world, Node node, boolean isNamed, ReaderFilter filter) {
     this.world = world;
     this.messaging = world.messaging;
     this.node = node;
     this.isNamed = isNamed;
+    this.filter = filter;
+    this.record = new ReaderRecord(world, node, filter, toString());
   }
 
   void read() {
@@ -80,6 +74,7 @@ final class TopicApplication {
       rollbacks = node.history.rollbacks;
       cursor = 0;
       deliveries.clear();
+      record.rollBack();
     }
     DeliveryReader log = new DeliveryReader(run.backend, ApiCallObserver.NOBODY);
     MessageReader reader = new MessageReader(run.backend, log, run.topics);
@@ -106,7 +101,7 @@ final class TopicApplication {
       throws InterruptedException {
     var query =
         new MessageQuery(
-            ALL,
+            MessageSelection.parse(messaging.sabotage.termsOf(filter)),
             new StartPoint.After(isNamed ? 0 : cursor, ""),
             Optional.of(NAME).filter(_ -> isNamed),
             Optional.empty());
@@ -114,18 +109,25 @@ final class TopicApplication {
         MessageOpener opener = reader.opener()) {
       List<Delivered> rows = feed.next(Duration.ofNanos(1));
       for (Delivered row : rows) {
-        check(opener.next(feed, row).orElseThrow());
+        OpenedMessage message = opener.next(feed, row).orElseThrow();
+        if (!messaging.sabotage.withholds(message)) {
+          check(message);
+        }
         cursor = row.sequence();
       }
-      if (isNamed && !rows.isEmpty()) {
-        acknowledgements.acknowledge(NAME, cursor);
+      feed.pendingGap().ifPresent(record::onGap);
+      if (!rows.isEmpty()) {
+        if (isNamed) {
+          acknowledgements.acknowledge(NAME, cursor);
+        }
+        record.onConfirmed(cursor);
       }
     }
   }
 
   private void onRefused(ApiException refusal, StoredSubscribers subscribers) {
     if (refusal.gap().isPresent()) {
-      onGap(refusal.gap().get());
+      record.onGap(refusal.gap().get());
       cursor = refusal.gap().get().through();
       if (isNamed) {
         subscribers.resume(NAME);
@@ -138,13 +140,8 @@ final class TopicApplication {
     newest.clear();
   }
 
-  private void onGap(Gap gap) {
-    world.transcript.note("%s is told of %s", this, gap);
-    toldOfGapAt = messaging.all.size();
-  }
-
   private void check(OpenedMessage message) {
-    message.row().gap().ifPresent(this::onGap);
+    message.row().gap().ifPresent(record::onGap);
     Messaging.Sent sent =
         messaging
             .sentOf(
@@ -167,25 +164,9 @@ final class TopicApplication {
           Promise.RETRY_MAKES_NO_SECOND, "%s gets %s under a second ID", this, sent);
     }
     deliveries.putIfAbsent(sent, describe(sent, message));
-    boolean isFirst = received.add(sent);
-    if (message.entry().placement().kind() == Placement.Kind.REUSED) {
-      messaging.causes.onReused(node, message.entry().hash());
-      if (!isFirst) {
-        return;
-      }
-    }
-    message.missing().forEach(it -> messaging.causes.onMissing(node, sent.series.topic(), it));
-    if (message.entry().placement().kind() == Placement.Kind.LATE) {
-      messaging.causes.onLate(node, message.entry().hash());
-    }
+    record.onMessage(sent, message.row().sequence());
     if (message.entry().placement().kind() == Placement.Kind.NEXT) {
-      checkOrder(sent, !message.missing().isEmpty());
-    } else if (sent.series.rollbacks() == sent.series.origin().history.rollbacks
-        && received.stream()
-            .noneMatch(it -> it.series.equals(sent.series) && it.number > sent.number)
-        && toldOfGapAt <= sent.number) {
-      world.transcript.violated(
-          Promise.ORDER_IS_KEPT, "%s gets %s as late, but has no newer one", this, sent);
+      checkOrder(sent);
     }
   }
 
@@ -214,50 +195,19 @@ final class TopicApplication {
     transcript.reachedIf(node.history.wasRestored, Situation.MESSAGE_AFTER_A_RESTORE_OR_ROLLBACK);
   }
 
-  private void checkOrder(Messaging.Sent sent, boolean namesMissing) {
+  private void checkOrder(Messaging.Sent sent) {
     Messaging.Sent before = newest.put(sent.series, sent);
-    if (before == null) {
-      return;
-    }
-    if (before.number >= sent.number) {
+    if (before != null && before.number >= sent.number) {
       world.transcript.violated(Promise.ORDER_IS_KEPT, "%s gets %s after %s", this, sent, before);
-    } else if (!namesMissing) {
-      messaging.all.subList(before.number + 1, sent.number).stream()
-          .filter(it -> it.series.equals(sent.series) && it.isAccepted && it.number >= toldOfGapAt)
-          .findFirst()
-          .ifPresent(skipped ->
-              world.transcript.violated(
-                  Promise.ORDER_IS_KEPT, "%s gets %s and is not told of %s", this, sent, skipped));
     }
-  }
-
-  /** Whether the log has each envelope is the ledger's question. This one is about the rest. */
-  void checkComplete() {
-    lackingFrom(0)
-        .filter(it -> it.number >= toldOfGapAt)
-        .forEach(it ->
-            world.transcript.violated(
-                Promise.PUBLISHED_IS_DELIVERED, "%s never gets %s", this, it));
-  }
-
-  /** Whether waiting would bring the application neither a message nor a gap. */
-  boolean hasAllRetained() {
-    return lackingFrom(0).allMatch(it -> it.number < toldOfGapAt)
-        && lackingFrom(node.running().orElseThrow().store.firstSequence()).findAny().isEmpty();
-  }
-
-  /** The messages that the node has stored from a sequence on, and that have not arrived here. */
-  private Stream<Messaging.Sent> lackingFrom(long sequence) {
-    return messaging.all.stream()
-        .filter(sent -> !received.contains(sent))
-        .filter(sent ->
-            sent.envelopes.stream()
-                .map(node.history.latest::get)
-                .anyMatch(entry -> entry != null && !entry.isUndone && entry.sequence >= sequence));
   }
 
   @Override
   public String toString() {
-    return (isNamed ? "the topic subscriber of " : "the topic reader of ") + node;
+    return (isNamed ? "the topic subscriber of " : "the topic reader of ")
+        + node
+        + " ("
+        + filter
+        + ")";
   }
 }

@@ -148,7 +148,7 @@ final class Workload {
         report -> {
           if (report.problem().isEmpty()) {
             lacking.forEach(it -> ledger.imported(run.node, it));
-            world.messaging.causes.onImported(run.node);
+            world.messaging.indexOf(run.node).holes.onImported();
             run.topics.onImported();
           }
         });

@@ -33,6 +33,7 @@ final class World {
 
   final BacklogCheck backlogCheck = new BacklogCheck(this);
   final Leaves leaves = new Leaves(this);
+  final LeafChecks leafChecks = new LeafChecks(this);
   final boolean hasTopics;
   final Messaging messaging;
 
@@ -139,7 +140,7 @@ final class World {
       long reported = node.history.lastSequence();
       ledger.started(run);
       for (NodeHistory.Entry entry : node.history.bySequence.tailMap(reported, false).values()) {
-        messaging.causes.onStored(node, entry.tracked.id());
+        messaging.onStored(node, entry.tracked.id());
       }
     } catch (StoreException | IOException | RuntimeException e) {
       transcript.violated(Promise.NODES_WORK, "%s does not start: %s", node, e);

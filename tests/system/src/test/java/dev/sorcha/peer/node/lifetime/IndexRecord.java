@@ -1,0 +1,312 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.KnownGaps;
+import dev.sorcha.peer.node.facts.StoreStatus;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
+import dev.sorcha.peer.node.topics.index.MessageSelection;
+import dev.sorcha.peer.node.topics.index.TopicIndex;
+import dev.sorcha.peer.node.topics.order.Placement;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The positions that one node has given to envelopes and to notices of gaps. The test looks after
+ * each time slice of the indexer, so it judges each position by the facts of that moment, whether
+ * or not a reader ever gets there.
+ */
+final class IndexRecord {
+  private static final MessageSelection ALL = new MessageSelection(TopicFilter.ALL, false);
+
+  /** An undisturbed node indexes and saves what its log has within this time. */
+  private static final Duration SAVE_TIME = Duration.ofSeconds(3);
+
+  /** The positions of an envelope's messages, or the position of a notice. */
+  static final class Slot {
+    final long first;
+    final long last;
+    final Optional<SignedEnvelope> envelope;
+    final long indexedAt;
+
+    /** Why the envelope is late here, and why it has had other positions before. */
+    Optional<MessageExcuse> delayedBy = Optional.empty();
+
+    Optional<MessageExcuse> repeatedBy = Optional.empty();
+
+    /** The fault after which the index may no longer have this slot. */
+    Optional<MessageExcuse> undoneBy = Optional.empty();
+
+    private Slot(long last, Optional<SignedEnvelope> envelope, long indexedAt) {
+      this.first = last + 1 - envelope.map(it -> it.messages.size()).orElse(1);
+      this.last = last;
+      this.envelope = envelope;
+      this.indexedAt = indexedAt;
+    }
+
+    boolean isStanding() {
+      return undoneBy.isEmpty();
+    }
+  }
+
+  /** By their last positions. */
+  final NavigableMap<Long, Slot> slots = new TreeMap<>();
+
+  final HoleCauses holes;
+
+  private final World world;
+  private final Node node;
+  private final Map<SignedEnvelope, Slot> latest = new LinkedHashMap<>();
+  private long observedThrough;
+  private int rollbacks;
+  private boolean hasFoundDamage;
+  private boolean canSave = true;
+
+  /** When the log last could not be flushed, or had a record that awaited its repair. */
+  private long hinderedAt;
+
+  /** What the log had before this time is indexed and saved. */
+  private long savedUntil = -1;
+
+  /** The gaps of the log, how many the process has added, and when each of the two last changed. */
+  private List<KnownGaps.Entry> logGaps = List.of();
+
+  private long addedGaps;
+  private long gapsChangedAt = -1;
+  private long gapAddedAt = -1;
+
+  /** Notices have reported the gaps that the log had before this time. */
+  private long noticedUntil = -1;
+
+  IndexRecord(World world, Node node) {
+    this.world = world;
+    this.node = node;
+    this.holes = new HoleCauses(world, node, this);
+  }
+
+  Optional<Slot> slotOf(SignedEnvelope envelope) {
+    return Optional.ofNullable(latest.get(envelope));
+  }
+
+  /** The envelopes that have ever had a position here. */
+  Stream<SignedEnvelope> envelopes() {
+    return latest.keySet().stream();
+  }
+
+  boolean hasLogAddedAGapSince(long nanos) {
+    return gapAddedAt > nanos;
+  }
+
+  void onStarting(boolean hasIndex) {
+    addedGaps = 0;
+    hasFoundDamage = false;
+    if (rollbacks != node.history.rollbacks) {
+      rollbacks = node.history.rollbacks;
+      observedThrough = 0;
+      gapAddedAt = -1;
+      onIndexLost();
+    } else if (!hasIndex) {
+      onIndexLost();
+    } else if (node.history.wasKilled || !canSave) {
+      undoUnsaved(MessageExcuse.POSITION_NOT_SAVED);
+    }
+  }
+
+  private void onIndexLost() {
+    savedUntil = -1;
+    undoUnsaved(MessageExcuse.INDEX_LOST);
+    holes.onIndexLost();
+  }
+
+  private void undoUnsaved(MessageExcuse fault) {
+    noticedUntil = -1;
+    slots.values().stream()
+        .filter(it -> it.indexedAt > savedUntil)
+        .forEach(it -> it.undoneBy = Optional.of(fault));
+  }
+
+  /** An envelope whose predecessor has a position must get its own at once. */
+  void onStored(SignedEnvelope envelope) {
+    long storedAt = now();
+    if (envelope.header.firstNumber() == 1) {
+      // Its key may be new, and the node may have yet to learn of the admission.
+      return;
+    }
+    Optional<Slot> before = envelope.predecessor.flatMap(this::slotOf);
+    world.simulation.after(
+        SAVE_TIME.multipliedBy(2),
+        () -> {
+          if (savedUntil > storedAt
+              && before.filter(Slot::isStanding).isPresent()
+              && !latest.containsKey(envelope)
+              && holes.lossHere(envelope).isEmpty()) {
+            world.transcript.violated(
+                Promise.PUBLISHED_IS_DELIVERED,
+                "%s withholds %s, which waits for nothing",
+                node,
+                envelope);
+          }
+        });
+  }
+
+  /** Records and judges the positions that are new since the last call. */
+  void observe(NodeRun run) {
+    if (rollbacks > 0 && !hasFoundDamage && !run.topics.status().damage().isEmpty()) {
+      // The damage that a fault did to the file can show at any later time.
+      hasFoundDamage = true;
+      onIndexLost();
+    }
+    observeLogGaps(run.store);
+    try {
+      readNewPositions(run.topics.index().resultNow());
+    } catch (StoreException damaged) {
+      // The indexer opens the file again, and the next call continues here.
+      return;
+    }
+    StoreStatus store = run.store.status();
+    canSave = node.isHealthy() && !store.failed();
+    if (!canSave || store.awaitingRepair() > 0) {
+      hinderedAt = now();
+    }
+    long calmSince = now() - SAVE_TIME.toNanos();
+    if (Math.max(node.disturbedAt, hinderedAt) < calmSince) {
+      savedUntil = calmSince;
+    }
+  }
+
+  private void observeLogGaps(TransactionStore store) {
+    if (addedGaps != store.addedGaps()) {
+      addedGaps = store.addedGaps();
+      gapAddedAt = now();
+      gapsChangedAt = now();
+    }
+    if (!logGaps.equals(store.gaps().all())) {
+      logGaps = store.gaps().all();
+      gapsChangedAt = now();
+    }
+  }
+
+  private void readNewPositions(TopicIndex index) throws StoreException {
+    while (observedThrough < index.last()) {
+      TopicIndex.Page page = index.read(ALL, observedThrough);
+      for (IndexEntry entry : page.entries()) {
+        readNoticesThrough(index, entry.last());
+        world
+            .messaging
+            .envelopeOf(entry.hash())
+            .ifPresentOrElse(
+                envelope ->
+                    add(entry.last(), Optional.of(envelope))
+                        .ifPresent(slot -> judge(slot, envelope, entry.placement())),
+                () ->
+                    world.transcript.violated(
+                        Promise.ORIGIN_IS_TRUE, "%s delivers the forged %s", node, entry));
+      }
+      readNoticesThrough(index, page.scannedThrough());
+    }
+  }
+
+  private void readNoticesThrough(TopicIndex index, long position) {
+    for (Gap notice : index.notices()) {
+      if (observedThrough < notice.through() && notice.through() <= position) {
+        add(notice.through(), Optional.empty()).ifPresent(_ -> judge(notice));
+      }
+    }
+    observedThrough = position;
+  }
+
+  /** Returns the slot if it is new. After a rollback, it replaces the later ones. */
+  private Optional<Slot> add(long last, Optional<SignedEnvelope> envelope) {
+    Slot known = slots.get(last);
+    if (known != null && known.envelope.equals(envelope)) {
+      return Optional.empty();
+    }
+    Slot slot = new Slot(last, envelope, now());
+    slots.tailMap(slot.first).clear();
+    slots.put(last, slot);
+    return Optional.of(slot);
+  }
+
+  private void judge(Slot slot, SignedEnvelope envelope, Placement placement) {
+    Optional<Slot> earlier = slotOf(envelope);
+    boolean isStoredAgain = world.holdings.copies(node, envelope.tracked).size() > 1;
+    switch (placement.kind()) {
+      case NEXT -> holes.onNext(envelope, placement);
+      case LATE -> slot.delayedBy = holes.onLate(envelope);
+      case REUSED -> {
+        // No life clones a machine with its memory, so only a replay reuses a number.
+        if (!isStoredAgain) {
+          world.transcript.violated(
+              Promise.HOLES_HAVE_A_CAUSE,
+              "%s calls %s reused, but has stored it once",
+              node,
+              envelope);
+        }
+      }
+    }
+    if (earlier.isPresent()) {
+      slot.repeatedBy =
+          earlier
+              .get()
+              .undoneBy
+              .or(() -> Optional.of(MessageExcuse.STORED_AGAIN).filter(_ -> isStoredAgain));
+      if (slot.repeatedBy.isEmpty()) {
+        world.transcript.violated(
+            Promise.OLD_IS_NEVER_NEW,
+            "%s delivers %s at %d and again at %d",
+            node,
+            envelope,
+            earlier.get().first,
+            slot.first);
+      }
+    }
+    latest.put(envelope, slot);
+    world.leafChecks.onIndexed(node, envelope);
+  }
+
+  /** A notice passes on a gap of the log, whose own cause {@link GapCauses} demands. */
+  private void judge(Gap notice) {
+    boolean isGapOfLog =
+        gapsChangedAt > noticedUntil
+            && logGaps.stream().anyMatch(it -> it.gap().cause() == notice.cause());
+    boolean hasCause =
+        switch (notice.cause()) {
+          case PRUNED -> unindexedCopies().anyMatch(it -> !it.isHeld());
+          case DAMAGED -> isGapOfLog || unindexedCopies().anyMatch(it -> !it.isHeld());
+          case LOST, RESTORED, ABSENT, TOO_LARGE -> isGapOfLog;
+        };
+    if (!hasCause) {
+      world.transcript.violated(
+          Promise.GAPS_HAVE_A_CAUSE,
+          "%s tells the readers of all topics of %s; its log has %s",
+          node,
+          notice,
+          logGaps);
+    }
+    noticedUntil = savedUntil;
+  }
+
+  /** The copies whose topics the index may not know. */
+  private Stream<Holdings.Copy> unindexedCopies() {
+    return world.holdings.copies(node).stream()
+        .filter(copy ->
+            copy.storedAt > savedUntil
+                || world
+                    .messaging
+                    .envelopeOf(copy.tracked.id())
+                    .filter(it -> !latest.containsKey(it))
+                    .isPresent());
+  }
+
+  private long now() {
+    return world.simulation.nanos();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.sorcha.peer.node.lifetime;
+
+/** Why one reader may lack one message, or get it late or twice. */
+enum MessageExcuse {
+  /** The reader's node had the envelope, and pruned it before the reader got there. */
+  PRUNED_HERE,
+  /** A fault took that node's copy before the reader got there. */
+  DESTROYED_HERE,
+  /** The envelope never reached the node's log. {@link Audit} demands the cause of that. */
+  NEVER_STORED_HERE,
+
+  /** A neighbour had passed the envelope and lost it or given it up, and no other one had it. */
+  LOST_AT_THE_NEIGHBOURS,
+  /** The stream is the node's own or a removed member's, and no neighbour had the envelope. */
+  NO_ORIGIN_TO_ASK,
+  /** The envelope was older than anything that the node asks its neighbours for. */
+  TOO_OLD_TO_ASK_FOR,
+  /** The wait of an open network was over. */
+  TIMED_OUT,
+  /** A successor was waiting when an import ended, and the node had no link. */
+  IMPORTED_WITHOUT_A_LINK,
+  /** After a fault at the origin, the stream continued on a branch without the envelope. */
+  FORKED,
+  /** The leaf that published the envelope still had it, but no hub asks a leaf again. */
+  KNOWN_FAULT_LEAF_IS_NOT_ASKED,
+
+  /** The node's index was deleted, damaged or set back, and so began again. */
+  INDEX_LOST,
+  /** A crash came before the index had saved the envelope's position. */
+  POSITION_NOT_SAVED,
+  /** The node's log has the envelope twice. {@link Ledger} demands the cause of that. */
+  STORED_AGAIN
+}

@@ -1,0 +1,210 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.node.facts.Gap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What one reader of topics has received and was told. A gap excuses nothing by itself: it needs a
+ * cause among the positions that it covers, and so does each message that the reader passes.
+ */
+final class ReaderRecord {
+  private final World world;
+  private final Node node;
+  private final ReaderFilter filter;
+  private final IndexRecord index;
+  private final String name;
+
+  private final Set<Messaging.Sent> received = new HashSet<>();
+
+  /** The received messages that came late or twice. */
+  final Map<Messaging.Sent, MessageExcuse> irregular = new HashMap<>();
+
+  final Set<Gap> gaps = new HashSet<>();
+  private long toldAt = -1;
+  private long passed;
+
+  /** The lost positions that the reader has passed, and that no gap has reached yet. */
+  private final List<IndexRecord.Slot> untold = new ArrayList<>();
+
+  /** Nothing up to this position may come again. */
+  private long confirmed;
+
+  ReaderRecord(World world, Node node, ReaderFilter filter, String name) {
+    this.world = world;
+    this.node = node;
+    this.filter = filter;
+    this.index = world.messaging.indexOf(node);
+    this.name = name;
+  }
+
+  /** The application's state went back with its machine. */
+  void rollBack() {
+    passed = 0;
+    confirmed = 0;
+    gaps.clear();
+    untold.clear();
+  }
+
+  void onConfirmed(long position) {
+    confirmed = position;
+  }
+
+  void onGap(Gap gap) {
+    if (!gaps.add(gap)) {
+      return;
+    }
+    world.transcript.note("%s is told of %s", name, gap);
+    toldAt = world.simulation.nanos();
+    boolean hasCause =
+        slotsBetween(gap.after(), gap.through())
+            .anyMatch(slot -> slot.envelope.map(this::isSelectedAndLost).orElse(true));
+    // An envelope that is pruned before its turn can lose its position as soon as it gets it.
+    hasCause |=
+        !index.slots.containsKey(gap.through())
+            && world.messaging.signed().stream()
+                .anyMatch(it ->
+                    index.slotOf(it).filter(IndexRecord.Slot::isStanding).isEmpty()
+                        && isSelectedAndLost(it));
+    if (!hasCause) {
+      world.transcript.violated(
+          Promise.GAPS_HAVE_A_CAUSE,
+          "%s is told of %s, where its node has lost nothing that it reads",
+          name,
+          gap);
+    }
+  }
+
+  private boolean isSelectedAndLost(SignedEnvelope envelope) {
+    return filter.selects(envelope.series) && index.holes.lossHere(envelope).isPresent();
+  }
+
+  private Stream<IndexRecord.Slot> slotsBetween(long after, long through) {
+    return index.slots.tailMap(after, false).values().stream()
+        .takeWhile(it -> Math.max(it.first, after + 1) <= through);
+  }
+
+  void onMessage(Messaging.Sent message, long position) {
+    IndexRecord.Slot slot = slotsBetween(position - 1, position).findFirst().orElseThrow();
+    if (slot.envelope.orElseThrow().messages.indexOf(message) != position - slot.first) {
+      world.transcript.violated(
+          Promise.ORDER_IS_KEPT,
+          "%s gets %s at %d, which is not its position",
+          name,
+          message,
+          position);
+    }
+    if (!filter.selects(message.series)) {
+      world.transcript.violated(
+          Promise.READERS_GET_ONLY_THEIR_SELECTION, "%s gets %s", name, message);
+    }
+    if (position <= confirmed) {
+      world.transcript.violated(Promise.CURSOR_CONTINUES, "%s gets %d again", name, position);
+    }
+    passThrough(position - 1);
+    requireToldBefore(message);
+    boolean isRepeat = !received.add(message) && position > passed;
+    passed = Math.max(passed, position);
+    (isRepeat ? slot.repeatedBy : slot.delayedBy)
+        .ifPresent(cause -> irregular.putIfAbsent(message, cause));
+  }
+
+  /** The reader gets nothing further up to this position. */
+  private void passThrough(long position) {
+    for (IndexRecord.Slot slot :
+        slotsBetween(passed, position).filter(IndexRecord.Slot::isStanding).toList()) {
+      if (slot.envelope.filter(it -> !filter.selects(it.series) || hasAll(it)).isPresent()) {
+        continue;
+      }
+      if (slot.envelope.filter(it -> !isSelectedAndLost(it)).isPresent()) {
+        world.transcript.violated(
+            Promise.PUBLISHED_IS_DELIVERED,
+            "%s passes %d without all of %s, which its node has",
+            name,
+            position,
+            slot.envelope.get());
+      }
+      untold.add(slot);
+    }
+  }
+
+  /**
+   * The index merges the pruned positions of a topic, so their gap may come with the last of them.
+   */
+  private void requireToldBefore(Messaging.Sent message) {
+    untold.removeIf(slot -> gaps.stream().anyMatch(it -> slot.first <= it.through()));
+    for (IndexRecord.Slot slot : untold) {
+      if (slot.envelope.stream().allMatch(it -> it.series.topic().equals(message.series.topic()))) {
+        world.transcript.violated(
+            Promise.GAPS_ARE_REPORTED,
+            "%s gets %s and is not told of the gap at %d",
+            name,
+            message,
+            slot.last);
+      }
+    }
+  }
+
+  /** Whether waiting would bring the reader neither a message nor a gap that it is owed. */
+  boolean isComplete() {
+    return owed().allMatch(it -> hasAll(it) || excuseForLacking(it).isPresent());
+  }
+
+  /** Checks and counts every owed message, once the life has settled. */
+  void audit() {
+    Excuses tally = world.transcript.excuses;
+    for (SignedEnvelope envelope : owed().toList()) {
+      for (Messaging.Sent message : envelope.messages) {
+        boolean isReceived = received.contains(message);
+        Optional<MessageExcuse> excuse =
+            isReceived ? Optional.ofNullable(irregular.get(message)) : excuseForLacking(envelope);
+        if (excuse.isPresent()) {
+          tally.excused(Excuses.Kind.MESSAGES, this, message, excuse.get());
+        } else if (isReceived) {
+          tally.delivered(Excuses.Kind.MESSAGES, this, message);
+        } else {
+          world.transcript.violated(
+              Promise.PUBLISHED_IS_DELIVERED,
+              "%s never gets %s; the copies of %s are %s",
+              name,
+              message,
+              envelope.tracked,
+              world.holdings.copies(envelope.tracked));
+        }
+      }
+    }
+  }
+
+  private Stream<SignedEnvelope> owed() {
+    return world.messaging.signed().stream()
+        .filter(it -> filter.selects(it.series))
+        .filter(it ->
+            node.history.hasStanding(it.tracked)
+                || (node.isOwed(it.tracked) && it.tracked.acceptedAt >= node.history.joinedAt));
+  }
+
+  private boolean hasAll(SignedEnvelope envelope) {
+    return received.containsAll(envelope.messages);
+  }
+
+  /** A loss is an excuse only if the reader was told of it, as the readers of the log are. */
+  private Optional<MessageExcuse> excuseForLacking(SignedEnvelope envelope) {
+    Tracked tracked = envelope.tracked;
+    if (!node.history.hasStanding(tracked)) {
+      boolean isUntold =
+          index.hasLogAddedAGapSince(tracked.acceptedAt) && toldAt < tracked.acceptedAt;
+      return isUntold
+          ? Optional.empty()
+          : index.holes.lossHere(envelope).or(() -> Optional.of(MessageExcuse.NEVER_STORED_HERE));
+    }
+    boolean isTold =
+        world.holdings.copies(node, tracked).stream().anyMatch(it -> it.endedAt <= toldAt);
+    return index.holes.lossHere(envelope).filter(_ -> isTold);
+  }
+}
