@@ -706,9 +706,17 @@ public final class CustodyQueue {
     return due;
   }
 
-  /** Draws the peers to notify again, at random each time. */
+  /**
+   * Draws the peers to notify again, at random each time. They include any whose fetch has not
+   * counted yet, because its transport may have changed since it was told.
+   */
   private List<PeerId> reannounceTargets(Entry entry, List<PeerId> linkedPeers) {
     List<PeerId> wanted = new ArrayList<>(linkedPeers);
+    if (linkedPeers.size() < peers.reachable().size()) {
+      peers.reachable().stream()
+          .filter(peer -> entry.receipt.isFetched(peer) && !linkedPeers.contains(peer))
+          .forEach(wanted::add);
+    }
     wanted.removeIf(peer -> !isWantedFrom(peer, entry));
     Collections.shuffle(wanted, random);
     return wanted.subList(0, Math.min(wanted.size(), REANNOUNCE_FACTOR * config.custodyPeers()));

@@ -197,6 +197,12 @@ public final class KnownPeers implements PeerSnapshot {
     };
   }
 
+  /** Whether a peer polls, and has never shown that it can acknowledge in another way. */
+  public boolean onlyPolls(PeerId peer) {
+    return links.route(peer) instanceof Router.Route.Polled
+        && !confirming.getOrDefault(peer, false);
+  }
+
   /**
    * Whether a peer has no stream, and so learns only what it is told. A stranger that may be a
    * legacy peer does not count, because it would take what it has forgotten for new.
