@@ -206,6 +206,21 @@ final class KeyStatusTest {
     assertThat(arrive()).containsExactly(VALID, RETIRED, RETIRED);
   }
 
+  @Test
+  void removalThatAnEarlierReleaseStoredSparesWhatArrivedEarlierInItsSecond() throws Exception {
+    Authority authority = admitToPrivateNetwork();
+    assertThat(arrive()).containsExactly(VALID);
+    Instant justAfter = arrived.getFirst().receivedAt().plusNanos(1);
+    StatementStore.open("acme", authority.certificate(), folder.resolve("network"))
+        .addRemovals(List.of(authority.remove(key, "lab", "", justAfter)));
+
+    restart();
+
+    assertThat(arrive()).containsExactly(VALID, RETIRED);
+    long nextSecond = (justAfter.getEpochSecond() + 1) * 1_000;
+    assertThat(origin().validity().at(1, nextSecond)).isEqualTo(RETIRED);
+  }
+
   @ParameterizedTest
   @CsvSource({"-3600, RETIRED", "3600, VALID"})
   void removalThatAnEarlierReleaseStoredCountsFromItsTime(long seconds, KeyStatus stored)

@@ -259,6 +259,14 @@ public final class Roster {
         .min(Comparator.naturalOrder());
   }
 
+  /**
+   * The first moment at which a key was certainly retired. A statement gives only the second, so
+   * compare more precise times with this one.
+   */
+  public Optional<Instant> certainlyRetiredFrom(PeerId key) {
+    return retiredAt(key).map(second -> second.plusSeconds(1));
+  }
+
   /** The removal of the member that has this ID or key. A replaced key does not count. */
   public Optional<Removal> memberRemovalOf(PeerId key) {
     return lineage.memberRemovalOf(key);

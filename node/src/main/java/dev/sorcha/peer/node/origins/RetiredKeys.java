@@ -29,7 +29,7 @@ final class RetiredKeys {
   /** Notes the present retirements, and from now on each new one as it arrives. */
   void watch(StatementStore statements) {
     Roster atStart = statements.roster();
-    note(atStart, key -> atStart.retiredAt(key).orElseThrow().toEpochMilli());
+    note(atStart, key -> atStart.certainlyRetiredFrom(key).orElseThrow().toEpochMilli());
     statements.watchRemovals(roster -> note(roster, _ -> Long.MAX_VALUE));
   }
 
@@ -51,7 +51,10 @@ final class RetiredKeys {
     return table
         .get(key)
         .map(KeyRecord::validity)
-        .or(() -> roster.retiredAt(key).map(at -> retirement(Long.MAX_VALUE, at.toEpochMilli())))
+        .or(() ->
+            roster
+                .certainlyRetiredFrom(key)
+                .map(at -> retirement(Long.MAX_VALUE, at.toEpochMilli())))
         .map(end ->
             new KeyValidity(
                 admitted.initial(),

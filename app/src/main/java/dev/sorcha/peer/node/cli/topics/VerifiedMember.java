@@ -79,13 +79,13 @@ record VerifiedMember(String name, PeerId id, Optional<Instant> retiredAt) {
               .formatted(name, topic));
     }
     Optional<Instant> retiredAt = roster.retiredAt(key);
-    // A statement gives only the second of the retirement.
-    if (retiredAt
-        .filter(at -> envelope.header().time() >= at.plusSeconds(1).toEpochMilli())
+    if (roster
+        .certainlyRetiredFrom(key)
+        .filter(at -> envelope.header().time() >= at.toEpochMilli())
         .isPresent()) {
       throw failed(
           "the envelope was signed after this key of '%s' was retired at %s"
-              .formatted(name, retiredAt.get()));
+              .formatted(name, retiredAt.orElseThrow()));
     }
     return new VerifiedMember(name, member.id(), retiredAt);
   }
