@@ -32,9 +32,6 @@ final class DatabaseCheck {
    */
   record Problem(Path file, String problem, String remedy) {}
 
-  /** The first version of the database that has the table {@code seal}. */
-  private static final int SEALED_VERSION = 10;
-
   private DatabaseCheck() {}
 
   /** Returns all faults; none if the files are intact. */
@@ -75,7 +72,7 @@ final class DatabaseCheck {
         Schema.QUEUE.check(on, file);
         long version = Sql.number(on, "PRAGMA user_version");
         CursorGuard.State state = version == 0 ? CursorGuard.State.EMPTY : CursorGuard.State.INTACT;
-        if (version >= SEALED_VERSION) {
+        if (CursorTables.hasSeal(on)) {
           Salvage.requireIndexedHashes(on);
           state = CursorGuard.State.of(on, copy);
         }

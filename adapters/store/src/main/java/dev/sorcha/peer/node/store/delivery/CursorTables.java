@@ -29,6 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The rows that decide what readers get, at one moment: subscribers, gaps and the marks of
  * retention. SQLite has no checksums, so the table {@code seal} holds one for these rows. Triggers
  * clear it whenever a statement changes them, so an edit by hand or by a migration is no damage.
+ * Whoever changes them outside a sealed commit must therefore check them first.
  *
  * @param lineage a random number that tells this database from one that replaced it
  * @param generation the number of sealed commits; 0 in a new database
@@ -51,6 +52,9 @@ public record CursorTables(
           "handled",
           "given_through",
           "released_through");
+
+  /** The first version of the database with the table {@code seal}. */
+  private static final int SEALED_VERSION = 10;
 
   /** Far more than the largest number of subscribers and gaps takes. */
   private static final int MAX_FILE_BYTES = 8 << 20;
@@ -79,6 +83,17 @@ public record CursorTables(
     }
     values.remove(EXCLUDED);
     return values;
+  }
+
+  /** Whether the database's version has a checksum for these rows. */
+  public static boolean hasSeal(Connection on) throws SQLException {
+    return Sql.number(on, "PRAGMA user_version") >= SEALED_VERSION;
+  }
+
+  /** Writes a checksum that no rows have, so that known damage outlasts a change to them. */
+  public static void markDamaged(Connection on) throws SQLException {
+    Sql.update(
+        on, "UPDATE seal SET checksum = -1, version = ?", Sql.number(on, "PRAGMA user_version"));
   }
 
   /** Whether the rows differ from their checksum. Rows without a valid checksum count as intact. */

@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.store.delivery.CursorTables;
 import dev.sorcha.peer.node.store.disk.DiskFiles;
 import dev.sorcha.peer.node.store.sql.ConnectionSource;
 import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Schema;
 import dev.sorcha.peer.node.store.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +56,7 @@ public final class Salvage {
         salvage(earlier.getLast(), file);
       }
       try {
+        checkBeforeMigration(file);
         return requireSealed(Database.openIntact(file, source), file);
       } catch (StoreException e) {
         if (!Database.isDamage(e.getCause())) {
@@ -67,6 +69,23 @@ public final class Salvage {
     } catch (IOException | SQLException e) {
       throw new StoreException(
           file, "is damaged and cannot be salvaged", e, "keep it, and check the disk");
+    }
+  }
+
+  /** A migration makes the checksum obsolete, so a file of an earlier version is checked first. */
+  private static void checkBeforeMigration(Path file) throws StoreException {
+    if (Files.notExists(file)) {
+      return;
+    }
+    try (Connection on = Database.connect(file, true)) {
+      Schema.QUEUE.check(on, file);
+      if (CursorTables.hasSeal(on)
+          && Sql.number(on, "PRAGMA user_version") < Schema.QUEUE.version()) {
+        Database.requireIntact(on, file, "check the disk");
+        requireSealed(on, file);
+      }
+    } catch (SQLException unopened) {
+      // Opening the file for writing reports it, with a remedy.
     }
   }
 
@@ -111,7 +130,13 @@ public final class Salvage {
       // Without this, SQLite refuses a file that is shorter than its header says.
       Sql.execute(from, "PRAGMA writable_schema = ON");
       Database.ofQueue(file)
-          .create(".salvage", into -> Sql.commit(into, true, _ -> copy(from, into)));
+          .create(
+              ".salvage",
+              into -> {
+                // The verdicts and rejections of an unreadable subscriber wait for its recovery.
+                Sql.execute(into, "PRAGMA foreign_keys = OFF");
+                Sql.commit(into, true, _ -> copy(from, into));
+              });
     }
     log.error(
         "{} was damaged and is kept as {}. All transactions are in the log; those of"
@@ -149,10 +174,23 @@ public final class Salvage {
     select(from, "SELECT * FROM seal", inserter(into, "seal"));
     Sql.execute(into, "DELETE FROM seal WHERE rowid < (SELECT max(rowid) FROM seal)");
     Sql.execute(into, "UPDATE seal SET generation = 0 WHERE checksum IS NULL");
+    // The checksum of an earlier version covers other columns, so only its own file can be judged.
+    if (Sql.number(into, "SELECT version < ? FROM seal", Schema.QUEUE.version()) == 1
+        && hasDamagedCursors(from)) {
+      CursorTables.markDamaged(into);
+    }
     log.warn(
         "saved {} entries of the outbox and {} subscribers of the damaged database",
         Sql.number(into, "SELECT count(*) FROM transaction_queue"),
         Sql.number(into, "SELECT count(*) FROM subscribers"));
+  }
+
+  private static boolean hasDamagedCursors(Connection on) {
+    try {
+      return CursorTables.isDamaged(on);
+    } catch (SQLException unreadable) {
+      return true;
+    }
   }
 
   /** Leaves out a row whose hash a readable index lacks. The log has the right one. */

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.store.sequence;
 
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.CursorGuard;
+import dev.sorcha.peer.node.store.delivery.CursorTables;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.node.store.upgrade.Upgrade;
@@ -72,7 +73,11 @@ public final class RestoredHistory {
       Sql.update(
           queue, "INSERT INTO sqlite_sequence (name, seq) VALUES ('transactions', ?)", sequence);
     } else {
+      boolean wasDamaged = CursorTables.hasSeal(queue) && CursorTables.isDamaged(queue);
       Sql.update(queue, "UPDATE retention SET given_through = ?", sequence);
+      if (wasDamaged) {
+        CursorTables.markDamaged(queue);
+      }
     }
   }
 }

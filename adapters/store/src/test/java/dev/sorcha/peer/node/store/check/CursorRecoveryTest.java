@@ -18,15 +18,18 @@ import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.store.sequence.RestoredHistory;
 import dev.sorcha.peer.node.store.sequence.SequenceMark;
 import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.support.ReleasedData;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -215,6 +218,66 @@ final class CursorRecoveryTest {
     assertThat(problems()).containsExactly("tx_queue.db has damaged cursors or marks");
     assertRecovered("damaged cursors");
     assertThat(DiskFiles.list(folder, "tx_queue.db.corrupt-[0-9]+")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void upgradeChecksTheCursorsBeforeItMigratesThem(boolean isFlipped) throws Exception {
+    Path released = ReleasedData.unpack("6948564", "stopped", folder);
+    if (isFlipped) {
+      Path file = released.resolve(TransactionStore.QUEUE_FILE);
+      String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+      Files.writeString(
+          file,
+          content.replace("audit" + (char) 16, "audit" + (char) 80),
+          StandardCharsets.ISO_8859_1);
+    }
+
+    try (OpenStore open = OpenStore.in(released)) {
+      assertThat(open.store.subscribers().all())
+          .extracting(Subscriber::name, Subscriber::acknowledged)
+          .hasSize(5)
+          .contains(tuple("audit", 16L));
+      assertThat(open.store.cursorProblem()).matches(isFlipped ? ".*damaged cursors.*" : "");
+      assertThat(open.store.rejections().counts(false)).containsEntry("audit", 1);
+    }
+  }
+
+  @Test
+  @Tag("system")
+  void upgradeRecoversTheSubscribersOfAnUnreadablePage() throws Exception {
+    Path released = ReleasedData.unpack("6948564", "stopped", folder);
+    Path file = released.resolve(TransactionStore.QUEUE_FILE);
+    int page;
+    try (var shell = OpenStore.shell(file)) {
+      String root = "SELECT rootpage FROM sqlite_schema WHERE name = 'subscribers'";
+      page = Integer.parseInt(OpenStore.ask(shell, root));
+    }
+    byte[] bytes = Files.readAllBytes(file);
+    Arrays.fill(bytes, (page - 1) * 4_096, page * 4_096, (byte) 0);
+    Files.write(file, bytes);
+
+    try (OpenStore open = OpenStore.in(released)) {
+      assertThat(open.store.subscribers().all())
+          .extracting(Subscriber::name, Subscriber::acknowledged)
+          .hasSize(5)
+          .contains(tuple("audit", 16L));
+      assertThat(open.store.rejections().counts(false)).containsEntry("audit", 1);
+    }
+  }
+
+  @Test
+  void cursorThatWasFlippedBeforeTheBackupBeginsAgainAfterTheRestore() throws Exception {
+    flipCursor();
+    RestoredHistory.begin(folder, database, Instant.now(), new SplittableRandom(1));
+
+    try (OpenStore open = OpenStore.in(folder)) {
+      assertThat(open.store.subscribers().all().getFirst().acknowledged()).isZero();
+      assertThat(open.store.cursorProblem()).contains("begin again");
+      long next = open.accept(transaction("next"));
+      assertThat(open.store.gaps().notice(10, next))
+          .contains(new Gap(10, next - 1, Gap.Cause.RESTORED));
+    }
   }
 
   @Test
