@@ -37,6 +37,7 @@ import dev.sorcha.peer.node.store.RetentionLimits;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.store.sequence.SequenceMark;
 import dev.sorcha.peer.node.topics.CoreNeighbours;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
@@ -190,6 +191,11 @@ public final class ApiTestNode implements AutoCloseable {
             Files.copy(file, target);
           }
         });
+  }
+
+  /** Starts another node on a copy that begins a new history, as a restored backup does. */
+  public ApiTestNode restored() {
+    return afterCrash(file -> !file.endsWith(SequenceMark.FILE));
   }
 
   /** Returns all files of the data folder, except those that the store is about to rename. */

@@ -19,12 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /** Reads the messages of topics, and describes the topics. */
 public final class MessageReader {
 
-  /** The positions in each step of a search, which begins with the newest. */
-  private static final int SCANNED_AT_ONCE = 1 << 16;
+  /** After a match, a search checks this many older positions for an ambiguous prefix. */
+  private static final int MAX_CHECKED = 1 << 16;
 
   /** How long a request waits for the index to reach an envelope that was just stored. */
   private static final Duration INDEXING_TIMEOUT = Duration.ofSeconds(2);
@@ -103,7 +104,7 @@ public final class MessageReader {
    * Finds the newest messages whose ID or envelope has a hash that begins in this way, oldest
    * first.
    *
-   * @throws ApiException with BUSY if the time is over before anything is found
+   * @throws ApiException with NOT_FOUND if the time is over before anything is found
    */
   public List<Delivered> find(MessageSelection selection, HashPrefix prefix, int max) {
     TopicIndex index = index();
@@ -118,43 +119,34 @@ public final class MessageReader {
       return rejected;
     }
     long deadline = System.nanoTime() + HashPrefix.SEARCH_TIMEOUT.toNanos();
-    long pruned = rows(selection).pastPruned(0);
-    for (long through = index.last(); through > pruned; through -= SCANNED_AT_ONCE) {
-      if (System.nanoTime() - deadline > 0) {
+    List<Delivered> found = new ArrayList<>();
+    long checked = 0;
+    for (long unread = index.last(); unread > 0 && found.size() < max && checked < MAX_CHECKED; ) {
+      if (found.isEmpty() && System.nanoTime() - deadline > 0) {
         throw prefix.timedOut();
       }
-      long after = Math.max(pruned, through - SCANNED_AT_ONCE);
-      List<Delivered> found = find(selection, prefix, after, through, max);
-      if (!found.isEmpty()) {
-        return found;
+      long through = unread;
+      TopicIndex.OlderPage page = Backend.read(() -> index.readBack(selection, through));
+      for (IndexEntry entry : page.entries()) {
+        found.addAll(0, matches(entry, prefix, max - found.size()));
       }
+      unread = page.unreadThrough();
+      checked += found.isEmpty() ? 0 : through - unread;
     }
-    return List.of();
+    return found;
+  }
+
+  private static List<Delivered> matches(IndexEntry entry, HashPrefix prefix, int max) {
+    return LongStream.rangeClosed(entry.first(), entry.last())
+        .filter(position -> prefix.matches(entry, position))
+        .limit(max)
+        .mapToObj(position -> Delivered.of(entry, position))
+        .toList();
   }
 
   /** Returns the hash of a transaction, or the ID of a message. */
   public static TxId idOf(Delivered row) {
     return row.message().map(entry -> entry.idAt(row.sequence())).orElse(row.id());
-  }
-
-  /** Scans the envelopes that end between two positions. */
-  private List<Delivered> find(
-      MessageSelection selection, HashPrefix prefix, long after, long through, int max) {
-    TopicIndex index = index();
-    List<Delivered> found = new ArrayList<>();
-    for (long cursor = after; cursor < through && found.size() < max; ) {
-      long from = cursor;
-      TopicIndex.Page page = Backend.read(() -> index.read(selection, from));
-      for (IndexEntry entry : page.entries()) {
-        for (int i = 0; i < entry.count() && found.size() < max; i++) {
-          if (prefix.matches(entry, entry.first() + i)) {
-            found.add(Delivered.of(entry, entry.first() + i));
-          }
-        }
-      }
-      cursor = Math.max(cursor + 1, page.scannedThrough());
-    }
-    return found;
   }
 
   /** A node cannot notice by itself that its whole disk was set back. */

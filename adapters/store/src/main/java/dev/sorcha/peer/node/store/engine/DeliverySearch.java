@@ -74,7 +74,8 @@ public final class DeliverySearch {
       return new Matches(List.of(), 0);
     }
     long after = Math.max(0, Math.max(part - 1, through - SCANNED_AT_ONCE));
-    return reader.readBlocking(
-        () -> new Matches(records.idsBetween(after, through, isWanted), after));
+    return reader.readBlocking(() ->
+        new Matches(
+            records.idsBetween(after, through, isWanted), records.lastRecordThrough(after)));
   }
 }

@@ -286,6 +286,26 @@ public final class LogReads implements AutoCloseable {
     });
   }
 
+  /**
+   * The position of the newest record up to a limit; 0 if there is none. A restore leaves out about
+   * 10^15 positions, so this bisects instead of stepping back.
+   */
+  public long lastRecordThrough(long limit) throws IOException {
+    return locked(() -> {
+      long low = 0;
+      long high = limit;
+      for (long guess = high; low < high; guess = high - (high - low) / 2) {
+        LogCursor at = after(guess - 1);
+        if (at.next() && at.entry().position() <= high) {
+          low = at.entry().position();
+        } else {
+          high = guess - 1;
+        }
+      }
+      return low;
+    });
+  }
+
   /** The head of the record at a position; empty if there is none, or it is damaged. */
   public Optional<LogRecord> headAt(long position) throws IOException {
     return locked(() -> {
