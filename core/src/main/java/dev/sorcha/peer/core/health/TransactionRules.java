@@ -93,23 +93,21 @@ public final class TransactionRules {
 
   private static Optional<Finding> rejected(Facts.Messages messages) {
     Map<String, Integer> counts = messages.rejected();
-    String unkept =
-        messages.unkept() == 0
-            ? ""
-            : "; the limit is reached, so "
-                + Text.count(messages.unkept(), "rejected transaction")
-                + " could not be kept";
-    String others = counts.size() < 2 ? "" : "; " + counts.size() + " subscribers have rejections";
-    return counts.entrySet().stream()
+    List<String> causes = new ArrayList<>();
+    counts.entrySet().stream()
         .max(Map.Entry.comparingByValue())
-        .map(most ->
-            new Finding(
-                FindingCode.SUBSCRIBER_REJECTIONS,
-                most.getKey()
-                    + " has rejected "
-                    + Text.count(most.getValue(), "item")
-                    + others
-                    + unkept));
+        .map(most -> most.getKey() + " has rejected " + Text.count(most.getValue(), "item"))
+        .ifPresent(causes::add);
+    if (counts.size() > 1) {
+      causes.add(counts.size() + " subscribers have rejections");
+    }
+    if (messages.unkept() > 0) {
+      String unkept = Text.count(messages.unkept(), "rejected transaction");
+      causes.add("the limit is reached, so " + unkept + " could not be kept");
+    }
+    return causes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Finding(FindingCode.SUBSCRIBER_REJECTIONS, String.join("; ", causes)));
   }
 
   /** Names the last gap, and counts the others. */

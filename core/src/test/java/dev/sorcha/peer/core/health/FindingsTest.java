@@ -397,6 +397,15 @@ final class FindingsTest {
               world -> world.passedOver = 601));
 
   @Test
+  void rejectionsThatWereNotKeptAreReportedAlthoughNoFailureIsKept() {
+    appearsWithItsRemedyAndGoesAway(
+        on(
+            FindingCode.SUBSCRIBER_REJECTIONS,
+            "19 rejected transactions could not be kept",
+            world -> world.unkept = 19));
+  }
+
+  @Test
   void burstOfAnnouncementsAfterAnAbsenceIsNoFlood() {
     World world = new World();
     world.passedOver = 9_000;

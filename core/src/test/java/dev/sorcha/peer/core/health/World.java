@@ -71,6 +71,7 @@ final class World {
   int waitingStreams;
   String indexProblem = "";
   Map<String, Integer> rejected = Map.of();
+  int unkept;
   List<Facts.Backlog> backlogs = List.of();
   double filterRate = 0.003;
   Duration loopSilence = Duration.ofMillis(100);
@@ -331,6 +332,6 @@ final class World {
                 streamShare,
                 retryKeyShare),
             new TreeMap<>(rejected),
-            0));
+            unkept));
   }
 }

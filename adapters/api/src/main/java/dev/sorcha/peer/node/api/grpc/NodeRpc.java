@@ -513,7 +513,7 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
                   request.getHash(),
                   request.getAccepted(),
                   request.getReason(),
-                  Optional.empty());
+                  request.hasGaveUp() ? Optional.of(request.getGaveUp()) : Optional.empty());
           return JudgeResponse.newBuilder()
               .setHash(written.id().hex())
               .setRejected(written.rejected())

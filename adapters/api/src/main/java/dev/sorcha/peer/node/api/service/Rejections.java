@@ -85,12 +85,18 @@ public final class Rejections {
         .or(() -> Backend.read(() -> backend.store().deliveryOf(id)))
         .map(item -> RejectedItems.rejectionOf(name, Delivered.of(item, Optional.empty()), reason))
         .ifPresent(rejection -> {
-          if (!gaveUp.orElseGet(() -> hasReportedFailure(rejection))) {
-            var _ = keep(rejection, Rejection.Cause.DELIBERATE);
-          } else if (!keep(rejection, Rejection.Cause.GAVE_UP)) {
+          Rejection.Cause cause = causeOf(rejection, gaveUp);
+          if (!keep(rejection, cause) && cause != Rejection.Cause.DELIBERATE) {
             store.countUnkept();
           }
         });
+  }
+
+  private Rejection.Cause causeOf(Rejection rejection, Optional<Boolean> gaveUp) {
+    if (gaveUp.orElseGet(() -> hasReportedFailure(rejection))) {
+      return Rejection.Cause.GAVE_UP;
+    }
+    return gaveUp.isPresent() ? Rejection.Cause.DELIBERATE : Rejection.Cause.UNSTATED;
   }
 
   private boolean hasReportedFailure(Rejection rejection) {

@@ -318,6 +318,40 @@ final class ReplayIT {
     assertThat(node.store.rejections().failures()).containsEntry("billing", 1);
   }
 
+  /** Lets a subscriber's deliberate verdicts take half of the common room. */
+  private void fillWithVerdicts(String subscriber) {
+    node.store.subscribers().open(subscriber, 0).join();
+    var large =
+        new Delivery(
+            99, new TxId(1, 0, 0, 0), RejectionRows.MAX_BYTES / 2, Instant.EPOCH, Optional.empty());
+    var rejection = new Rejection(subscriber, large, new byte[0], "", 1, false);
+    node.store.rejections().add(rejection, List.of(), Rejection.Cause.DELIBERATE).join();
+  }
+
+  @Test
+  void verdictsThatNameNoCauseAreKeptBesideAValidatorThatHasFilledItsRoom() throws Exception {
+    fillWithVerdicts("validator");
+    node.store.subscribers().open("billing", 0).join();
+
+    for (String order : List.of("order 1", "order 2")) {
+      post(BILLING + "/verdicts", "{'hash':'" + hashOf(order) + "','accepted':false}");
+    }
+
+    assertThat(billing().path("rejected").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  void verdictWithoutRoomIsCountedUnlessItSaysThatItIsDeliberate() throws Exception {
+    fillWithVerdicts("billing");
+    String verdict = "{'hash':'" + hashOf("order 1") + "','accepted':false}";
+
+    post(BILLING + "/verdicts?gaveUp=false", verdict);
+    assertThat(node.store.rejections().unkept()).isZero();
+
+    post(BILLING + "/verdicts", verdict);
+    assertThat(node.store.rejections().unkept()).isEqualTo(1);
+  }
+
   @Test
   void verdictWithoutRoomIsSavedAndCounted() throws Exception {
     stream(STREAM).close();

@@ -170,6 +170,19 @@ final class SharesIT {
   }
 
   @Test
+  void verdictOverGrpcCanSayThatItsHandlerGaveUp() throws Exception {
+    node.store.subscribers().open("billing", 0).join();
+    var verdict =
+        JudgeRequest.newBuilder().setSubscriber("billing").setHash(TxId.hash(ORDER).hex());
+
+    stub("producer").judge(verdict.build());
+    assertThat(node.store.rejections().failures()).isEmpty();
+
+    stub("producer").judge(verdict.setGaveUp(true).build());
+    assertThat(node.store.rejections().failures()).containsOnlyKeys("billing");
+  }
+
+  @Test
   void applicationWithAllItsStreamsBlocksOnlyItsOwnToken() throws Exception {
     var request = SubscribeRequest.getDefaultInstance();
     for (int i = 0; i < HttpApi.MAX_STREAMS; i++) {

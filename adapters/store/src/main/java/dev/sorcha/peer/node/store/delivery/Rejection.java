@@ -33,7 +33,17 @@ public record Rejection(
     GAVE_UP,
 
     /** A verdict that is the normal work of a validator. */
-    DELIBERATE
+    DELIBERATE,
+
+    /**
+     * A verdict that may be either of these. It is no fault, but has its own room, so that a
+     * validator cannot displace a failure.
+     */
+    UNSTATED;
+
+    boolean isFailure() {
+      return this != DELIBERATE && this != UNSTATED;
+    }
   }
 
   public long position() {

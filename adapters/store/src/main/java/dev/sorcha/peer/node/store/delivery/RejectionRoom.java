@@ -7,21 +7,30 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /** Decides whether there is room for a new rejection. The one that crosses a limit is the last. */
 final class RejectionRoom {
   /** The limits on the rejections that meet an SQL condition. */
   private record Room(String condition, SharedLimit count, SharedLimit bytes) {}
 
+  /** The values of the column {@code is_deliberate}. Only a failure needs an operator. */
+  private static final int FAILURE = 0;
+
+  private static final int DELIBERATE = 1;
+
+  /** A verdict without a stated cause, for which the room of deliberate ones was full. */
+  private static final int OVERFLOW = 2;
+
   private static final Room ALL =
       new Room(
-          "TRUE",
+          "is_deliberate <> " + OVERFLOW,
           new SharedLimit(RejectionRows.MAX_COUNT, 1_000, 6_000),
           new SharedLimit(RejectionRows.MAX_BYTES, 16 << 20, 64 << 20));
 
   /** Verdicts cannot be refused and may come without end, so they must leave room for others. */
   private static final Room VERDICTS =
-      new Room("is_deliberate", half(ALL.count()), half(ALL.bytes()));
+      new Room("is_deliberate = " + DELIBERATE, half(ALL.count()), half(ALL.bytes()));
 
   private RejectionRoom() {}
 
@@ -29,7 +38,18 @@ final class RejectionRoom {
     return new SharedLimit(limit.common() / 2, limit.share() / 2, 0);
   }
 
-  static boolean admits(Connection on, String subscriber, Rejection.Cause cause)
+  /** Returns the value of {@code is_deliberate} for a new rejection; empty if there is no room. */
+  static OptionalInt place(Connection on, String subscriber, Rejection.Cause cause)
+      throws SQLException {
+    if (admits(on, subscriber, cause)) {
+      return OptionalInt.of(cause.isFailure() ? FAILURE : DELIBERATE);
+    }
+    return cause == Rejection.Cause.UNSTATED && mayOverflow(on, subscriber)
+        ? OptionalInt.of(OVERFLOW)
+        : OptionalInt.empty();
+  }
+
+  private static boolean admits(Connection on, String subscriber, Rejection.Cause cause)
       throws SQLException {
     return switch (cause) {
       case SKIPPED ->
@@ -37,15 +57,28 @@ final class RejectionRoom {
               && bytes(on, ALL.condition()) < ALL.bytes().max();
       case SET_ASIDE -> fits(on, ALL, subscriber);
       case GAVE_UP -> mayGiveUp(on, subscriber) && fits(on, ALL, subscriber);
-      case DELIBERATE -> fits(on, VERDICTS, subscriber) && fits(on, ALL, subscriber);
+      case DELIBERATE, UNSTATED -> fits(on, VERDICTS, subscriber) && fits(on, ALL, subscriber);
     };
   }
 
   /** An operator is asked to clear failures, so each subscriber has its own limit on them. */
   private static boolean mayGiveUp(Connection on, String subscriber) throws SQLException {
-    String failures = "NOT is_deliberate AND subscriber = ?";
-    return count(on, failures, subscriber) < VERDICTS.count().common()
-        && bytes(on, failures, subscriber) < VERDICTS.bytes().common();
+    return isBelow(on, VERDICTS, "NOT is_deliberate AND subscriber = ?", subscriber);
+  }
+
+  /**
+   * Clients that state no cause rely on half of the common room for each subscriber. The overflow
+   * counts against no other room, because validators can fill it too.
+   */
+  private static boolean mayOverflow(Connection on, String subscriber) throws SQLException {
+    return isBelow(on, VERDICTS, "subscriber = ?", subscriber) && isBelow(on, ALL, "TRUE");
+  }
+
+  /** Whether the rejections that meet a condition take less than the common part of a room. */
+  private static boolean isBelow(Connection on, Room room, String condition, Object... values)
+      throws SQLException {
+    return count(on, condition, values) < room.count().common()
+        && bytes(on, condition, values) < room.bytes().common();
   }
 
   private static boolean fits(Connection on, Room room, String subscriber) throws SQLException {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -36,12 +37,13 @@ public final class RejectionRows {
   public static boolean add(Connection on, Rejection rejection, Rejection.Cause cause)
       throws SQLException {
     Delivery item = rejection.item();
-    boolean isDeliberate = cause == Rejection.Cause.DELIBERATE;
+    boolean isDeliberate = !cause.isFailure();
     boolean isVerdict = isDeliberate || cause == Rejection.Cause.GAVE_UP;
     if (renew(on, rejection, isDeliberate, isVerdict)) {
       return true;
     }
-    if (!RejectionRoom.admits(on, rejection.subscriber(), cause)) {
+    OptionalInt place = RejectionRoom.place(on, rejection.subscriber(), cause);
+    if (place.isEmpty()) {
       return false;
     }
     Sql.update(
@@ -56,7 +58,7 @@ public final class RejectionRows {
         rejection.indexEntry(),
         rejection.reason(),
         rejection.rejectedAt(),
-        isDeliberate,
+        place.getAsInt(),
         isVerdict,
         rejection.subscriber());
     return true;
@@ -70,7 +72,7 @@ public final class RejectionRows {
       Connection on, Rejection next, boolean isDeliberate, boolean isVerdict) throws SQLException {
     String update =
         "UPDATE rejections SET reason = ?, rejected_at = max(?, rejected_at + 1), is_retrying = 0,"
-            + " is_deliberate = (? AND (is_deliberate OR is_retrying)),"
+            + " is_deliberate = iif(?, max(is_deliberate, is_retrying), 0),"
             + " is_verdict = (? AND is_verdict)"
             + " WHERE subscriber = ? AND position = ?";
     return Sql.update(

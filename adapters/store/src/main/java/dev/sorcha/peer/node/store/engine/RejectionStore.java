@@ -35,7 +35,7 @@ public final class RejectionStore {
     });
   }
 
-  /** Counts a transaction on which a handler has given up, and for which there was no room. */
+  /** Counts a transaction on which a handler may have given up, and for which there was no room. */
   public void countUnkept() {
     unkept.incrementAndGet();
   }

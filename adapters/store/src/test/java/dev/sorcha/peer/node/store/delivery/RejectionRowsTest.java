@@ -120,6 +120,27 @@ final class RejectionRowsTest {
   }
 
   @Test
+  void overflowOfUnstatedVerdictsIsLimitedAndTakesNoRoomFromFailures() throws Exception {
+    int half = RejectionRows.MAX_BYTES / 2;
+    try (OpenStore open = OpenStore.in(folder)) {
+      var rejections = open.store.rejections();
+      List.of("shop", "billing", "audit")
+          .forEach(it -> open.store.subscribers().open(it, 0).join());
+      Rejection second = rejection("billing", 1, new TxId(0, 1, 0, 0), half);
+      Rejection third = rejection("audit", 1, new TxId(0, 2, 0, 0), 1);
+
+      assertThat(add(open, 1, half, Cause.UNSTATED)).isTrue();
+      assertThat(add(open, 2, 1, Cause.UNSTATED)).as("beyond its own half").isFalse();
+      assertThat(rejections.add(second, List.of(), Cause.UNSTATED).join()).isTrue();
+      assertThat(rejections.add(second, List.of(), Cause.UNSTATED).join()).as("again").isTrue();
+      assertThat(rejections.add(third, List.of(), Cause.UNSTATED).join()).isFalse();
+
+      assertThat(rejections.add(third, List.of(), Cause.GAVE_UP).join()).isTrue();
+      assertThat(rejections.failures()).containsOnlyKeys("audit");
+    }
+  }
+
+  @Test
   void failureBecomesADeliberateVerdictOnlyThroughARetry() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       open.store.subscribers().open("shop", 0).join();
