@@ -69,6 +69,8 @@ final class Messaging {
     DISCARDS_AS_PRUNED,
     /** The index warns its readers of absences that the log knows nothing of. */
     INVENTS_GAPS,
+    /** Messages expire although a subscriber has yet to read them. */
+    SUBSCRIBERS_HOLD_NOTHING,
     /** A node deletes its intact index when it starts, and so repeats all stored messages. */
     REBUILDS_AT_EVERY_START,
     /** Readers do not get the last message of a full envelope. */
@@ -486,5 +488,6 @@ final class Messaging {
       world.simulation.run(HoleRule.TIMEOUT.dividedBy(3));
       read();
     }
+    readers.stream().filter(it -> !it.record.isComplete()).forEach(TopicApplication::readToTheEnd);
   }
 }

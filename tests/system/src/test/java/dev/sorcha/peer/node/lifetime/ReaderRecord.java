@@ -36,6 +36,9 @@ final class ReaderRecord {
   /** Nothing up to this position may come again. */
   private long confirmed;
 
+  /** Since when the node must keep the reader's unread messages beyond their age. */
+  private long holdsSince = Holdings.NEVER;
+
   ReaderRecord(World world, Node node, ReaderFilter filter, String name) {
     this.world = world;
     this.node = node;
@@ -50,6 +53,21 @@ final class ReaderRecord {
     confirmed = 0;
     gaps.clear();
     untold.clear();
+    onRefused();
+  }
+
+  /** A named subscriber holds retention back until it is suspended. */
+  void onSubscribed() {
+    holdsSince = Math.min(holdsSince, world.simulation.nanos());
+  }
+
+  void onRefused() {
+    holdsSince = Holdings.NEVER;
+  }
+
+  /** Grows with each new message or gap. */
+  long progress() {
+    return passed + gaps.size();
   }
 
   void onConfirmed(long position) {
@@ -64,7 +82,10 @@ final class ReaderRecord {
     toldAt = world.simulation.nanos();
     boolean hasCause =
         slotsBetween(gap.after(), gap.through())
-            .anyMatch(slot -> slot.envelope.map(this::isSelectedAndLost).orElse(true));
+            .anyMatch(slot ->
+                slot.envelope
+                    .map(it -> isSelectedAndLost(it) && !hasExpiredDespiteTheHold(it))
+                    .orElse(true));
     // An envelope that is pruned before its turn can lose its position as soon as it gets it.
     hasCause |=
         !index.slots.containsKey(gap.through())
@@ -75,10 +96,16 @@ final class ReaderRecord {
     if (!hasCause) {
       world.transcript.violated(
           Promise.GAPS_HAVE_A_CAUSE,
-          "%s is told of %s, where its node has lost nothing that it reads",
+          "%s is told of %s, where its node had no reason to lose a message that it reads",
           name,
           gap);
     }
+  }
+
+  private boolean hasExpiredDespiteTheHold(SignedEnvelope envelope) {
+    return !hasAll(envelope)
+        && world.holdings.copies(node, envelope.tracked).stream()
+            .allMatch(it -> it.fate == Holdings.Fate.EXPIRED && it.storedAt > holdsSince);
   }
 
   private boolean isSelectedAndLost(SignedEnvelope envelope) {

@@ -59,6 +59,15 @@ final class TopicApplication {
     this.record = new ReaderRecord(world, node, filter, toString());
   }
 
+  /** Reads until it gets no further. A single read ends at the first gap, or with its page. */
+  void readToTheEnd() {
+    long before;
+    do {
+      before = record.progress();
+      read();
+    } while (record.progress() > before);
+  }
+
   void read() {
     NodeRun run = node.running().orElse(null);
     if (run == null) {
@@ -116,6 +125,9 @@ final class TopicApplication {
         cursor = row.sequence();
       }
       feed.pendingGap().ifPresent(record::onGap);
+      if (isNamed) {
+        record.onSubscribed();
+      }
       if (!rows.isEmpty()) {
         if (isNamed) {
           acknowledgements.acknowledge(NAME, cursor);
@@ -128,6 +140,7 @@ final class TopicApplication {
   private void onRefused(ApiException refusal, StoredSubscribers subscribers) {
     if (refusal.gap().isPresent()) {
       record.onGap(refusal.gap().get());
+      record.onRefused();
       cursor = refusal.gap().get().through();
       if (isNamed) {
         subscribers.resume(NAME);

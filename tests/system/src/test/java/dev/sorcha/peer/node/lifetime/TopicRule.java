@@ -9,7 +9,11 @@ enum TopicRule {
       Messaging.Bug.ACCEPTS_WITHOUT_STORING, Promise.PUBLISHED_IS_DELIVERED, TopicRule::rebuild),
   T2_ORIGIN(Messaging.Bug.NAMES_THE_WRONG_ORIGIN, Promise.ORIGIN_IS_TRUE, TopicRule::rebuild),
   T3_ORDER(Messaging.Bug.FORGETS_THE_ORDER, Promise.ORDER_IS_KEPT, TopicRule::arriveBackwards),
-  T4_RETRY(Messaging.Bug.FORGETS_REQUEST_IDS, Promise.RETRY_MAKES_NO_SECOND, TopicRule::retry);
+  T4_RETRY(Messaging.Bug.FORGETS_REQUEST_IDS, Promise.RETRY_MAKES_NO_SECOND, TopicRule::retry),
+  NO_GAP_WITHOUT_A_LOSS(
+      Messaging.Bug.DISCARDS_AS_PRUNED, Promise.GAPS_HAVE_A_CAUSE, TopicRule::stayHealthy),
+  UNREAD_MESSAGES_DO_NOT_EXPIRE(
+      Messaging.Bug.SUBSCRIBERS_HOLD_NOTHING, Promise.GAPS_HAVE_A_CAUSE, TopicRule::readLate);
 
   final Messaging.Bug bug;
   final Promise broken;
@@ -25,6 +29,23 @@ enum TopicRule {
 
   Transcript run(Messaging.Bug planted) {
     return Script.runWithTopics(Scenario.small(true, 0), planted, steps);
+  }
+
+  private static void stayHealthy(Script script) {
+    Node mill = script.start();
+    script.start();
+    script.publish(mill, 15);
+  }
+
+  private static void readLate(Script script) {
+    World world = script.lifetime.world;
+    Node mill = script.start();
+    script.start();
+    world.messaging.publish(mill.running().orElseThrow(), "stock");
+    world.simulation.run(Script.EXCHANGE);
+    world.applications.forEach(Application::read);
+    world.simulation.skip(Duration.ofDays(1));
+    script.pass(Script.EVICTION);
   }
 
   private static void rebuild(Script script) {

@@ -86,6 +86,8 @@ final class TopicSabotage {
               world.nodes.stream()
                   .filter(it -> it.isLeaf)
                   .collect(Collectors.toMap(it -> it.id, _ -> run.topics.lastPosition())));
+    } else if (bug == Messaging.Bug.SUBSCRIBERS_HOLD_NOTHING) {
+      run.store.holdForTopics(Long.MAX_VALUE);
     } else if (bug == Messaging.Bug.DISCARDS_AS_PRUNED || bug == Messaging.Bug.INVENTS_GAPS) {
       try {
         changeNewEntries(run);
