@@ -26,14 +26,14 @@ public class PeerException extends RuntimeException {
   /**
    * Creates the exception for an error of the node, for example to test how an application reacts.
    *
-   * @param code as in {@code docs/api.md}, which selects the class
+   * @param code as in {@code docs/reference/api.md}, which selects the class
    * @param status the HTTP status of that code
    */
   public static PeerException of(String code, int status, String detail, Optional<Gap> gap) {
     return new Refusal(code, status, detail, -1, gap).exception();
   }
 
-  /** Returns the stable code, such as {@code QUEUE_FULL}; {@code docs/api.md} lists all. */
+  /** Returns the stable code, such as {@code QUEUE_FULL}; {@code docs/reference/api.md} lists all. */
   public final String code() {
     return code;
   }

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Reason why a request did not succeed.
  *
- * @param code as in {@code docs/api.md}
+ * @param code as in {@code docs/reference/api.md}
  * @param status of the HTTP answer; 0 without one
  * @param detail one line for people
  * @param retryAfterMillis wish of the node; -1 if it has none

@@ -4,7 +4,7 @@ package dev.sorcha.peer.client.internal;
  * A request that has failed, with the rules for whether and when to repeat it.
  *
  * @param status the HTTP status, or 0 if there was no response
- * @param code as in {@code docs/api.md}
+ * @param code as in {@code docs/reference/api.md}
  * @param retryAfterMillis the pause that the node asks for, or -1
  */
 public record FailedAttempt(int status, String code, long retryAfterMillis) {

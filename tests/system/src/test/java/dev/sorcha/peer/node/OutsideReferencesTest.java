@@ -47,6 +47,8 @@ final class OutsideReferencesTest {
   private static final Pattern DECISION =
       Pattern.compile("\\b(?:docs/adr/|ADR" + GAP + ")(\\d{1,4})\\b");
 
+  private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
+
   @Test
   void nothingCitesDocumentsFromOutside() throws IOException {
     List<String> offenders = new ArrayList<>();
@@ -71,6 +73,21 @@ final class OutsideReferencesTest {
       String text = Files.readString(file);
       for (Matcher found = DECISION.matcher(text); found.find(); ) {
         if (!decisions.contains("0".repeat(4 - found.group(1).length()) + found.group(1))) {
+          missing.add(place(file, text, found));
+        }
+      }
+    }
+
+    assertThat(missing).isEmpty();
+  }
+
+  @Test
+  void everyCitedPageExists() throws IOException {
+    List<String> missing = new ArrayList<>();
+    for (Path file : texts()) {
+      String text = Files.readString(file);
+      for (Matcher found = PAGE.matcher(text); found.find(); ) {
+        if (!Files.exists(Checkout.file(found.group()))) {
           missing.add(place(file, text, found));
         }
       }
