@@ -48,6 +48,17 @@ final class PageLinksTest {
     assertThat(dead).isEmpty();
   }
 
+  /** The site takes its navigation from the table of contents. Decisions have their own list. */
+  @Test
+  void tableOfContentsListsEveryPage() throws IOException {
+    Path docs = Checkout.file("docs");
+    List<String> links = Checkout.files(name -> name.endsWith(".md") && !name.equals("README.md")).stream()
+        .filter(page -> page.startsWith(docs) && !page.startsWith(docs.resolve("adr")))
+        .map(page -> "](" + docs.relativize(page) + ")\n").toList();
+
+    assertThat(Checkout.read("docs/README.md")).contains(links);
+  }
+
   @Test
   void anchorsAreMadeAsGitHubMakesThem() {
     assertThat(
