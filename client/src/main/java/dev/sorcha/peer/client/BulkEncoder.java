@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Writes the binary body of {@code POST /messages}, which {@code docs/reference/messages.md} describes. */
+/**
+ * Writes the binary body of {@code POST /messages}, which {@code docs/reference/messages.md}
+ * describes.
+ */
 final class BulkEncoder {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -33,7 +33,9 @@ public class PeerException extends RuntimeException {
     return new Refusal(code, status, detail, -1, gap).exception();
   }
 
-  /** Returns the stable code, such as {@code QUEUE_FULL}; {@code docs/reference/api.md} lists all. */
+  /**
+   * Returns the stable code, such as {@code QUEUE_FULL}; {@code docs/reference/api.md} lists all.
+   */
   public final String code() {
     return code;
   }

@@ -143,7 +143,7 @@ final class ApplicationsPageIT {
       String program = savePython("docs/develop/python.md", "prices.py", api).toString();
       assertThat(python(program, "publish", "change-1", "tea", "100")).containsExactly("1");
       assertThat(python(program, "publish", "change-1", "tea", "100")).containsExactly("1");
-      call(api, "POST", "/topics/prices/messages", "no JSON");
+      call(api, "POST", "/topics/all.prices/messages", "no JSON");
 
       Process consumer = start("python3", program, "follow", node.id().hex());
       awaitAcknowledged(api, 2);
@@ -168,7 +168,7 @@ final class ApplicationsPageIT {
   private static Transaction foreignPrice() {
     var price =
         new MessageContent(ByteString.copyFromUtf8("{\"article\":\"rum\",\"cents\":1}"), Map.of());
-    var header = new EnvelopeHeader("prices", 1, 1, 0, 0, System.currentTimeMillis(), 0);
+    var header = new EnvelopeHeader("all.prices", 1, 1, 0, 0, System.currentTimeMillis(), 0);
     return Transaction.owning(
         Envelope.seal(
                 "",
@@ -184,7 +184,7 @@ final class ApplicationsPageIT {
         """
         from prices import *
         logging.basicConfig(stream=sys.stdout, format="%(message)s")
-        old = json.load(call("/messages?topics=prices"))["messages"][0]
+        old = json.load(call("/messages?topics=all.prices"))["messages"][0]
         for change in [
             {"id": "another", "idempotencyKey": "change-1"},
             {"keyStatus": "retired"},
@@ -211,7 +211,7 @@ final class ApplicationsPageIT {
         .untilAsserted(() -> {
           JsonNode messages =
               JsonMapper.shared()
-                  .readTree(call(api, "GET", "/messages?topics=prices"))
+                  .readTree(call(api, "GET", "/messages?topics=all.prices"))
                   .path("messages");
           assertThat(messages.size()).isEqualTo(count);
           assertThat(call(api, "GET", "/subscribers"))

@@ -52,9 +52,11 @@ final class PageLinksTest {
   @Test
   void tableOfContentsListsEveryPage() throws IOException {
     Path docs = Checkout.file("docs");
-    List<String> links = Checkout.files(name -> name.endsWith(".md") && !name.equals("README.md")).stream()
-        .filter(page -> page.startsWith(docs) && !page.startsWith(docs.resolve("adr")))
-        .map(page -> "](" + docs.relativize(page) + ")\n").toList();
+    List<String> links =
+        Checkout.files(name -> name.endsWith(".md") && !name.equals("README.md")).stream()
+            .filter(page -> page.startsWith(docs) && !page.startsWith(docs.resolve("adr")))
+            .map(page -> "](" + docs.relativize(page) + ")\n")
+            .toList();
 
     assertThat(Checkout.read("docs/README.md")).contains(links);
   }
