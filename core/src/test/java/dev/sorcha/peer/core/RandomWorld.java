@@ -168,8 +168,14 @@ final class RandomWorld {
           Frame sent =
               frame
                       instanceof
-                      Frame.Hello(_, var agent, var alone, var servesLog, var answersStreams)
-                  ? new Frame.Hello(claim(number), agent, alone, servesLog, answersStreams)
+                      Frame.Hello(
+                          _,
+                          var agent,
+                          var alone,
+                          var servesLog,
+                          var answersStreams,
+                          var waits)
+                  ? new Frame.Hello(claim(number), agent, alone, servesLog, answersStreams, waits)
                   : frame;
           happens(new Input.FrameArrived(link, sent, true));
         });

@@ -25,6 +25,7 @@ import java.util.Map;
  *     as under an earlier version; the epoch if it always has
  * @param rolledBackAt when a member last showed a cursor in a part of this node's log that a
  *     restore or rollback has undone; the epoch if none has
+ * @param idHolds the reads for which the store keeps displaced IDs
  */
 public record CatchUpState(
     Map<PeerId, Cursor> cursors,
@@ -37,7 +38,8 @@ public record CatchUpState(
     Instant completeSince,
     Instant completeUntil,
     Instant untrackedUntil,
-    Instant rolledBackAt) {
+    Instant rolledBackAt,
+    IdHolds idHolds) {
 
   public CatchUpState {
     cursors = Collections.unmodifiableMap(new LinkedHashMap<>(cursors));
@@ -61,11 +63,13 @@ public record CatchUpState(
         Instant.EPOCH,
         now,
         Instant.EPOCH,
-        Instant.EPOCH);
+        Instant.EPOCH,
+        IdHolds.NONE);
   }
 
   /**
-   * This node has stored, or recorded as a loss, everything in another node's log up to a position.
+   * This node has stored everything that another node's log can supply up to a position, and has
+   * recorded the rest as a loss.
    *
    * @param joinPosition the last position there that predates this node
    * @param passedOver the last position that this node may have left out without recording a loss,
@@ -134,7 +138,7 @@ public record CatchUpState(
                 peer, Cursor.indirect(cursor.position().at(through), through, Instant.EPOCH));
           }
         });
-    return withOnlyVouched(passed);
+    return withOnlyVouched(passed, IdHolds.NONE);
   }
 
   /** Returns this state for a node that has lost nothing, but must compare all logs again. */
@@ -142,10 +146,10 @@ public record CatchUpState(
     Map<PeerId, Cursor> all = new LinkedHashMap<>(vouched);
     cursors.forEach((peer, cursor) ->
         all.merge(peer, cursor, (further, own) -> further.passingOver(own.passedOver())));
-    return withOnlyVouched(all);
+    return withOnlyVouched(all, idHolds);
   }
 
-  private CatchUpState withOnlyVouched(Map<PeerId, Cursor> remaining) {
+  private CatchUpState withOnlyVouched(Map<PeerId, Cursor> remaining, IdHolds holds) {
     return new CatchUpState(
         Collections.emptyMap(),
         remaining,
@@ -157,6 +161,7 @@ public record CatchUpState(
         completeSince,
         completeUntil,
         untrackedUntil,
-        rolledBackAt);
+        rolledBackAt,
+        holds);
   }
 }

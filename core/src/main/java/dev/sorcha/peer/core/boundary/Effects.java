@@ -186,7 +186,7 @@ public final class Effects {
           entries.forEach(entry -> call(peer, at, new Request.Notify(entry)));
       case Frame.Get(var ids) -> ids.forEach(id -> call(peer, at, new Request.Get(id)));
       case Frame.AskPeers(var max) -> call(peer, at, new Request.ListPeers(max));
-      case Frame.Hello(var self, _, _, _, _) -> call(peer, at, new Request.Register(self));
+      case Frame.Hello hello -> call(peer, at, new Request.Register(hello.self()));
       case Frame.Body(var id, var body) -> {
         if (transport == Protocol.REST) {
           call(peer, at, new Request.Post(id, body));

@@ -56,10 +56,22 @@ public sealed interface Frame {
    * @param alone whether the sender has no other link: a full node makes room for it if possible
    * @param servesLog whether the sender serves its log from a cursor, as version 0.1.0 does not
    * @param answersStreams whether the sender answers {@link History.AskStreams}
+   * @param waitsForBacklog whether the sender understands {@link DeclineReason#BEHIND}
    */
   record Hello(
-      PeerInfo self, String agent, boolean alone, boolean servesLog, boolean answersStreams)
+      PeerInfo self,
+      String agent,
+      boolean alone,
+      boolean servesLog,
+      boolean answersStreams,
+      boolean waitsForBacklog)
       implements Frame {
+
+    /** A hello from a node of version 0.3.0. */
+    public Hello(
+        PeerInfo self, String agent, boolean alone, boolean servesLog, boolean answersStreams) {
+      this(self, agent, alone, servesLog, answersStreams, false);
+    }
 
     /** A hello from a node that answers no questions about streams. */
     public Hello(PeerInfo self, String agent, boolean alone, boolean servesLog) {

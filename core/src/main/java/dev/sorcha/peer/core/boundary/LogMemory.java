@@ -10,8 +10,11 @@ import java.util.Optional;
  * @param recentFrom a cursor that was taken while the log ended here or later leads to nothing that
  *     the node has forgotten
  * @param horizon empty if the node is far from forgetting anything
+ * @param forgottenThrough the position up to which the log has no IDs
+ * @param capacity the number of IDs that the log always remembers
  */
-public record LogMemory(long end, long recentFrom, Optional<Horizon> horizon) {
+public record LogMemory(
+    long end, long recentFrom, Optional<Horizon> horizon, long forgottenThrough, long capacity) {
 
   /**
    * The times of the oldest records that the node remembers.
@@ -25,4 +28,9 @@ public record LogMemory(long end, long recentFrom, Optional<Horizon> horizon) {
   public record Horizon(Instant stored, Instant firstSeen, Instant recent) {}
 
   public static final LogMemory EMPTY = new LogMemory(0, 0, Optional.empty());
+
+  /** The memory of a log without a limit. */
+  public LogMemory(long end, long recentFrom, Optional<Horizon> horizon) {
+    this(end, recentFrom, horizon, 0, Long.MAX_VALUE);
+  }
 }

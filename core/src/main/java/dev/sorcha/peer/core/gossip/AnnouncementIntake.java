@@ -39,6 +39,7 @@ public final class AnnouncementIntake {
   private final Credits credits;
   private final Pulls pulls;
   private final Announcer announcer;
+  private final LivePause pause;
   private boolean sweepArmed;
 
   /** Announced large transactions that {@link #takeLarge} has not taken. */
@@ -66,6 +67,20 @@ public final class AnnouncementIntake {
     this.credits = credits;
     this.pulls = pulls;
     this.announcer = announcer;
+    this.pause = new LivePause(neighbours);
+  }
+
+  LivePause pause() {
+    return pause;
+  }
+
+  /** Handles an announcement that this node has not asked for, which may wait for a backlog. */
+  void onLive(PeerId from, Announcement what, boolean wantsCustody, Instant now, Effects out) {
+    if (!pause.holdsBack(from, wantsCustody) || holdings.has(what.id())) {
+      onAnnounced(from, what, wantsCustody, now, out);
+    } else if (wantsCustody) {
+      neighbours.find(from).ifPresent(neighbour -> neighbour.declineAsBehind(what.id()));
+    }
   }
 
   /**

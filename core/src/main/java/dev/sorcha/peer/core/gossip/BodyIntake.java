@@ -237,7 +237,8 @@ public final class BodyIntake {
         neighbour.setReach(pushed.told());
       }
     }
-    if (wrong || held || !hadCredit || transaction.size() > config.maxTransactionBytes()) {
+    boolean waits = announcementIntake.pause().holdsBack(from, wantsCustody);
+    if (wrong || held || waits || !hadCredit || transaction.size() > config.maxTransactionBytes()) {
       if (hadCredit) {
         neighbour.window().release(cost);
       }
@@ -247,7 +248,7 @@ public final class BodyIntake {
       if (hadCredit) {
         credits.onPushed(from, id, !held, now);
       }
-      announcementIntake.onAnnounced(from, what, wantsCustody, now, out);
+      announcementIntake.onLive(from, what, wantsCustody, now, out);
       if (held) {
         if (pushed.hops() == 1) {
           credits.onLate();

@@ -87,6 +87,11 @@ public final class Gossip {
     return announcementIntake;
   }
 
+  /** Returns the part that lets new transactions wait for a backlog. */
+  public LivePause pause() {
+    return announcementIntake.pause();
+  }
+
   /** Returns the part that tracks the announced transactions that are missing here. */
   public Pulls pulls() {
     return pulls;
@@ -340,8 +345,13 @@ public final class Gossip {
   public void onAnnounce(
       PeerId from, List<Announcement> entries, boolean wantsCustody, Instant now, Effects out) {
     for (Announcement entry : entries) {
-      announcementIntake.onAnnounced(from, entry, wantsCustody, now, out);
+      announcementIntake.onLive(from, entry, wantsCustody, now, out);
     }
+  }
+
+  /** A round of reconciliation has found these at a peer. */
+  public void onReconciled(PeerId from, List<Announcement> entries, Instant now, Effects out) {
+    entries.forEach(entry -> announcementIntake.onAnnounced(from, entry, false, now, out));
   }
 
   /**

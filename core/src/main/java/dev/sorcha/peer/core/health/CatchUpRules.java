@@ -94,7 +94,7 @@ final class CatchUpRules {
         new Finding(
             FindingCode.HISTORY_LOST,
             certain > 0
-                ? "this node has missed at least %s, which no linked peer has"
+                ? "this node has missed at least %s, which no linked peer had"
                     .formatted(Text.count(certain, "transaction"))
                 : "the log of %s no longer shows everything that this node may have missed"
                     .formatted(source)));

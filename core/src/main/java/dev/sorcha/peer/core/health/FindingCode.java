@@ -450,7 +450,8 @@ public enum FindingCode {
       Duration.ZERO,
       "Catching up",
       "The node reads a peer's log for the transactions that it has missed, oldest first. New"
-          + " transactions arrive meanwhile. After an interruption it continues where it was.",
+          + " transactions arrive meanwhile, and wait only behind a very long backlog. After an"
+          + " interruption it continues where it was.",
       "nothing; keep the node running and connected",
       List.of()),
   RETENTION_FILLING(
@@ -468,11 +469,12 @@ public enum FindingCode {
       "history.lost",
       Severity.WARNING,
       Duration.ZERO,
-      "Transactions were missed for good",
+      "Transactions were missed",
       "A peer pruned transactions before this node had read them, and no linked peer has them."
-          + " Applications learn of it with their next delivery. The finding ends after a week.",
-      "import an export of a node that still has them, and raise Retention.Size on the peers. Then"
-          + " run 'sorcha-peer dismiss history.lost'",
+          + " Applications learn of it with their next delivery. The finding ends when a member has"
+          + " supplied them, or after a week.",
+      "start a member that still has them or import its export, and raise Retention.Size on the"
+          + " peers. Then run 'sorcha-peer dismiss history.lost'",
       List.of("transactions.too-large")),
   DELIVERY_UNCERTAIN(
       "delivery.uncertain",

@@ -69,6 +69,7 @@ public final class Cursors {
   private final TreeMap<Instant, Long> ownEnds = new TreeMap<>();
 
   private final ArrayDeque<CatchUpState.RecordedLoss> losses = new ArrayDeque<>();
+  private final KeptIds kept = new KeptIds(() -> isDirty = true);
   private Instant firstStartTime = Instant.EPOCH;
   private Instant completeSince = Instant.EPOCH;
   private Instant completeUntil = Instant.EPOCH;
@@ -109,6 +110,7 @@ public final class Cursors {
     untrackedUntil = saved.untrackedUntil();
     rolledBackAt = Ages.earlier(saved.rolledBackAt(), now);
     memory = stored.memory();
+    kept.onStarted(saved.idHolds(), now);
     if (completeUntil.isAfter(now.plus(TIME_RESOLUTION))) {
       onClockSetBack(now);
     } else if (completeUntil.isAfter(now)) {
@@ -137,6 +139,20 @@ public final class Cursors {
 
   Optional<Cursor> of(PeerId peer) {
     return Optional.ofNullable(cursors.get(peer));
+  }
+
+  /** Whether this node remembers all that it has stored since it took its cursor in a log. */
+  boolean isRecent(PeerId log) {
+    return of(log).map(Cursor::ownPosition).orElse(0L) >= memory.recentFrom();
+  }
+
+  /** The logs that this node or a neighbour has read. One may occur twice. */
+  Stream<PeerId> logs() {
+    return Stream.concat(cursors.keySet().stream(), vouched.keySet().stream());
+  }
+
+  KeptIds kept() {
+    return kept;
   }
 
   /** Continues the log of a member that has changed its key where this node had left it. */
@@ -186,6 +202,12 @@ public final class Cursors {
   boolean covers(Loss loss, Instant reportedAt) {
     return isRecorded(loss)
         || settle(new SkippedRange(loss.source(), loss.through(), reportedAt), -1, Instant.MIN);
+  }
+
+  /** Whether what is missing in a range belongs to a loss that this node is searching for. */
+  boolean isSearchedFor(SkippedRange range) {
+    return kept.searches().hasLoss()
+        && known(range.log()).anyMatch(it -> GapRule.covers(it, range));
   }
 
   /** Whether this node still has what it stored itself at a time, which a rollback may undo. */
@@ -308,6 +330,7 @@ public final class Cursors {
                 it.asOf(),
                 false));
     release(peer);
+    kept.backlogs().end(peer);
   }
 
   /** The peers whose logs this node has read itself. */
@@ -318,8 +341,8 @@ public final class Cursors {
   }
 
   /**
-   * Takes over the cursor of a member whose log this node has read: the member has stored or
-   * recorded as a loss everything up to there, and this node has too by now.
+   * Takes over the cursor of a member whose log this node has read: this node has by now everything
+   * that the member had. After a loss it has not, and must read that log itself.
    *
    * @return whether the cursor has moved
    */
@@ -335,7 +358,7 @@ public final class Cursors {
         config.wantsFullHistory()
             ? own.filter(it -> it.position().position() >= joinPosition).isEmpty()
             : own.isEmpty() && offered.asOf().isBefore(firstStartTime);
-    if (mustRead) {
+    if (mustRead || kept.searches().hasLoss()) {
       vouch(log, offered);
       return false;
     }
@@ -351,6 +374,9 @@ public final class Cursors {
                 isRecent ? ownEndAt(offered.asOf()) : 0, own.map(Cursor::ownPosition).orElse(0L)),
             offered.asOf(),
             own.filter(Cursor::isDirect).isPresent()));
+    if (isRecent) {
+      kept.backlogs().end(log);
+    }
     return true;
   }
 
@@ -514,6 +540,19 @@ public final class Cursors {
     }
   }
 
+  /** This node has read a member's log, and that member has this cursor in the log of a source. */
+  void recoverLosses(PeerId member, PeerId source, Cursor cursor) {
+    for (CatchUpState.RecordedLoss recorded : losses()) {
+      Loss loss = recorded.loss();
+      if (loss.source().equals(source)
+          && cursor.passedOver() == 0
+          && GapRule.covers(cursor, new SkippedRange(source, loss.through(), recorded.at()))
+          && kept.searches().recover(loss, member)) {
+        isDirty |= losses.remove(recorded);
+      }
+    }
+  }
+
   private boolean isRecorded(Loss loss) {
     return losses.stream().anyMatch(it -> it.loss().id() == loss.id());
   }
@@ -619,13 +658,15 @@ public final class Cursors {
               completeSince,
               completeUntil,
               untrackedUntil,
-              rolledBackAt);
+              rolledBackAt,
+              kept.state());
       ownEnds.put(now, memory.end());
       if (ownEnds.size() > MAX_OWN_ENDS) {
         ownEnds.pollFirstEntry();
       }
       saving = Optional.of(state);
       nextSave = now.plus(config.saveInterval());
+      holdsIds |= state.idHolds().keepsSince().isPresent();
       out.history(new Effect.SaveCatchUp(state, hasFetchedOld, holdsIds || hasStaleCursor()));
       holdsIds = false;
       isDirty = false;

@@ -60,7 +60,7 @@ final class GapRule {
   }
 
   /** A rollback uses positions again, so a cursor of another run must also be the newer one. */
-  private static boolean covers(Cursor cursor, SkippedRange range) {
+  static boolean covers(Cursor cursor, SkippedRange range) {
     return cursor.position().position() >= range.through().position()
         && (cursor.position().run() == range.through().run()
             || !cursor.asOf().isBefore(range.storedBy()));

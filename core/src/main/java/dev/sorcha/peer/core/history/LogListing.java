@@ -195,7 +195,7 @@ public final class LogListing {
     long count = log.countAfter(log.forgottenThrough());
     long remembered = Math.min(count, capacity - capacity / 10);
     if (log.forgottenThrough() == 0 && remembered == count) {
-      return new LogMemory(log.last(), 0, Optional.empty());
+      return new LogMemory(log.last(), 0, Optional.empty(), 0, capacity);
     }
     // Late and live records may alternate, and the earliest time makes a peer offer more.
     Instant since = Instant.MAX;
@@ -210,7 +210,11 @@ public final class LogListing {
     var horizon =
         new LogMemory.Horizon(storedAfter(followedBy(remembered)), since, storedAfter(recentFrom));
     return new LogMemory(
-        log.last(), recentFrom, Optional.of(horizon).filter(it -> !it.stored().isAfter(now)));
+        log.last(),
+        recentFrom,
+        Optional.of(horizon).filter(it -> !it.stored().isAfter(now)),
+        log.forgottenThrough(),
+        capacity);
   }
 
   /** The first position that at most this many records follow. */

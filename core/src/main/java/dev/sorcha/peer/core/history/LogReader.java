@@ -94,6 +94,7 @@ public final class LogReader {
 
   private final LossDetector losses;
   private final ReadProgress progress;
+  private final BacklogPriority priority;
   private Optional<LogSource> turn = Optional.empty();
   private Instant turnSince = Instant.MIN;
   private boolean needsStep;
@@ -115,6 +116,11 @@ public final class LogReader {
     this.random = random;
     this.losses = new LossDetector(config, cursors, sources, random);
     this.progress = new ReadProgress(config);
+    this.priority = new BacklogPriority(cursors, sources);
+  }
+
+  public BacklogPriority priority() {
+    return priority;
   }
 
   // Links.
@@ -186,8 +192,8 @@ public final class LogReader {
   /** Whether a round with this peer must wait, because it would fetch a backlog out of order. */
   public boolean isBusyWith(PeerId peer, Instant now) {
     LogSource source = sources.get(peer);
-    if (source == null) {
-      return false;
+    if (source == null || priority.isActive()) {
+      return source != null;
     }
     // An audit connection would end while it waits behind neighbours that withhold bodies.
     return isTransient(peer, now)
@@ -403,6 +409,11 @@ public final class LogReader {
     notifyReaders(peer -> peer.equals(member) && local.isMember(peer), out);
   }
 
+  /** Lets the store forget the IDs that no read needs. Runs once a second. */
+  public void releaseIds(Predicate<PeerId> isRemoved, Instant now) {
+    new IdRelease(config, cursors, sources, isRemoved).onTick(now);
+  }
+
   // Turns.
 
   /** Runs once a second. */
@@ -432,7 +443,9 @@ public final class LogReader {
         cursors.onUntracked(source.peer(), now);
       }
     }
-    losses.onTick(now, out);
+    if (!priority.isActive()) {
+      losses.onTick(now, out);
+    }
     needsStep = true;
   }
 
@@ -454,9 +467,10 @@ public final class LogReader {
     }
     needsStep = false;
     List.copyOf(reading).forEach(source -> complete(source, now, out));
+    priority.update(now);
     Optional<LogSource> waiting = next(now);
     boolean isOver = waiting.isPresent() && turnSince.plus(TURN).isBefore(now);
-    turn.ifPresent(source -> advance(source, !isOver, now, out));
+    turn.ifPresent(source -> advance(source, !isOver && !priority.holdsBack(source), now, out));
     if (waiting.isPresent()
         && turn.flatMap(LogSource::read).filter(read -> !read.mayYield()).isEmpty()) {
       turn.flatMap(LogSource::read).ifPresent(LogRead::shrink);
@@ -471,7 +485,9 @@ public final class LogReader {
 
   private Optional<LogSource> next(Instant now) {
     for (LogSource source : sources.values()) {
-      if (source.wantsTurn(now) && !turn.equals(Optional.of(source))) {
+      if (source.wantsTurn(now)
+          && !turn.equals(Optional.of(source))
+          && !priority.holdsBack(source)) {
         return Optional.of(source);
       }
     }

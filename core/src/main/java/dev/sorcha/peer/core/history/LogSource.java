@@ -3,20 +3,16 @@ package dev.sorcha.peer.core.history;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * The log of one neighbour, as this node follows it.
@@ -118,6 +114,10 @@ final class LogSource {
     return kind;
   }
 
+  boolean isMember() {
+    return relation == Relation.MEMBER;
+  }
+
   // The link.
 
   void onLinked(Kind how, Relation who) {
@@ -158,6 +158,13 @@ final class LogSource {
    */
   void plan(Instant at, long round) {
     state = planned(state, at, round);
+  }
+
+  /** Plans a read, unless one is planned, is in progress or has begun since a time. */
+  void planUnlessReadSince(Instant time, Instant now) {
+    if (state instanceof Idle && kind == Kind.LOG && !isReadSince(time)) {
+      plan(now, 0);
+    }
   }
 
   private State planned(State from, Instant at, long round) {
@@ -225,61 +232,18 @@ final class LogSource {
   }
 
   private LogQuery query(boolean wantsCursors, Instant now) {
-    Optional<LogMemory.Horizon> horizon = cursors.memory().horizon();
-    Optional<Instant> limit =
-        horizon.map(it -> hasBacklog ? it.firstSeen() : limitAt(wantedFrom(it), it));
-    // If the neighbour does not know a recent cursor, it was rolled back to records that this node
-    // has read.
-    Optional<Instant> start =
-        isCursorRecent() ? horizon.map(it -> limitAt(it.recent(), it)) : limit;
+    var limits = new ReadLimits(peer, reached, hasBacklog, config, cursors, furthest);
     return new LogQuery(
         0,
         1,
         fullRead.isPending() ? 0 : agreedRound,
         config.wantsFullHistory(),
         wantsCursors,
-        maxAge(limit, now),
-        maxAge(start, now),
-        isCursorRecent(),
+        limits.maxAge(now),
+        limits.startAge(now),
+        cursors.isRecent(peer),
         Ages.of(cursors.firstStartTime(), now),
         now);
-  }
-
-  /**
-   * The neighbour may have stored a transaction later than this node, and would list it although it
-   * is forgotten here. So this node asks only for what it surely recognises, as far as another
-   * neighbour's cursor covers the rest.
-   */
-  private Instant wantedFrom(LogMemory.Horizon horizon) {
-    if (isCursorRecent() || config.wantsFullHistory()) {
-      return horizon.stored();
-    }
-    Instant covered = cursors.vouchedUntil(peer, reached);
-    return Ages.later(horizon.stored(), Ages.earlier(horizon.recent(), covered));
-  }
-
-  /** What spread after this node was last up to date is more likely missing than forgotten. */
-  private Instant limitAt(Instant recognised, LogMemory.Horizon horizon) {
-    Instant complete =
-        isCursorRecent() || config.wantsFullHistory()
-            ? cursors.completeUntil()
-            : Ages.later(cursors.completeUntil(), furthest.completeUntilWithout(peer));
-    return Ages.later(horizon.firstSeen(), Ages.earlier(recognised, complete));
-  }
-
-  private Optional<Duration> maxAge(Optional<Instant> recognised, Instant now) {
-    Optional<Instant> wanted =
-        config.wantsFullHistory()
-            ? Optional.empty()
-            : Optional.of(cursors.firstStartTime().minus(config.recent()));
-    return Stream.concat(wanted.stream(), recognised.stream())
-        .max(Comparator.naturalOrder())
-        .map(time -> Ages.of(time, now));
-  }
-
-  private boolean isCursorRecent() {
-    return cursors.of(peer).map(CatchUpState.Cursor::ownPosition).orElse(0L)
-        >= cursors.memory().recentFrom();
   }
 
   /**
@@ -300,6 +264,7 @@ final class LogSource {
   private void onComplete(ReadPage page, Instant now) {
     reached = page.next();
     furthest.onComplete(peer, page, cursors.memory());
+    cursors.kept().backlogs().onPage(peer, page, cursors.memory());
     hasBacklog |= wasUpToDate && page.lackedOld();
     page.details().ifPresent(details -> noteDetails(page, details, now));
     if (reached.position() <= joinPosition) {
@@ -314,6 +279,9 @@ final class LogSource {
       if (page.oversized() > 0) {
         cursors.record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
       }
+    }
+    if (page.leavesOut()) {
+      cursors.kept().searches().onIncomplete(peer);
     }
     moveCursor(Instant.EPOCH, isTrailing(page) ? page.records() : Long.MAX_VALUE);
   }
@@ -401,6 +369,9 @@ final class LogSource {
   }
 
   private Shortfall shortfall(Instant now) {
+    if (relation != Relation.TRANSIENT) {
+      cursors.kept().searches().onShortfall(cursors.memory(), cursors.completeUntil(), now);
+    }
     shortfall = shortfall.or(() -> Optional.of(new Shortfall(peer, now)));
     return shortfall.get();
   }
@@ -422,6 +393,7 @@ final class LogSource {
     // A newer offer would report the same ranges again.
     offer = offer.filter(CursorOffer::isJudged).or(ended::offer).or(() -> offer);
     isFirstRead &= shortfall.isPresent();
+    cursors.kept().backlogs().end(peer);
     hasBacklog &= ended.lacksSome();
     moveCursor(ended.startedAt(), Long.MAX_VALUE);
     if (kind == Kind.EARLIER_ARCHIVE) {
@@ -452,7 +424,7 @@ final class LogSource {
       return;
     }
     Optional<CatchUpState.Cursor> before = cursors.of(peer);
-    boolean isCurrent = endedAt.isAfter(Instant.EPOCH) || isCursorRecent();
+    boolean isCurrent = endedAt.isAfter(Instant.EPOCH) || cursors.isRecent(peer);
     long own = before.map(CatchUpState.Cursor::ownPosition).orElse(0L);
     cursors.put(
         peer,
@@ -499,6 +471,12 @@ final class LogSource {
       return List.of();
     }
     offer = Optional.empty();
+    if (isMember()) {
+      cursors.of(peer).ifPresent(own -> cursors.recoverLosses(peer, peer, own));
+      entries.stream()
+          .filter(CursorOffer.Entry::isAdoptable)
+          .forEach(it -> cursors.recoverLosses(peer, it.log(), it.cursor()));
+    }
     return entries;
   }
 

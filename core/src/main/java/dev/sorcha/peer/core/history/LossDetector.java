@@ -103,9 +103,12 @@ final class LossDetector {
     Shortfall shortfall = source.shortfall().orElseThrow();
     // A read that is still in progress may have added some.
     int stillLacking = lacking.size() + shortfall.ids().size() - lookedUp;
-    List<Loss> losses = shortfall.judge(stillLacking, cursors, source::settle, random);
+    boolean isReported = source.isMember() && cursors.isSearchedFor(shortfall.range());
+    List<Loss> losses =
+        shortfall.judge(isReported ? 0 : stillLacking, cursors, source::settle, random);
     for (Loss loss : losses) {
       cursors.record(loss, now);
+      cursors.kept().searches().onLost(loss, shortfall.since());
       out.publish(
           new NodeEvent.TransactionsLost(
               loss.source(), loss.count(), !loss.source().equals(source.peer())));

@@ -230,6 +230,15 @@ final class ReadPage {
     return lackedOld;
   }
 
+  /** Whether the neighbour may lack, or has not listed, a transaction that this node lacks. */
+  boolean leavesOut() {
+    return !missing.isEmpty()
+        || details
+            .filter(it -> it.omitted().isEmpty() && it.losses().isEmpty())
+            .filter(it -> it.firstContact().filter(first -> first.start() > 0).isEmpty())
+            .isEmpty();
+  }
+
   int oversized() {
     return oversized;
   }

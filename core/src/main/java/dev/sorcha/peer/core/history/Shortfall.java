@@ -81,6 +81,11 @@ final class Shortfall {
     }
   }
 
+  /** The part of the neighbour's log that is concerned. */
+  SkippedRange range() {
+    return new SkippedRange(peer, through, since);
+  }
+
   /** The transactions to look up before {@link #judge}. */
   List<TxId> ids() {
     return List.copyOf(ids);

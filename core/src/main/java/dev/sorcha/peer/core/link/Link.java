@@ -32,6 +32,9 @@ final class Link {
   /** Whether the peer answers questions about streams of messages, by its hello. */
   boolean answersStreams;
 
+  /** Whether the peer lets its submissions wait while this node catches up, by its hello. */
+  boolean waitsForBacklog;
+
   /** Whether the peer has sent a goodbye. */
   boolean heardGoodbye;
 

@@ -86,7 +86,8 @@ public final class Streams {
     boolean alone =
         links.values().stream()
             .noneMatch(other -> other != link && !other.closing && !isToLeaf(other));
-    out.sendOn(link.id, Dialect.OURS, new Frame.Hello(selfInfo, config.agent(), alone, true, true));
+    out.sendOn(
+        link.id, Dialect.OURS, new Frame.Hello(selfInfo, config.agent(), alone, true, true, true));
     out.schedule(config.helloTimeout(), new Timer.HelloExpired(link.id));
   }
 
@@ -249,7 +250,8 @@ public final class Streams {
         && !link.closing
         && link.hellosSaid < HELLOS_AT_ONCE + minutesUp(link, now)) {
       link.hellosSaid++;
-      out.sendOn(id, Dialect.OURS, new Frame.Hello(selfInfo, config.agent(), false, true, true));
+      out.sendOn(
+          id, Dialect.OURS, new Frame.Hello(selfInfo, config.agent(), false, true, true, true));
     }
   }
 
@@ -403,11 +405,12 @@ public final class Streams {
   }
 
   /** Notes what a hello says that its sender can do. */
-  public void setAbilities(LinkId id, boolean servesLog, boolean answersStreams) {
+  public void setAbilities(LinkId id, boolean servesLog, Frame.Hello hello) {
     Link link = links.get(id);
     if (link != null) {
       link.servesLog = servesLog;
-      link.answersStreams = answersStreams;
+      link.answersStreams = hello.answersStreams();
+      link.waitsForBacklog = hello.waitsForBacklog();
     }
   }
 
@@ -415,6 +418,12 @@ public final class Streams {
   public boolean answersStreams(PeerId peer) {
     Link link = primary.get(peer);
     return link != null && link.answersStreams;
+  }
+
+  /** Whether the peer of a primary link lets its submissions wait while this node catches up. */
+  public boolean waitsForBacklog(PeerId peer) {
+    Link link = primary.get(peer);
+    return link != null && link.waitsForBacklog;
   }
 
   /** Whether the peer of a primary link serves its log from a cursor. */

@@ -52,11 +52,17 @@ final class Attempt {
   /** A peer is gone: its refusal still counts, its silence does not. */
   void gone(PeerId peer) {
     told.remove(peer);
+    declined.remove(peer, DeclineReason.BEHIND);
   }
 
   /** Whether no peer is left that could take the transaction. */
   boolean isDeclinedByAll() {
-    return !declined.isEmpty() && declined.keySet().containsAll(told.keySet());
+    return !declined.isEmpty() && !isPostponed() && declined.keySet().containsAll(told.keySet());
+  }
+
+  /** Whether a peer will take the transaction once it has caught up. */
+  private boolean isPostponed() {
+    return declined.containsValue(DeclineReason.BEHIND);
   }
 
   boolean hasNoPeers() {
@@ -80,7 +86,8 @@ final class Attempt {
 
   /** Whether the attempt counts as failed. */
   boolean isFailure(BiPredicate<PeerId, Instant> wasResponsive) {
-    return !taken && (isDamaged || !declined.isEmpty() || !idle(wasResponsive).isEmpty());
+    boolean isUnwanted = !declined.isEmpty() || !idle(wasResponsive).isEmpty();
+    return !taken && (isDamaged || (isUnwanted && !isPostponed()));
   }
 
   /** The result as text. Equal results have equal text, so that they can be grouped. */

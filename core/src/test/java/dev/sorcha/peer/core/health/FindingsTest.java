@@ -96,7 +96,7 @@ final class FindingsTest {
                           new Facts.Unread(World.info(1).id(), 900, 0.62))),
           on(
               FindingCode.HISTORY_LOST,
-              "has missed at least 500 transactions, which no linked peer has",
+              "has missed at least 500 transactions, which no linked peer had",
               world -> world.hasLost(500, Duration.ofDays(6))),
           on(
               FindingCode.CURSORS_RECOVERED,

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
@@ -92,7 +93,8 @@ final class CursorsTest {
             Instant.EPOCH,
             NOW,
             NOW,
-            Instant.EPOCH);
+            Instant.EPOCH,
+            IdHolds.NONE);
     Instant started = NOW.plus(Duration.ofHours(hours));
 
     cursors.onStarted(

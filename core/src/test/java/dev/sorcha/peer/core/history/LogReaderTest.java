@@ -196,7 +196,8 @@ final class LogReaderTest implements LogReader.Local {
     returnToANewHubThatHasPassedOver(200);
 
     assertThat(losses()).containsExactly(new NodeEvent.TransactionsLost(OTHER, 0, true));
-    assertThat(hasCursorAt(OTHER, 500)).isTrue();
+    // That log may still have what is lost.
+    assertThat(hasCursorAt(OTHER, 500)).isFalse();
   }
 
   @ParameterizedTest

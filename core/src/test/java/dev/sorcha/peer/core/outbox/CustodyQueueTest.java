@@ -87,6 +87,20 @@ final class CustodyQueueTest {
   }
 
   @Test
+  void solePeerThatIsBehindIsAskedOnceInEachAttemptAndNoneFails() {
+    bench.up(A);
+    bench.accepts(t);
+    for (int attempt = 1; attempt <= 10; attempt++) {
+      assertThat(bench.told).hasSize(attempt);
+      bench.postpones(A, t);
+      bench.passes(OutboxConfig.DEFAULT.attemptTime());
+    }
+
+    assertThat(bench.saved())
+        .noneMatch(it -> it instanceof Change.Attempted || it instanceof Change.Release);
+  }
+
+  @Test
   void refusalEndsAttemptAtOnce() {
     bench.up(A);
     bench.accepts(t);

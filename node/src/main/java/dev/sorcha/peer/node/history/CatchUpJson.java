@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.core.boundary.CatchUpState;
+import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.model.PeerId;
@@ -30,6 +31,37 @@ final class CatchUpJson {
     json.put("readers", writePositions(state.readers()));
     json.put("leaves", writePositions(state.leaves()));
     json.put("losses", state.losses().stream().map(CatchUpJson::write).toList());
+    json.put("idHolds", write(state.idHolds()));
+    return json;
+  }
+
+  private static Map<String, Object> write(IdHolds holds) {
+    Map<String, Object> backlogs = new LinkedHashMap<>();
+    holds.backlogs().forEach((log, backlog) -> backlogs.put(log.hex(), write(backlog)));
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("searches", holds.searches().stream().map(CatchUpJson::write).toList());
+    json.put("backlogs", backlogs);
+    json.put("releasedThrough", holds.releasedThrough());
+    return json;
+  }
+
+  private static Map<String, Object> write(IdHolds.Search search) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("noticedAt", search.noticedAt().toEpochMilli());
+    json.put("after", search.after());
+    json.put("since", search.since().toEpochMilli());
+    json.put("surelySince", search.surelySince().toEpochMilli());
+    json.put("stored", search.stored());
+    json.put("losses", search.losses());
+    json.put("incomplete", search.incomplete().stream().map(PeerId::hex).toList());
+    return json;
+  }
+
+  private static Map<String, Object> write(IdHolds.Backlog backlog) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("after", backlog.after());
+    json.put("since", backlog.since().toEpochMilli());
+    json.put("overtakers", backlog.overtakers());
     return json;
   }
 
@@ -98,7 +130,35 @@ final class CatchUpJson {
         time(json, "completeUntil"),
         // In a large network, version 0.2.0 kept cursors only for its neighbours.
         time(json, json.has("untrackedUntil") ? "untrackedUntil" : "completeUntil"),
-        Instant.ofEpochMilli(json.path("rolledBackAt").asLong(0)));
+        Instant.ofEpochMilli(json.path("rolledBackAt").asLong(0)),
+        idHolds(json.path("idHolds")));
+  }
+
+  private static IdHolds idHolds(JsonNode json) {
+    Map<PeerId, IdHolds.Backlog> backlogs = new LinkedHashMap<>();
+    eachPeer(json.path("backlogs"), (log, row) -> backlogs.put(log, backlog(row)));
+    return new IdHolds(
+        json.path("searches").valueStream().map(CatchUpJson::search).toList(),
+        backlogs,
+        number(json, "releasedThrough"));
+  }
+
+  private static IdHolds.Search search(JsonNode row) {
+    return new IdHolds.Search(
+        time(row, "noticedAt"),
+        number(row, "after"),
+        time(row, "since"),
+        time(row, "surelySince"),
+        number(row, "stored"),
+        row.path("losses").valueStream().map(id -> id.asLong(0)).toList(),
+        row.path("incomplete")
+            .valueStream()
+            .flatMap(log -> PeerId.named(log.asString("")).stream())
+            .toList());
+  }
+
+  private static IdHolds.Backlog backlog(JsonNode row) {
+    return new IdHolds.Backlog(number(row, "after"), time(row, "since"), number(row, "overtakers"));
   }
 
   /** Reads the positions in the logs of archive nodes that version 0.1.0 kept. */

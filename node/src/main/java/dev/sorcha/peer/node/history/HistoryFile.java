@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.history;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.history.LogView;
@@ -235,9 +236,9 @@ public final class HistoryFile implements LogPages.Identity {
    */
   public StoredState load(TransactionStore store, Duration recent, long run, Instant now)
       throws StoreException {
-    store.holdIdsThrough(fetchedThrough);
     long savedThrough = cursorsThrough;
     begin(store, run, now);
+    store.holdIdsThrough(fetchedThrough);
     if (importingAfter >= 0) {
       // The node stopped during an import.
       endOldImport(store.lastSequence());
@@ -280,6 +281,7 @@ public final class HistoryFile implements LogPages.Identity {
       cursorsThrough = last;
     });
     store.holdAfter(state.heldAfter());
+    store.displacedIds().keepSince(state.idHolds().keepsSince());
   }
 
   /** A node of version 0.1.0, or one that has lost this file, is as old as its oldest record. */
@@ -305,7 +307,8 @@ public final class HistoryFile implements LogPages.Identity {
         completeSince,
         completeUntil,
         store.lastSequence() == 0 ? Instant.EPOCH : completeUntil,
-        Instant.EPOCH);
+        Instant.EPOCH,
+        IdHolds.NONE);
   }
 
   private static Optional<Instant> receivedAfter(TransactionStore store, long sequence)

@@ -41,6 +41,7 @@ public final class HistoryService {
       case Effect.SaveCatchUp request -> {
         leaves.setCursors(request.state().leaves());
         store.holdAfter(request.state().heldAfter());
+        store.displacedIds().keepSince(request.state().idHolds().keepsSince());
         if (request.holdsIds()) {
           store.holdIdsThrough(store.lastSequence());
         }
@@ -57,12 +58,20 @@ public final class HistoryService {
       var _ =
           store
               .flush()
-              .handleAsync(
-                  (_, failure) -> failure == null && file.save(request, through), background)
+              .handleAsync((_, failure) -> failure == null && write(request, through), background)
               .thenAccept(isSaved ->
                   sink.accept(new Input.CatchUpSaved(Optional.of(memory).filter(_ -> isSaved))));
     } catch (StoreException busy) {
       sink.accept(new Input.CatchUpSaved(Optional.empty()));
     }
+  }
+
+  /** Displaced IDs may go only when the cursors that have passed them are on the disk. */
+  private boolean write(Effect.SaveCatchUp request, long through) {
+    boolean isSaved = file.save(request, through);
+    if (isSaved) {
+      store.displacedIds().releaseThrough(request.state().idHolds().releasedThrough());
+    }
+    return isSaved;
   }
 }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.CatchUpState;
+import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
@@ -32,7 +33,12 @@ final class CatchUpJsonTest {
             at(2),
             at(3),
             at(4),
-            at(5));
+            at(5),
+            new IdHolds(
+                List.of(
+                    new IdHolds.Search(at(6), 11, at(7), at(8), 12, List.of(-13L), List.of(HUB))),
+                Map.of(HUB, new IdHolds.Backlog(14, at(9), 15)),
+                16));
 
     assertThat(CatchUpJson.read(JsonMapper.shared().valueToTree(CatchUpJson.write(state))))
         .isEqualTo(state);
@@ -54,6 +60,7 @@ final class CatchUpJsonTest {
     assertThat(state.cursors()).isEqualTo(Map.of(HUB, CURSOR));
     assertThat(state.firstStartTime()).isEqualTo(at(2));
     assertThat(state.untrackedUntil()).isEqualTo(at(4));
+    assertThat(state.idHolds()).isEqualTo(IdHolds.NONE);
   }
 
   private static Instant at(long millis) {

@@ -203,7 +203,9 @@ final class SimStore {
       kept.remove(id);
     }
     while (log.countAfter(0) - (log.forgottenThrough() < idsHeldThrough ? maxIds : 0) > maxIds
-        && log.forgottenThrough() < prunedThrough) {
+        && log.forgottenThrough() < prunedThrough
+        // The real store moves these IDs into a table.
+        && catchUp.flatMap(state -> state.idHolds().keepsSince()).isEmpty()) {
       TxId id = log.forgetOldest();
       bodies.remove(id);
       sequences.remove(id);

@@ -59,13 +59,20 @@ public final class WireSize {
     }
     int content =
         switch (frame) {
-          case Frame.Hello(var self, var agent, var alone, var servesLog, var answersStreams) ->
+          case Frame.Hello(
+                  var self,
+                  var agent,
+                  var alone,
+                  var servesLog,
+                  var answersStreams,
+                  var waits) ->
               peer(self)
                   + agent.length()
                   + 2
                   + (alone ? 2 : 0)
                   + (servesLog ? 2 : 0)
-                  + (answersStreams ? 2 : 0);
+                  + (answersStreams ? 2 : 0)
+                  + (waits ? 2 : 0);
           case Frame.Announce(var entries, var custody, _) -> LISTS + entries.size() * ENTRY;
           case Frame.Get(var ids) -> ids.size() * ID;
           case Frame.Body(var claimed, var transaction) -> ID + 3 + transaction.size();

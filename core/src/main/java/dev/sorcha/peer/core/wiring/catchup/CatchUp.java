@@ -70,6 +70,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
     boolean answersStreams(PeerId peer);
 
+    boolean waitsForBacklog(PeerId peer);
+
     /** The reachable peers other than leaves, which have nothing to catch up from. */
     List<PeerId> reachable();
 
@@ -105,10 +107,16 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   /** Since when each member with a hold has been up to date elsewhere. */
   private final LinkedHashMap<PeerId, Instant> elsewhere = new LinkedHashMap<>();
 
-  /** The end of the seen set when the log's memory was last measured. */
-  private long measuredAt;
+  /** The number of stored transactions since the log's memory was last measured. */
+  private long unmeasured;
 
-  /** The number of stored old transactions. They displace IDs on disk, but are not held. */
+  /** The end of the seen set after the previous batch. */
+  private long countedThrough;
+
+  /**
+   * The number of old transactions that this batch has stored. They displace IDs on disk, but are
+   * not held.
+   */
   private long keptOld;
 
   private boolean isTicking;
@@ -135,6 +143,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     this.cursors = new Cursors(config.self().id(), config.history(), peers::earlierKeysOf);
     this.reader = new LogReader(config.history(), this, line, cursors, random);
     gossip.bodies().leaveBacklogsTo(reader::onSubmissionOf);
+    gossip.pause().applyTo(reader.priority()::canReadLater, peers::waitsForBacklog);
     this.server = new LogServer(config.history(), this, cursors);
     this.leaves = new LeafReads(gossip, large, cursors);
     this.inquiries =
@@ -162,7 +171,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   public void onStarted(StoredState.History stored, Instant now) {
     held.onStarted(stored, now);
     cursors.onStarted(stored, now);
-    measuredAt = held.end() + keptOld;
+    countedThrough = held.end();
   }
 
   // Peers.
@@ -294,15 +303,27 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   public void onBatchEnded(Instant now, Effects out) {
     held.onTime(now);
+    countStored(now);
     // An inquiry requests reads, and ends with them.
     inquiries.advance(now, out);
     reader.onBatchEnded(now, out);
     inquiries.advance(now, out);
-    if (held.end() + keptOld - measuredAt > config.gossip().seenCapacity() / 8) {
-      measuredAt = held.end() + keptOld;
+    gossip.pause().setPaused(reader.priority().isActive());
+    if (unmeasured > config.gossip().seenCapacity() / 8) {
+      unmeasured = 0;
       reader.onLogGrown();
       cursors.onLogGrown();
       cursors.save(now, out);
+    }
+  }
+
+  private void countStored(Instant now) {
+    long recent = held.end() - countedThrough;
+    if (recent + keptOld > 0) {
+      reader.priority().onStored(recent, keptOld, now);
+      unmeasured += recent + keptOld;
+      countedThrough = held.end();
+      keptOld = 0;
     }
   }
 
@@ -319,6 +340,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       reader.completeAt(now).ifPresent(cursors::onComplete);
     }
     releaseHolds(now);
+    reader.releaseIds(peers::isRemoved, now);
     cursors.save(now, out);
   }
 

@@ -65,6 +65,11 @@ public record CatchUpPeers(
   }
 
   @Override
+  public boolean waitsForBacklog(PeerId peer) {
+    return links.streams().waitsForBacklog(peer);
+  }
+
+  @Override
   public List<PeerId> reachable() {
     return links.reachable();
   }

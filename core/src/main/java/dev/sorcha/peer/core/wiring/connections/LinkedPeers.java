@@ -206,9 +206,7 @@ public final class LinkedPeers {
           claim, links.streams().hostOf(link), links.streams().dialledOf(link), now, out);
     }
     dialling.rememberTransport(from);
-    links
-        .streams()
-        .setAbilities(link, hello.servesLog() && config.reconcile().on(), hello.answersStreams());
+    links.streams().setAbilities(link, hello.servesLog() && config.reconcile().on(), hello);
     onLinkOutcome(link, links.onHello(link, hello.alone(), out), now, out);
     if (links.streams().speaksOurs(from)) {
       lifecycle.onOurs(from, now, out);

@@ -103,7 +103,7 @@ public final class IncomingTransactions {
     Frame.Recon taken = senders.isReadOnly(from) ? frame.withoutOffers() : frame;
     Reconcile.Heard heard = reconcile.onFrame(from, taken, now, out);
     switch (heard.how()) {
-      case WANTED -> gossip.onAnnounce(from, heard.entries(), false, now, out);
+      case WANTED -> gossip.onReconciled(from, heard.entries(), now, out);
 
       case AWAITED -> {}
     }

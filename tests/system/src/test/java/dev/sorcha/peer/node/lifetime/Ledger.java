@@ -116,6 +116,29 @@ final class Ledger {
     }
   }
 
+  /**
+   * Whether live traffic may wait at a node. It has had a backlog without a break, and has stored
+   * three quarters of its memory meanwhile.
+   */
+  private boolean isInLongBacklog(Node node, Node origin, Tracked live) {
+    long behindSince = live.acceptedAt;
+    for (NodeHistory.Entry earlier : origin.history.bySequence.reversed().values()) {
+      NodeHistory.Entry copy = node.history.latest.get(earlier.tracked.id());
+      long dueAt = earlier.storedAt + SPREAD_TIME.toNanos();
+      if (node.history.joinedAt < earlier.storedAt
+          && dueAt < behindSince
+          && (copy == null
+              ? origin.running().orElseThrow().holds(earlier.tracked.id())
+              : copy.storedAt >= behindSince)) {
+        behindSince = dueAt;
+      }
+    }
+    long since = behindSince;
+    long stored =
+        node.history.bySequence.values().stream().filter(it -> it.storedAt >= since).count();
+    return !node.isArchive && 4 * stored >= 3L * scenario.idsOf(node);
+  }
+
   private void expectSoon(Node origin, Node peer, Tracked tracked) {
     if (peer.isLeaf) {
       // A hub passes a message on in its order, so it may first wait for an earlier one.
@@ -137,7 +160,9 @@ final class Ledger {
       simulation.after(
           limit,
           () -> {
-            if (!peer.history.latest.containsKey(tracked.id()) && isCalm.getAsBoolean()) {
+            if (!peer.history.latest.containsKey(tracked.id())
+                && isCalm.getAsBoolean()
+                && !isInLongBacklog(peer, origin, tracked)) {
               transcript.violated(
                   Promise.SPREADS_AT_ONCE,
                   "%s lacks %s, which %s accepted %s ago",

@@ -119,7 +119,13 @@ public final class LinkCodec {
   private PeerMessage ours(Frame frame) {
     LinkFrame.Builder out = LinkFrame.newBuilder();
     switch (frame) {
-      case Frame.Hello(var self, var agent, var alone, var servesLog, var answersStreams) ->
+      case Frame.Hello(
+              var self,
+              var agent,
+              var alone,
+              var servesLog,
+              var answersStreams,
+              var waits) ->
           out.setHello(
               Hello.newBuilder()
                   .setSelf(original.info(self))
@@ -127,6 +133,7 @@ public final class LinkCodec {
                   .setAlone(alone)
                   .setServesLog(servesLog)
                   .setAnswersStreams(answersStreams)
+                  .setWaitsForBacklog(waits)
                   .setArchive(self.capabilities().archive()));
       case Frame.Announce(var entries, var wantsCustody, var urgent) -> {
         Announce.Builder announce =
@@ -409,7 +416,8 @@ public final class LinkCodec {
                     .toString(),
                 message.getHello().getAlone(),
                 message.getHello().getServesLog(),
-                message.getHello().getAnswersStreams()));
+                message.getHello().getAnswersStreams(),
+                message.getHello().getWaitsForBacklog()));
       }
       case ANNOUNCE -> Optional.of(announce(message.getAnnounce()));
       case GET ->

@@ -26,6 +26,7 @@ import dev.sorcha.peer.node.store.log.LogReads;
 import dev.sorcha.peer.node.store.log.LogRecord;
 import dev.sorcha.peer.node.store.log.LogSums;
 import dev.sorcha.peer.node.store.log.TransactionLog;
+import dev.sorcha.peer.node.store.retention.DisplacedIds;
 import dev.sorcha.peer.node.store.sql.Database;
 import java.io.File;
 import java.io.IOException;
@@ -416,6 +417,11 @@ public final class TransactionStore implements AutoCloseable {
   /** Keeps the bodies after a position beyond their age, because a member has not read them. */
   public void holdAfter(long position) {
     writes.retention.holdAfter(position);
+  }
+
+  /** The IDs that have left the log, but that a neighbour's log may still list. */
+  public DisplacedIds displacedIds() {
+    return writes.retention.displacedIds();
   }
 
   /** Keeps more IDs than usual until a position is forgotten. */

@@ -1,8 +1,12 @@
 package dev.sorcha.peer.node.store.retention;
 
+import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.log.LogCursor;
 import dev.sorcha.peer.node.store.log.LogRecord;
+import dev.sorcha.peer.node.store.log.SegmentEntry;
+import dev.sorcha.peer.node.store.queuefile.QueueFile;
 import dev.sorcha.peer.node.store.sql.Sql;
 import java.io.IOException;
 import java.sql.Connection;
@@ -13,47 +17,50 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps the IDs of transactions that overtook a backlog, when that backlog displaces them from the
- * log. The neighbour lists them after the backlog, and the node would otherwise fetch them again.
+ * Keeps IDs that leave the log while an unfinished read of another log may still list them. The
+ * core decides which ones and for how long, and thereby limits the table; see {@link IdHolds}.
  *
- * <p>Only the store thread uses an instance.
+ * <p>A row's number is the position of its record. Version 0.3.0 numbered the rows consecutively,
+ * which gave lower numbers.
  */
 public final class DisplacedIds {
 
-  /** New records are observed in windows of this fraction of the table's limit. */
-  private static final int WINDOW_PART = 10;
+  /** Limit for the rows that one step of the store deletes. */
+  private static final int BATCH = 1_024;
 
-  private final long maxRows;
+  private final QueueFile file;
+  private volatile Optional<Instant> keepsSince = Optional.empty();
+  private volatile long releasedThrough;
 
-  /** The time of the oldest late record in this window, which may have several backlogs. */
-  private Instant oldest = Instant.MAX;
+  /** The table has no row up to this number. */
+  private long deletedThrough;
 
-  /** The same for the previous window. After a start it is unknown, so anything may be ahead. */
-  private Instant oldestBefore = Instant.MIN;
-
-  private long recordsInWindow;
-
-  DisplacedIds(long maxRows) {
-    this.maxRows = maxRows;
+  DisplacedIds(QueueFile file) {
+    this.file = file;
   }
 
-  void onAdded(LogRecord record) {
-    oldest = record.firstSeen().filter(oldest::isAfter).orElse(oldest);
-    if (++recordsInWindow > maxRows / WINDOW_PART) {
-      oldestBefore = oldest;
-      oldest = Instant.MAX;
-      recordsInWindow = 0;
-    }
+  /** See {@link IdHolds#keepsSince}. Any thread. */
+  public void keepSince(Optional<Instant> time) {
+    keepsSince = time;
   }
 
-  /** Whether the neighbour that supplies a backlog may yet list this record. */
-  boolean isAheadOfBacklog(LogCursor at) {
-    Instant backlogTime = oldest.isBefore(oldestBefore) ? oldest : oldestBefore;
-    if (backlogTime.equals(Instant.MAX)) {
-      return false;
-    }
+  /** See {@link IdHolds#releasedThrough}. Any thread. */
+  public void releaseThrough(long position) {
+    releasedThrough = position;
+  }
+
+  boolean isKeeping() {
+    return keepsSince.isPresent();
+  }
+
+  /** Whether an unfinished read may yet list this record. */
+  boolean isNeeded(LogCursor at) {
+    Optional<Instant> since = keepsSince;
     // An own transaction may have waited in the outbox for the whole absence.
-    return at.entry().is(LogRecord.OWN) || timeOf(at).filter(backlogTime::isAfter).isEmpty();
+    return since.isPresent()
+        && (since.get().equals(Instant.MIN)
+            || at.entry().is(LogRecord.OWN)
+            || timeOf(at).map(since.get()::isBefore).orElse(true));
   }
 
   private static Optional<Instant> timeOf(LogCursor at) {
@@ -65,17 +72,39 @@ public final class DisplacedIds {
     }
   }
 
-  /** Adds IDs, and drops the oldest ones above the limit. */
-  void add(Connection on, List<TxId> ids) throws SQLException {
-    Sql.updateEach(
-        on,
-        "INSERT OR REPLACE INTO displaced_ids (hash) VALUES (?)",
-        ids,
-        id -> List.of(id.toBytes()));
-    Sql.update(
-        on,
-        "DELETE FROM displaced_ids WHERE number <= (SELECT max(number) FROM displaced_ids) - ?",
-        maxRows);
+  /**
+   * Adds the IDs of records. The next checkpoint flushes the rows together with the marks.
+   *
+   * @param forgottenThrough records up to this position have stayed for the outbox. They leave the
+   *     log only now, and so get a later number
+   */
+  void add(List<SegmentEntry> records, long forgottenThrough) throws StoreException {
+    file.commit(
+        false,
+        on ->
+            Sql.updateEach(
+                on,
+                """
+                INSERT OR REPLACE INTO displaced_ids (number, hash)
+                VALUES (max(?, (SELECT coalesce(max(number), 0) + 1 FROM displaced_ids)), ?)
+                """,
+                records,
+                it -> List.of(Math.max(it.position(), forgottenThrough + 1), it.id().toBytes())));
+  }
+
+  /** Deletes a batch of released rows, and returns whether there were any. */
+  boolean deleteReleased() throws StoreException {
+    long through = releasedThrough;
+    String released = "(SELECT number FROM displaced_ids WHERE number <= ? LIMIT " + BATCH + ")";
+    if (through <= deletedThrough
+        || file.query(on -> Sql.number(on, "SELECT EXISTS " + released, through)) == 0) {
+      deletedThrough = through;
+      return false;
+    }
+    file.commit(
+        false,
+        on -> Sql.update(on, "DELETE FROM displaced_ids WHERE number IN " + released, through));
+    return true;
   }
 
   /** Returns those IDs that the table does not have. */

@@ -109,6 +109,9 @@ public final class Retention {
   private volatile long topicsNeedAfter = Long.MAX_VALUE;
   private volatile PruningCause lastPruning = PruningCause.NONE;
 
+  /** The store starts before the node has told it which IDs to keep, and must wait for that. */
+  private volatile boolean mayForgetIds;
+
   /** Whether the last step ended before its goal. */
   private boolean isBusy;
 
@@ -139,7 +142,7 @@ public final class Retention {
     this.nanos = nanos;
     this.horizon = transactions.horizon();
     this.relief = new LowDiskPruning(transactions, outbox, stages, diskSpace, nanos);
-    this.displaced = new DisplacedIds(2L * config.heldIds());
+    this.displaced = new DisplacedIds(file);
     this.limits = new Limits(config.peers(), config.own());
   }
 
@@ -247,6 +250,11 @@ public final class Retention {
   /** Sets the position at which the latest backlog ends. Any thread. */
   public void holdIdsThrough(long position) {
     idsHeldThrough = position;
+    mayForgetIds = true;
+  }
+
+  public DisplacedIds displacedIds() {
+    return displaced;
   }
 
   /**
@@ -258,7 +266,7 @@ public final class Retention {
   }
 
   private boolean holdsIds() {
-    return horizon.marks().ids() < idsHeldThrough;
+    return horizon.marks().ids() < idsHeldThrough || displaced.isKeeping();
   }
 
   /** Sets the sequence after which the topic index or its subscribers need the log. Any thread. */
@@ -274,7 +282,7 @@ public final class Retention {
   /** Counts a new record. */
   public void added(LogRecord record) {
     sums = sums.plus(asCounted(SegmentEntry.of(record, 0)));
-    displaced.onAdded(record);
+    mayForgetIds = true;
   }
 
   /** A body that arrived during a partition counts towards the limits of own ones. */
@@ -304,12 +312,8 @@ public final class Retention {
       // Their cursors are refused all the same.
       log.error("cannot suspend subscribers: {}; check the disk", e.toString());
     }
-    if (holdsIds()) {
-      remember(
-          pruned.stream()
-              .filter(it -> it.position() <= horizon.marks().ids())
-              .map(SegmentEntry::id)
-              .toList());
+    if (displaced.isKeeping()) {
+      remember(pruned.stream().filter(it -> it.position() <= horizon.marks().ids()).toList());
     }
     ids.forEach(horizon::drop);
     pruned.forEach(entry -> forget(entry, !entry.is(LogRecord.PRUNED), !horizon.hasId(entry)));
@@ -341,6 +345,7 @@ public final class Retention {
     try {
       if (file.isOpen()) {
         step();
+        isBusy |= displaced.deleteReleased();
       }
     } catch (IOException | StoreException e) {
       isBusy = false;
@@ -359,7 +364,7 @@ public final class Retention {
     long ownExpired = own.expiredThrough(keep.own().age(), transactions.last(), now);
     trackPartition();
     // Old pending transactions must not displace the IDs that peers expect this node to recognise.
-    long overRows = over(sums.ids() - horizon.exemptIds(), maxIds(), toGoalRows);
+    long overRows = mayForgetIds ? over(sums.ids() - horizon.exemptIds(), maxIds(), toGoalRows) : 0;
     long forDisk = relief.pruneThrough();
     if (forDisk > Kind.BODIES.from(horizon.marks())) {
       pass(PruningCause.DISK, Kind.BODIES, forDisk, 1, _ -> 0);
@@ -419,7 +424,7 @@ public final class Retention {
     Horizon.Marks marks = horizon.marks();
     long reached = Math.min(Math.min(through, recordedThrough.getAsLong()), transactions.last());
     List<SegmentEntry> pruned = new ArrayList<>();
-    List<TxId> overtakers = new ArrayList<>();
+    List<SegmentEntry> needed = new ArrayList<>();
     long amount = 0;
     LogCursor at = transactions.reads().after(kind.from(marks));
     for (int passed = 0;
@@ -439,8 +444,8 @@ public final class Retention {
       } else if (isMeant) {
         pruned.add(entry);
         amount += weight.applyAsLong(entry);
-        if (kind.ids() && holdsIds() && displaced.isAheadOfBacklog(at)) {
-          overtakers.add(entry.id());
+        if (kind.ids() && displaced.isNeeded(at)) {
+          needed.add(entry);
         }
       }
     }
@@ -448,7 +453,7 @@ public final class Retention {
     if (pruned.stream().anyMatch(horizon::hasBody)) {
       lastPruning = cause;
     }
-    remember(overtakers);
+    remember(needed);
     List<Input.Suspended> gaps = suspend(pruned);
     pruned.forEach(entry -> forget(entry, horizon.hasBody(entry), kind.ids()));
     horizon.move(
@@ -459,18 +464,17 @@ public final class Retention {
   }
 
   /** A failure must not stop the pruning, which a full disk needs. */
-  private void remember(List<TxId> overtakers) {
-    if (overtakers.isEmpty()) {
+  private void remember(List<SegmentEntry> needed) {
+    if (needed.isEmpty()) {
       return;
     }
     try {
-      // The next checkpoint flushes these rows together with the marks.
-      file.commit(false, on -> displaced.add(on, overtakers));
+      displaced.add(needed, horizon.marks().ids());
     } catch (StoreException e) {
       log.error(
           "cannot save the IDs of {} transactions, which may be delivered again: {}; check the"
               + " disk",
-          overtakers.size(),
+          needed.size(),
           e.toString());
     }
   }

@@ -1,33 +1,90 @@
 package dev.sorcha.peer.node.store.retention;
 
+import static dev.sorcha.peer.node.store.engine.OpenStore.ALICE;
+import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.StoreConfig;
+import dev.sorcha.peer.node.store.engine.OpenStore;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The limit of the table of displaced IDs. */
+/** A log that remembers ten IDs, or twenty while it is told to keep more. */
 final class DisplacedIdsTest {
+
+  private static final StoreConfig CONFIG = OpenStore.bounded(1 << 20, 10).withHeldIds(5);
 
   @TempDir Path folder;
 
-  private static List<TxId> ids(long... numbers) {
-    return LongStream.of(numbers).mapToObj(number -> new TxId(number, 0, 0, 0)).toList();
+  @Test
+  void keptIdsStayUntilTheyAreReleasedHoweverManyFollow() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, CONFIG)) {
+      open.store.displacedIds().keepSince(Optional.of(Instant.MIN));
+      store(open, 60);
+      assertThat(notInTable(open, ids(40))).isEmpty();
+
+      open.store.displacedIds().releaseThrough(15);
+      prune(open);
+
+      assertThat(notInTable(open, ids(40))).isEqualTo(ids(15));
+    }
   }
 
   @Test
-  void fullTableDropsTheIdsThatWereAddedFirst() throws Exception {
-    try (Connection on = Database.ofQueue(folder.resolve("queue.db")).openWriter()) {
-      DisplacedIds displaced = new DisplacedIds(3);
-      displaced.add(on, ids(1, 2, 3));
-      displaced.add(on, ids(1, 4));
+  void idsThatTheBacklogHasPassedAreNotKept() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, CONFIG)) {
+      open.store.displacedIds().keepSince(Optional.of(Instant.MAX));
+      store(open, 30);
 
-      assertThat(DisplacedIds.unknown(on, ids(1, 2, 3, 4, 5))).isEqualTo(ids(2, 5));
+      assertThat(open.store.status().rows()).isEqualTo(20);
+      assertThat(notInTable(open, ids(10))).isEqualTo(ids(10));
+    }
+  }
+
+  @Test
+  void startingStoreForgetsNothingBeforeItIsToldWhatToKeep() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, CONFIG)) {
+      open.store.holdIdsThrough(20);
+      store(open, 20);
+    }
+    try (OpenStore open = OpenStore.in(folder, CONFIG)) {
+      prune(open);
+      assertThat(open.store.status().rows()).isEqualTo(20);
+
+      open.store.holdIdsThrough(0);
+      prune(open);
+      assertThat(open.store.status().rows()).isEqualTo(10);
+    }
+  }
+
+  private static void store(OpenStore open, int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      open.keep(transaction("peer " + i), ALICE);
+    }
+    prune(open);
+  }
+
+  /** The store prunes between two requests. */
+  private static void prune(OpenStore open) throws Exception {
+    for (int i = 0; i < 3; i++) {
+      open.store.subscribers().acknowledge("nobody", 0).get();
+    }
+  }
+
+  private static List<TxId> ids(int count) {
+    return IntStream.range(0, count).mapToObj(i -> transaction("peer " + i).id()).toList();
+  }
+
+  private static List<TxId> notInTable(OpenStore open, List<TxId> ids) throws Exception {
+    try (Connection on = open.shell()) {
+      return DisplacedIds.unknown(on, ids);
     }
   }
 }

@@ -1,0 +1,70 @@
+package dev.sorcha.peer.core.history;
+
+import dev.sorcha.peer.core.model.PeerId;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/** Decides when live traffic and other logs wait for a backlog. */
+public final class BacklogPriority {
+
+  private final Cursors cursors;
+  private final Map<PeerId, LogSource> sources;
+  private Optional<LogSource> awaited = Optional.empty();
+
+  BacklogPriority(Cursors cursors, Map<PeerId, LogSource> sources) {
+    this.cursors = cursors;
+    this.sources = sources;
+  }
+
+  /** Whether everything else from peers waits for a backlog. */
+  public boolean isActive() {
+    return awaited.isPresent();
+  }
+
+  boolean holdsBack(LogSource source) {
+    return awaited.isPresent() && awaited.get() != source;
+  }
+
+  /** Whether this node can find in a peer's log what it does not take from that peer now. */
+  public boolean canReadLater(PeerId peer) {
+    LogSource source = sources.get(peer);
+    return source != null && source.isLinkedLog();
+  }
+
+  /**
+   * Counts stored transactions.
+   *
+   * @param recent those that were new to the network
+   */
+  public void onStored(long recent, long old, Instant now) {
+    long capacity = cursors.memory().capacity();
+    cursors.kept().searches().onStored(recent + old, capacity);
+    cursors.kept().backlogs().onOvertaken(recent, capacity, log -> mayBeAwaited(log, now));
+  }
+
+  /** Begins or ends the wait. A read that itself waits for gossip must not hold gossip back. */
+  void update(Instant now) {
+    boolean wasActive = isActive();
+    awaited =
+        cursors.kept().backlogs().crowded(cursors.memory().capacity()).stream()
+            .filter(log -> mayBeAwaited(log, now))
+            .flatMap(log -> Optional.ofNullable(sources.get(log)).stream())
+            .filter(source -> !source.read().orElseThrow().needsGossip())
+            .findFirst();
+    if (wasActive && !isActive()) {
+      sources.values().stream().filter(LogSource::isLinkedLog).forEach(it -> it.plan(now, 0));
+    }
+  }
+
+  /**
+   * A stranger must not cut this node off from other neighbours by inventing an endless backlog.
+   */
+  private boolean mayBeAwaited(PeerId log, Instant now) {
+    LogSource source = sources.get(log);
+    return source != null
+        && source.read().filter(read -> read.isUnderWay() && !read.isStalled(now)).isPresent()
+        && (source.isMember()
+            || sources.values().stream().noneMatch(it -> it != source && it.isLinked()));
+  }
+}

@@ -1,0 +1,121 @@
+package dev.sorcha.peer.core.history;
+
+import dev.sorcha.peer.core.boundary.IdHolds;
+import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.model.PeerId;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The logs from which this node has begun to fetch old transactions. Each lists, after its backlog,
+ * the new transactions that have overtaken it. The store therefore keeps their IDs, even if the
+ * backlog displaces them from this node's log.
+ */
+final class Backlogs {
+
+  /** Live traffic waits when the overtakers leave only this fraction of the capacity free. */
+  private static final int RESERVE_PART = 4;
+
+  /** A backlog that live traffic cannot wait for expires after this many times the capacity. */
+  private static final int MAX_CAPACITIES = 2;
+
+  /**
+   * Logs differ in order, so the time of a backlog trails its read by one to two windows of this
+   * fraction of the capacity.
+   */
+  private static final int WINDOW_PART = 4;
+
+  private static final class Backlog {
+    final long after;
+    Instant since;
+    long overtakers;
+    Instant oldestInWindow = Instant.MAX;
+    long recordsInWindow;
+
+    Backlog(IdHolds.Backlog state) {
+      after = state.after();
+      since = state.since();
+      overtakers = state.overtakers();
+    }
+  }
+
+  private final LinkedHashMap<PeerId, Backlog> backlogs = new LinkedHashMap<>();
+  private final Runnable onChanged;
+
+  Backlogs(Runnable onChanged) {
+    this.onChanged = onChanged;
+  }
+
+  void onStarted(Map<PeerId, IdHolds.Backlog> saved) {
+    saved.forEach((log, state) -> backlogs.put(log, new Backlog(state)));
+  }
+
+  Map<PeerId, IdHolds.Backlog> state() {
+    Map<PeerId, IdHolds.Backlog> state = new LinkedHashMap<>();
+    backlogs.forEach(
+        (log, it) -> state.put(log, new IdHolds.Backlog(it.after, it.since, it.overtakers)));
+    return state;
+  }
+
+  /** A page of a log is complete. */
+  void onPage(PeerId log, ReadPage page, LogMemory memory) {
+    if (page.lackedOld() && !backlogs.containsKey(log) && backlogs.size() < Cursors.MAX_ROWS) {
+      backlogs.put(
+          log, new Backlog(new IdHolds.Backlog(memory.forgottenThrough(), page.oldAt(), 0)));
+      onChanged.run();
+    }
+    Backlog backlog = backlogs.get(log);
+    if (backlog == null || page.records() == 0) {
+      return;
+    }
+    backlog.since = Ages.earlier(backlog.since, page.oldAt());
+    backlog.oldestInWindow = Ages.earlier(backlog.oldestInWindow, page.oldAt());
+    backlog.recordsInWindow += page.records();
+    if (backlog.recordsInWindow > memory.capacity() / WINDOW_PART) {
+      backlog.since = backlog.oldestInWindow;
+      backlog.oldestInWindow = Instant.MAX;
+      backlog.recordsInWindow = 0;
+    }
+  }
+
+  /** Moves the limit of a request back, so that an interrupted backlog continues where it was. */
+  Instant widen(PeerId log, Instant limit) {
+    Backlog backlog = backlogs.get(log);
+    return backlog == null ? limit : Ages.earlier(limit, backlog.since);
+  }
+
+  /**
+   * New transactions were stored. Local submissions never wait, so they must not make a backlog
+   * expire that the traffic from peers waits for.
+   */
+  void onOvertaken(long count, long capacity, Predicate<PeerId> isWaitedFor) {
+    backlogs.forEach((log, backlog) -> {
+      if (backlog.overtakers < capacity || !isWaitedFor.test(log)) {
+        backlog.overtakers += count;
+      }
+    });
+    if (backlogs.values().removeIf(it -> it.overtakers / MAX_CAPACITIES >= capacity)) {
+      onChanged.run();
+    }
+  }
+
+  /** The logs whose backlogs have little room left for overtakers, oldest first. */
+  List<PeerId> crowded(long capacity) {
+    return backlogs.isEmpty()
+        ? List.of()
+        : backlogs.entrySet().stream()
+            .filter(it -> it.getValue().overtakers >= capacity - capacity / RESERVE_PART)
+            .map(Map.Entry::getKey)
+            .toList();
+  }
+
+  /** The cursor in a log has passed its backlog, or the log is gone. */
+  void end(PeerId log) {
+    if (backlogs.remove(log) != null) {
+      onChanged.run();
+    }
+  }
+}

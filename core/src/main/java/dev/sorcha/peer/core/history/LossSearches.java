@@ -1,0 +1,174 @@
+package dev.sorcha.peer.core.history;
+
+import dev.sorcha.peer.core.boundary.IdHolds;
+import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.model.PeerId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Keeps a loss within reach, so that this node fetches it from any log in which it turns up.
+ *
+ * <p>While a search lasts, the store forgets no ID, so the node can go on asking as far back as it
+ * did at the beginning. Once the loss is recorded, the node also adopts no cursor, because a
+ * neighbour's cursor has passed the very transactions that this node lacks.
+ */
+final class LossSearches {
+
+  /** A search expires when the node has stored this many times the IDs that its log remembers. */
+  private static final int MAX_CAPACITIES = 2;
+
+  /** Shortfalls within this fraction of the capacity share a search, which limits their number. */
+  private static final int SHARED_PART = 8;
+
+  private static final class Search {
+    final long after;
+    final Instant since;
+    final Instant surelySince;
+    final LinkedHashSet<Long> losses;
+    final LinkedHashSet<PeerId> incomplete;
+    Instant noticedAt;
+    long stored;
+
+    Search(IdHolds.Search state) {
+      after = state.after();
+      since = state.since();
+      surelySince = state.surelySince();
+      losses = new LinkedHashSet<>(state.losses());
+      incomplete = new LinkedHashSet<>(state.incomplete());
+      noticedAt = state.noticedAt();
+      stored = state.stored();
+    }
+
+    IdHolds.Search state() {
+      return new IdHolds.Search(
+          noticedAt,
+          after,
+          since,
+          surelySince,
+          stored,
+          List.copyOf(losses),
+          List.copyOf(incomplete));
+    }
+
+    boolean isComplete(PeerId log) {
+      return incomplete.size() < Cursors.MAX_ROWS && !incomplete.contains(log);
+    }
+  }
+
+  private final List<Search> searches = new ArrayList<>();
+  private final Runnable onChanged;
+
+  LossSearches(Runnable onChanged) {
+    this.onChanged = onChanged;
+  }
+
+  void onStarted(List<IdHolds.Search> saved, Instant now) {
+    saved.forEach(state -> searches.add(new Search(state)));
+    searches.forEach(search -> search.noticedAt = Ages.earlier(search.noticedAt, now));
+  }
+
+  List<IdHolds.Search> state() {
+    return searches.stream().map(Search::state).toList();
+  }
+
+  /**
+   * A log has shown that this node may have missed transactions.
+   *
+   * @param completeUntil when this node last had everything that a neighbour had
+   */
+  void onShortfall(LogMemory memory, Instant completeUntil, Instant now) {
+    if (!searches.isEmpty() && searches.getLast().stored <= memory.capacity() / SHARED_PART) {
+      searches.getLast().noticedAt = now;
+      return;
+    }
+    searches.add(
+        new Search(
+            new IdHolds.Search(
+                now,
+                memory.forgottenThrough(),
+                limit(memory, LogMemory.Horizon::stored, completeUntil),
+                limit(memory, LogMemory.Horizon::recent, completeUntil),
+                0,
+                List.of(),
+                searches.isEmpty() ? List.of() : List.copyOf(searches.getLast().incomplete))));
+    onChanged.run();
+  }
+
+  private static Instant limit(
+      LogMemory memory, Function<LogMemory.Horizon, Instant> recognised, Instant completeUntil) {
+    return memory
+        .horizon()
+        .map(it -> Ages.later(it.firstSeen(), Ages.earlier(recognised.apply(it), completeUntil)))
+        .orElse(Instant.EPOCH);
+  }
+
+  /** A shortfall that began at a time has become a loss. */
+  void onLost(Loss loss, Instant shortfallSince) {
+    for (Search search : searches) {
+      if (!search.noticedAt.isBefore(shortfallSince)) {
+        search.losses.add(loss.id());
+        // A node keeps only its newest losses, so the oldest is never recovered and holds the
+        // search.
+        if (search.losses.size() > Loss.MAX + 1) {
+          search.losses.removeFirst();
+        }
+      }
+    }
+  }
+
+  /** A page of a log has left something out, so that log cannot show that a loss is recovered. */
+  void onIncomplete(PeerId log) {
+    searches.stream().filter(it -> it.isComplete(log)).forEach(it -> it.incomplete.add(log));
+  }
+
+  /**
+   * This node has read a log whose owner has passed the place of a loss.
+   *
+   * @return whether that log has supplied all of it
+   */
+  boolean recover(Loss loss, PeerId log) {
+    List<Search> open = searches.stream().filter(it -> it.losses.contains(loss.id())).toList();
+    if (open.isEmpty() || !open.stream().allMatch(it -> it.isComplete(log))) {
+      return false;
+    }
+    open.forEach(search -> search.losses.remove(loss.id()));
+    return true;
+  }
+
+  /** Whether a recorded loss may yet turn up. */
+  boolean hasLoss() {
+    return searches.stream().anyMatch(it -> !it.losses.isEmpty());
+  }
+
+  /** Moves the limit of a request back, as far as the searches have kept the IDs. */
+  Instant widen(Instant limit, boolean hasCursor) {
+    return searches.stream()
+        .map(it -> hasCursor ? it.since : it.surelySince)
+        .reduce(limit, Ages::earlier);
+  }
+
+  void onStored(long count, long capacity) {
+    searches.forEach(search -> search.stored += count);
+    removeIf(it -> it.stored / MAX_CAPACITIES >= capacity);
+  }
+
+  /** Ends the searches that have found everything or have no log left. No shortfall may be open. */
+  void endFinished(Instant completeUntil, Predicate<Instant> areAllLogsReadSince) {
+    removeIf(it ->
+        it.losses.isEmpty()
+            ? !completeUntil.isBefore(it.noticedAt)
+            : areAllLogsReadSince.test(it.noticedAt));
+  }
+
+  private void removeIf(Predicate<Search> isOver) {
+    if (searches.removeIf(isOver)) {
+      onChanged.run();
+    }
+  }
+}
