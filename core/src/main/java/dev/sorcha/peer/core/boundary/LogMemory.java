@@ -12,9 +12,15 @@ import java.util.Optional;
  * @param horizon empty if the node is far from forgetting anything
  * @param forgottenThrough the position up to which the log has no IDs
  * @param capacity the number of IDs that the log always remembers
+ * @param displaced the number of further IDs that the store keeps for {@link IdHolds}
  */
 public record LogMemory(
-    long end, long recentFrom, Optional<Horizon> horizon, long forgottenThrough, long capacity) {
+    long end,
+    long recentFrom,
+    Optional<Horizon> horizon,
+    long forgottenThrough,
+    long capacity,
+    long displaced) {
 
   /**
    * The times of the oldest records that the node remembers.
@@ -31,6 +37,10 @@ public record LogMemory(
 
   /** The memory of a log without a limit. */
   public LogMemory(long end, long recentFrom, Optional<Horizon> horizon) {
-    this(end, recentFrom, horizon, 0, Long.MAX_VALUE);
+    this(end, recentFrom, horizon, 0, Long.MAX_VALUE, 0);
+  }
+
+  public LogMemory withDisplaced(long count) {
+    return new LogMemory(end, recentFrom, horizon, forgottenThrough, capacity, count);
   }
 }

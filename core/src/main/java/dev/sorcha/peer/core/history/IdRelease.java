@@ -13,8 +13,19 @@ record IdRelease(
     Map<PeerId, LogSource> sources,
     Predicate<PeerId> isRemoved) {
 
+  /**
+   * Limit for the displaced IDs among strangers, as a multiple of the log's capacity. A stranger
+   * can invent losses and backlogs whose reads never end, and must not fill the disk with them.
+   */
+  private static final int MAX_CAPACITIES = 4;
+
   void onTick(Instant now) {
     KeptIds kept = cursors.kept();
+    if (cursors.memory().displaced() / MAX_CAPACITIES >= cursors.memory().capacity()
+        && !sources.isEmpty()
+        && sources.values().stream().noneMatch(LogSource::isMember)) {
+      kept.releaseAll(cursors.memory());
+    }
     if (sources.values().stream().allMatch(it -> it.shortfall().isEmpty())) {
       kept.searches()
           .endFinished(cursors.completeUntil(), time -> awaitReads(cursors.logs(), time, now));

@@ -45,6 +45,15 @@ final class KeptIds {
     return backlogs;
   }
 
+  /** Ends every hold, and releases the IDs without waiting for any log. */
+  void releaseAll(LogMemory memory) {
+    searches.endAll();
+    backlogs.state().keySet().forEach(backlogs::end);
+    unneeded = Optional.empty();
+    releasedThrough = memory.forgottenThrough();
+    onChanged.run();
+  }
+
   /** Releases the IDs that no log can list again. */
   void release(LogMemory memory, Predicate<Instant> areNeighboursReadSince, Instant now) {
     long through = Math.min(memory.forgottenThrough(), state().neededAfter());

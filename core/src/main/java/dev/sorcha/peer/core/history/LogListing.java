@@ -195,7 +195,7 @@ public final class LogListing {
     long count = log.countAfter(log.forgottenThrough());
     long remembered = Math.min(count, capacity - capacity / 10);
     if (log.forgottenThrough() == 0 && remembered == count) {
-      return new LogMemory(log.last(), 0, Optional.empty(), 0, capacity);
+      return new LogMemory(log.last(), 0, Optional.empty(), 0, capacity, 0);
     }
     // Late and live records may alternate, and the earliest time makes a peer offer more.
     Instant since = Instant.MAX;
@@ -214,7 +214,8 @@ public final class LogListing {
         recentFrom,
         Optional.of(horizon).filter(it -> !it.stored().isAfter(now)),
         log.forgottenThrough(),
-        capacity);
+        capacity,
+        0);
   }
 
   /** The first position that at most this many records follow. */

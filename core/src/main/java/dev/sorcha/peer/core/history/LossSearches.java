@@ -166,6 +166,10 @@ final class LossSearches {
             : areAllLogsReadSince.test(it.noticedAt));
   }
 
+  void endAll() {
+    removeIf(_ -> true);
+  }
+
   private void removeIf(Predicate<Search> isOver) {
     if (searches.removeIf(isOver)) {
       onChanged.run();

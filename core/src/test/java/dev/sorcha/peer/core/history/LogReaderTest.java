@@ -557,6 +557,46 @@ final class LogReaderTest implements LogReader.Local {
     assertThat(sent(Frame.History.Ask.class) - asked).isEqualTo(wasNeighbour ? 1 : 0);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAMembersEndlessBacklogKeepsOtherNeighboursWaiting(boolean isMember) {
+    beginEndlessBacklog(isMember, 0);
+    reader.priority().onStored(749, 0, now);
+    pass(1);
+    assertThat(reader.priority().isActive()).isFalse();
+
+    reader.priority().onStored(1, 0, now);
+    link(OTHER);
+    pass(1);
+
+    assertThat(reader.priority().isActive()).isEqualTo(isMember);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAMembersEndlessBacklogKeepsIdsBeyondTheLimit(boolean isMember) {
+    beginEndlessBacklog(isMember, 4_000);
+
+    reader.releaseIds(_ -> false, now);
+
+    assertThat(cursors.kept().state().keepsSince().isPresent()).isEqualTo(isMember);
+    assertThat(cursors.kept().state().releasedThrough()).isEqualTo(isMember ? 0 : 8_000);
+  }
+
+  /** This node's log remembers 1,000 IDs. */
+  private void beginEndlessBacklog(boolean isMember, long displaced) {
+    isPrivate = isMember;
+    cursors.onLogGrown();
+    cursors.save(now, out);
+    cursors.onSaved(
+        Optional.of(new LogMemory(9_000, 0, Optional.empty(), 8_000, 1_000, displaced)));
+    link(HUB);
+    pageOfLongLog(HUB, 0, BODY);
+    reader.onBodies(HUB, List.of(BODY), now, out);
+    reader.onStored(BODY.id(), now);
+    endBatch();
+  }
+
   /** A cursor is recent for 500 records. */
   private void growLogTo(long end) {
     cursors.onLogGrown();

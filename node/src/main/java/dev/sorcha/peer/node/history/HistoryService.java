@@ -53,7 +53,7 @@ public final class HistoryService {
   /** The cursors must not reach the disk before the records and gaps that they stand for. */
   private void save(Effect.SaveCatchUp request) {
     try {
-      LogMemory memory = store.pages().memory(file);
+      LogMemory memory = store.pages().memory(file).withDisplaced(store.displacedIds().count());
       long through = store.pages().lastRecord();
       var _ =
           store

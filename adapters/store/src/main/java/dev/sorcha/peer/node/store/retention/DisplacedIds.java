@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Keeps IDs that leave the log while an unfinished read of another log may still list them. The
@@ -33,7 +34,9 @@ public final class DisplacedIds {
   private volatile long releasedThrough;
 
   /** The table has no row up to this number. */
-  private long deletedThrough;
+  private long deletedThrough = -1;
+
+  private final AtomicLong count = new AtomicLong();
 
   DisplacedIds(QueueFile file) {
     this.file = file;
@@ -47,6 +50,11 @@ public final class DisplacedIds {
   /** See {@link IdHolds#releasedThrough}. Any thread. */
   public void releaseThrough(long position) {
     releasedThrough = position;
+  }
+
+  /** An upper bound for the number of rows. Any thread. */
+  public long count() {
+    return count.get();
   }
 
   boolean isKeeping() {
@@ -90,14 +98,18 @@ public final class DisplacedIds {
                 """,
                 records,
                 it -> List.of(Math.max(it.position(), forgottenThrough + 1), it.id().toBytes())));
+    count.addAndGet(records.size());
   }
 
   /** Deletes a batch of released rows, and returns whether there were any. */
   boolean deleteReleased() throws StoreException {
     long through = releasedThrough;
     String released = "(SELECT number FROM displaced_ids WHERE number <= ? LIMIT " + BATCH + ")";
-    if (through <= deletedThrough
-        || file.query(on -> Sql.number(on, "SELECT EXISTS " + released, through)) == 0) {
+    if (through <= deletedThrough) {
+      return false;
+    }
+    if (file.query(on -> Sql.number(on, "SELECT EXISTS " + released, through)) == 0) {
+      count.set(file.query(on -> Sql.number(on, "SELECT count(*) FROM displaced_ids")));
       deletedThrough = through;
       return false;
     }

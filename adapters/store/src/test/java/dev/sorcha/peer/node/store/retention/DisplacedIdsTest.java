@@ -29,11 +29,13 @@ final class DisplacedIdsTest {
       open.store.displacedIds().keepSince(Optional.of(Instant.MIN));
       store(open, 60);
       assertThat(notInTable(open, ids(40))).isEmpty();
+      assertThat(open.store.displacedIds().count()).isEqualTo(40);
 
       open.store.displacedIds().releaseThrough(15);
       prune(open);
 
       assertThat(notInTable(open, ids(40))).isEqualTo(ids(15));
+      assertThat(open.store.displacedIds().count()).isEqualTo(25);
     }
   }
 
