@@ -85,6 +85,18 @@ replace_collector() {
   [ -z "$chosen" ] || options="-XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseG1GC $chosen $options"
 }
 
+# Whether a demo or a bench has so many nodes that it needs the optimising compiler.
+#   is_large_demo COMMAND…
+is_large_demo() {
+  nodes=" $* "
+  case $nodes in
+    *' --nodes'[=\ ]*) nodes=${nodes##* --nodes?} ;;
+    *) nodes= ;;
+  esac
+  nodes=${nodes%%[!0-9]*}
+  [ "${nodes:-0}" -gt 12 ]
+}
+
 # Replaces the shell by Java. The caller exports CLASSPATH: 5 KB of jars would hide the command in ps and top. A package
 # sets natives to the folder of its native libraries; elsewhere they are in the jars.
 #   launch JAVA FLAGS CACHES COMMAND…    folders of package/jvm and of the start-up caches: of one for each kind of
@@ -107,13 +119,7 @@ launch() {
       ;;
     demo | bench)
       kind=demo cache=demo
-      nodes=" $* "
-      case $nodes in
-        *' --nodes'[=\ ]*) nodes=${nodes##* --nodes?} ;;
-        *) nodes= ;;
-      esac
-      nodes=${nodes%%[!0-9]*}
-      [ "${nodes:-0}" -le 12 ] || kind=large-demo pages=yes
+      ! is_large_demo "$@" || kind=large-demo pages=yes
       [ "$1" != bench ] || measured=yes
       ;;
     simulate) kind=simulate pages=yes ;;

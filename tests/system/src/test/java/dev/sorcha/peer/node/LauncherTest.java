@@ -118,11 +118,11 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"demo, demo, node", "run, node, demo", "version, node, demo"})
+  @CsvSource({"bench, demo, node", "demo --nodes 13, demo, node", "run, node, demo", "version, node, demo"})
   void commandTrainsOnlyItsOwnCacheAndOnlyOnce(String command, String own, String other)
       throws Exception {
     buildWithPendingCaches();
-    List<String> launch = List.of(home + "/sorcha-peer", command);
+    List<String> launch = List.of("sh", "-c", "\"$0\" " + command, home + "/sorcha-peer");
 
     assertThat(start(launch)).contains("making the " + own + "'s").endsWith(command + "\n0");
     assertThat(start(launch)).doesNotContain("making the");
@@ -135,6 +135,32 @@ final class LauncherTest {
 
     assertThat(start(List.of(home + "/sorcha-peer", "status"))).doesNotContain("making the");
     assertThat(start(List.of(home + "/sorcha-peer", "run", "--help"))).doesNotContain("making the");
+  }
+
+  @Test
+  void smallDemoWaitsForACacheOnlyOnRequest() throws Exception {
+    copyScript();
+
+    assertThat(start(List.of(home + "/sorcha-peer", "demo")))
+        .contains("building")
+        .doesNotContain("making the")
+        .endsWith("Main demo\n0");
+    assertThat(start(List.of("env", "SORCHA_PEER_BUILD=full", home + "/sorcha-peer", "demo")))
+        .contains("making the demo's");
+  }
+
+  @Test
+  void firstUseOfASinkKeepsTheJarsAndCachesOfTheNode() throws Exception {
+    copyScript();
+    assertThat(start(List.of(home + "/sorcha-peer", "demo"))).contains("building");
+    createJars("app", "sim");
+    Path cache = Files.createFile(home.resolve("target/caches/command.aot"));
+
+    assertThat(start(List.of(home + "/sorcha-peer-sink", "sink.yaml"))).contains("building");
+
+    assertThat(start(List.of(home + "/sorcha-peer", "status")))
+        .contains("-XX:AOTCache=" + cache)
+        .doesNotContain("building");
   }
 
   private void buildWithPendingCaches() throws IOException {
@@ -161,12 +187,9 @@ final class LauncherTest {
     List<String> sink = List.of(home + "/sorcha-peer-sink", "sink.yaml");
 
     assertThat(start(sink)).contains("building");
-    assertThat(home.resolve("target/build.log")).content().contains("-pl app,sim,sinks ");
+    assertThat(home.resolve("target/build.log")).content().contains("-pl sinks ");
 
-    for (String module : List.of("sim", "app", "sinks")) {
-      Path target = Files.createDirectories(home.resolve(module + "/target"));
-      Files.createFile(target.resolve("sorcha-peer-" + module + "-0.1.0.jar"));
-    }
+    createJars("sinks");
     assertThat(start(sink))
         .doesNotContain("building")
         .endsWith("/jvm/sink dev.sorcha.peer.sinks.Main sink.yaml\n0");
@@ -257,12 +280,16 @@ final class LauncherTest {
 
   private void build() throws IOException {
     copyScript();
-    for (String module : List.of("sim", "app")) {
+    createJars("app", "sim");
+    Path stamp = Files.createFile(Files.createDirectory(home.resolve("target")).resolve("built"));
+    Files.setLastModifiedTime(stamp, FileTime.fromMillis(0));
+  }
+
+  private void createJars(String... modules) throws IOException {
+    for (String module : modules) {
       Path target = Files.createDirectories(home.resolve(module + "/target"));
       Files.createFile(target.resolve("sorcha-peer-" + module + "-0.1.0.jar"));
     }
-    Path stamp = Files.createFile(Files.createDirectory(home.resolve("target")).resolve("built"));
-    Files.setLastModifiedTime(stamp, FileTime.fromMillis(0));
   }
 
   private void copyScript() throws IOException {
