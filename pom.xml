@@ -55,6 +55,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Annotation processing makes javac read all declarations twice. A module that uses @RecordBuilder sets this to "full". -->
+    <maven.compiler.proc>none</maven.compiler.proc>
 
     <!-- Maven Central asks for these; the publisher writes them here and in bom/pom.xml. The profile "release" requires it. -->
     <release.home>undecided</release.home>
@@ -702,6 +704,14 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
 
       <plugin>

@@ -17,7 +17,11 @@ final class Commit {
     String commit = describe(Path.of(arguments[0]));
     Path file = Path.of(arguments[1]);
     Files.createDirectories(file.getParent());
-    Files.writeString(file, commit.isEmpty() ? "" : "commit=" + commit + "\n");
+    String content = commit.isEmpty() ? "" : "commit=" + commit + "\n";
+    // A newer file makes a newer jar, for which Maven recompiles every module that depends on it.
+    if (!Files.exists(file) || !Files.readString(file).equals(content)) {
+      Files.writeString(file, content);
+    }
   }
 
   private static String describe(Path checkout) throws InterruptedException {

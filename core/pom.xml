@@ -15,6 +15,7 @@
   <description>The protocol of Sorcha Peer as a state machine without I/O.</description>
 
   <properties>
+    <maven.compiler.proc>full</maven.compiler.proc>
     <release.packages>dev.sorcha.peer.core.model</release.packages>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>Simulates networks of Sorcha Peer nodes in virtual time.</description>
 
   <properties>
+    <maven.compiler.proc>full</maven.compiler.proc>
     <!-- Only the program uses it. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

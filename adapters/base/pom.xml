@@ -15,6 +15,7 @@
   <description>What all adapters share: configuration, the event loop, worker threads and file formats.</description>
 
   <properties>
+    <maven.compiler.proc>full</maven.compiler.proc>
     <test-jar.phase>package</test-jar.phase>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>Links and calls between peers, TLS, private networks and address discovery.</description>
 
   <properties>
+    <maven.compiler.proc>full</maven.compiler.proc>
     <test-jar.phase>package</test-jar.phase>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>The transaction log, the databases, repair and backups.</description>
 
   <properties>
+    <maven.compiler.proc>full</maven.compiler.proc>
     <test-jar.phase>package</test-jar.phase>
   </properties>
 

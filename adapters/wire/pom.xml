@@ -99,7 +99,6 @@
               <!-- Compiles changed files only. They use none of our classes, so an edit of ours leaves them alone. -->
               <useIncrementalCompilation>false</useIncrementalCompilation>
               <showWarnings>false</showWarnings>
-              <proc>none</proc>
             </configuration>
           </execution>
         </executions>
