@@ -37,9 +37,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class DashboardRoutesIT {
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -53,6 +53,7 @@ final class DashboardRoutesIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
@@ -390,8 +391,8 @@ final class DashboardRoutesIT {
     return HttpRequest.newBuilder(URI.create(origin() + path));
   }
 
-  private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return CLIENT.send(request.build(), BodyHandlers.ofString());
+  private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+    return httpClient.send(request.build(), BodyHandlers.ofString());
   }
 
   private static HttpRequest.BodyPublisher text(String body) {

@@ -41,9 +41,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class BatchRoutesIT {
 
   private static final int LARGEST = 3 << 20;
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -60,11 +60,12 @@ final class BatchRoutesIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
   private HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
-    return CLIENT.send(request.build(), BodyHandlers.ofByteArray());
+    return httpClient.send(request.build(), BodyHandlers.ofByteArray());
   }
 
   private HttpRequest.Builder request(String query) {
@@ -203,7 +204,7 @@ final class BatchRoutesIT {
   @Test
   void waitingReadEndsWithTheNextTransaction() throws Exception {
     CompletableFuture<HttpResponse<byte[]>> waiting =
-        CLIENT.sendAsync(request("?after=0&wait=20").build(), BodyHandlers.ofByteArray());
+        httpClient.sendAsync(request("?after=0&wait=20").build(), BodyHandlers.ofByteArray());
     await().until(() -> api.streams() == 1);
     node.deliver("one".getBytes(UTF_8));
 

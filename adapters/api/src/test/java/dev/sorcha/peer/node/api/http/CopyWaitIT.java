@@ -51,9 +51,9 @@ final class CopyWaitIT {
 
   private static final int MAX = 2 << 20;
   private static final String PEER = "ab".repeat(32);
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private String token = "";
   private HttpApi http;
   private GrpcApi grpc;
@@ -78,13 +78,14 @@ final class CopyWaitIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     channel.shutdownNow();
     grpc.close();
     http.close();
   }
 
   private HttpResponse<String> post(String query) throws IOException, InterruptedException {
-    return CLIENT.send(
+    return httpClient.send(
         HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:" + http.port() + "/api/v1/transactions" + query))
             .header("Authorization", "Bearer " + token)

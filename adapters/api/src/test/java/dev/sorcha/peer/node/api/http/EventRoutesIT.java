@@ -50,8 +50,8 @@ final class EventRoutesIT {
 
   @AfterEach
   void close() {
+    http.shutdownNow();
     api.close();
-    http.close();
   }
 
   private HttpRequest request(String path) {

@@ -31,9 +31,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class EveryRouteIT {
 
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
-
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -50,6 +49,7 @@ final class EveryRouteIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
@@ -140,13 +140,13 @@ final class EveryRouteIT {
     if (!origin.isEmpty()) {
       request.header("Origin", origin);
     }
-    return CLIENT.send(request.build(), BodyHandlers.discarding()).statusCode();
+    return httpClient.send(request.build(), BodyHandlers.discarding()).statusCode();
   }
 
   private Session session() throws Exception {
     String code = api.signInLink().getFragment().substring("sign-in=".length());
     HttpResponse<String> answer =
-        CLIENT.send(
+        httpClient.send(
             HttpRequest.newBuilder(URI.create(origin() + "/api/v1/session"))
                 .header("Origin", origin())
                 .POST(BodyPublishers.ofString("{\"code\":\"" + code + "\"}"))

@@ -43,9 +43,9 @@ final class HttpApiIT {
 
   private static final int MAX = 1 << 20;
   private static final JsonMapper JSON = new JsonMapper();
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -59,6 +59,7 @@ final class HttpApiIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
@@ -503,8 +504,8 @@ final class HttpApiIT {
     return send(request(path).GET());
   }
 
-  private static HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
-    return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+  private HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
+    return httpClient.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
   }
 
   private static JsonNode json(HttpResponse<byte[]> answer) {

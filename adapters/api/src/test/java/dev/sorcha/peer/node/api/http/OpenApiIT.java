@@ -54,7 +54,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class OpenApiIT {
 
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final String HASH = TxId.hash("one".getBytes(UTF_8)).hex();
 
   /** Valid bodies; others are an empty object. */
@@ -96,6 +95,7 @@ final class OpenApiIT {
           "import");
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
   private JsonNode document;
@@ -131,6 +131,7 @@ final class OpenApiIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
@@ -151,7 +152,7 @@ final class OpenApiIT {
   @Test
   void servesTheDocumentWithoutAToken() throws Exception {
     HttpResponse<byte[]> answer =
-        CLIENT.send(
+        httpClient.send(
             HttpRequest.newBuilder(api.uri().resolve("/openapi.json")).build(),
             BodyHandlers.ofByteArray());
 
@@ -162,7 +163,7 @@ final class OpenApiIT {
   @Test
   void serverHasThePrefixOfTheRequest() throws Exception {
     HttpResponse<String> answer =
-        CLIENT.send(
+        httpClient.send(
             HttpRequest.newBuilder(api.uri().resolve("/node-1/openapi.json")).build(),
             BodyHandlers.ofString());
 
@@ -305,7 +306,7 @@ final class OpenApiIT {
             .replace("{member}", "lab-2");
     BodyPublisher sent =
         operation.method().equals("GET") ? BodyPublishers.noBody() : BodyPublishers.ofString(body);
-    return CLIENT.send(
+    return httpClient.send(
         HttpRequest.newBuilder(api.uri().resolve(path))
             .header("Authorization", "Bearer " + token.text())
             .method(operation.method(), sent)

@@ -39,9 +39,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class OutboxRoutesIT {
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -55,11 +55,12 @@ final class OutboxRoutesIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
   private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return CLIENT.send(
+    return httpClient.send(
         request.header("Authorization", "Bearer " + token.text()).build(),
         HttpResponse.BodyHandlers.ofString());
   }
@@ -210,7 +211,7 @@ final class OutboxRoutesIT {
     for (String path :
         List.of("/api/v1/queue", "/api/v1/dead-letters", "/api/v1/dead-letters/export")) {
       HttpResponse<String> refused =
-          CLIENT.send(at(path).GET().build(), HttpResponse.BodyHandlers.ofString());
+          httpClient.send(at(path).GET().build(), HttpResponse.BodyHandlers.ofString());
       assertThat(refused.statusCode()).isEqualTo(401);
     }
   }

@@ -42,9 +42,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class PeerRoutesIT {
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -58,6 +58,7 @@ final class PeerRoutesIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
@@ -280,8 +281,8 @@ final class PeerRoutesIT {
         .header("Authorization", "Bearer " + token.text());
   }
 
-  private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
+  private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+    return httpClient.send(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
   }
 
   private static JsonNode json(HttpResponse<String> answer) {

@@ -40,12 +40,12 @@ import tools.jackson.databind.JsonNode;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class ReplayIT {
 
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final String BILLING = "/subscribers/billing";
   private static final String STREAM =
       "/transactions/stream?subscriber=billing&after=0&bodies=true";
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private String token;
   private HttpApi api;
 
@@ -63,6 +63,7 @@ final class ReplayIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
@@ -73,7 +74,7 @@ final class ReplayIT {
             .method(
                 method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body))
             .build();
-    return CLIENT.send(request, BodyHandlers.ofByteArray()).body();
+    return httpClient.send(request, BodyHandlers.ofByteArray()).body();
   }
 
   private JsonNode get(String path) throws Exception {

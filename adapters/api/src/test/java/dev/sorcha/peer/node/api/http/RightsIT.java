@@ -49,9 +49,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class RightsIT {
 
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
-
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private final Map<Right, String> secrets = new EnumMap<>(Right.class);
   private Path file = Path.of("");
   private Tokens tokens;
@@ -74,6 +73,7 @@ final class RightsIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     http.close();
     grpc.close();
   }
@@ -115,7 +115,7 @@ final class RightsIT {
   private HttpResponse<String> ask(Route route, Right held) throws Exception {
     String method = route.method().equals("GET") ? "HEAD" : route.method();
     String path = route.path().replaceAll("\\{(id|hash)}", "b".repeat(64)).replaceAll("[{}]", "");
-    return CLIENT.send(
+    return httpClient.send(
         HttpRequest.newBuilder(http.uri().resolve(path))
             .header("Authorization", "Bearer " + secrets.get(held))
             .method(method, BodyPublishers.ofString("{}"))
@@ -192,7 +192,7 @@ final class RightsIT {
     URI listener = http.uri();
     String origin = listener.toString();
     HttpResponse<String> opened =
-        CLIENT.send(
+        httpClient.send(
             HttpRequest.newBuilder(listener.resolve("/api/v1/session"))
                 .header("Authorization", "Bearer " + secrets.get(Right.READ))
                 .POST(BodyPublishers.ofString("{}"))
@@ -219,8 +219,8 @@ final class RightsIT {
     assertThat(status(request.GET())).isEqualTo(401);
   }
 
-  private static int status(HttpRequest.Builder request) throws Exception {
-    return CLIENT.send(request.build(), BodyHandlers.discarding()).statusCode();
+  private int status(HttpRequest.Builder request) throws Exception {
+    return httpClient.send(request.build(), BodyHandlers.discarding()).statusCode();
   }
 
   @Test

@@ -40,9 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class SharedStreamsIT {
 
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
-
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi http;
   private GrpcApi grpc;
@@ -75,6 +74,7 @@ final class SharedStreamsIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     channel.shutdownNow();
     grpc.close();
     http.close();
@@ -94,7 +94,7 @@ final class SharedStreamsIT {
   }
 
   private String post(String path, String body) throws Exception {
-    return CLIENT
+    return httpClient
         .send(
             HttpRequest.newBuilder(http.uri().resolve(path))
                 .header("Authorization", "Bearer " + token.text())

@@ -56,7 +56,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests that one application cannot harm another, and that limited tokens can do a whole task. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class SharesIT {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final String OK = "ok";
   private static final String REFUSED = "MISSING_RIGHT";
   private static final String BILLING = "/subscribers/billing";
@@ -78,6 +77,7 @@ final class SharesIT {
           "read,submit,subscriber:own,subscriber:job-*");
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private final List<RawHttp> streams = new ArrayList<>();
   private HttpApi http;
   private GrpcApi grpc;
@@ -100,6 +100,7 @@ final class SharesIT {
 
   @AfterEach
   void close() throws IOException {
+    httpClient.shutdownNow();
     for (RawHttp stream : streams) {
       stream.close();
     }
@@ -114,7 +115,7 @@ final class SharesIT {
 
   private HttpResponse<String> send(String application, String method, String path, String body)
       throws Exception {
-    return CLIENT.send(
+    return httpClient.send(
         HttpRequest.newBuilder(http.uri().resolve("/api/v1" + path))
             .header("Authorization", "Bearer " + tokenOf(application))
             .method(method, BodyPublishers.ofString(body.replace("'", "\"")))

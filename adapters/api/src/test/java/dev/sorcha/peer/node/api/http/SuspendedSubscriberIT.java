@@ -40,9 +40,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class SuspendedSubscriberIT {
 
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
-
   @AutoClose private final ApiTestNode node = new ApiTestNode(StoreConfig.DEFAULT.withMaxRows(3));
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private final Subscriptions subscriptions = node.services().subscriptions();
   private ApiToken token;
   private HttpApi api;
@@ -72,6 +71,7 @@ final class SuspendedSubscriberIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     api.close();
   }
 
@@ -81,7 +81,7 @@ final class SuspendedSubscriberIT {
   }
 
   private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return httpClient.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   private HttpResponse<String> resume(String name) throws Exception {
@@ -145,7 +145,7 @@ final class SuspendedSubscriberIT {
                 + since
                 + "}}");
     HttpResponse<InputStream> stream =
-        CLIENT.send(
+        httpClient.send(
             at("/api/v1/transactions/stream?subscriber=app").build(),
             HttpResponse.BodyHandlers.ofInputStream());
     assertThat(stream.statusCode()).isEqualTo(200);

@@ -84,11 +84,11 @@ import tools.jackson.databind.JsonNode;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class TopicsIT {
 
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final EnvelopeSigner MILL = new EnvelopeSigner(TestKeys.pair("mill"));
   private static final String SHOP_TOKEN = TokenFile.newToken();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final HttpClient httpClient = HttpClient.newHttpClient();
   private String token;
   private HttpApi http;
   private GrpcApi grpc;
@@ -110,6 +110,7 @@ final class TopicsIT {
 
   @AfterEach
   void close() {
+    httpClient.shutdownNow();
     channel.shutdownNow();
     grpc.close();
     http.close();
@@ -123,7 +124,7 @@ final class TopicsIT {
     if (headers.length > 0) {
       request.headers(headers);
     }
-    return CLIENT.send(
+    return httpClient.send(
         (body == null ? request : request.POST(BodyPublishers.ofByteArray(body))).build(),
         BodyHandlers.ofString());
   }

@@ -51,8 +51,8 @@ final class TraceRouteIT {
 
   @AfterEach
   void close() {
+    http.shutdownNow();
     api.close();
-    http.close();
   }
 
   private String get(String hash) throws Exception {
