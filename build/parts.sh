@@ -95,9 +95,11 @@ part_lint() {
 }
 
 part_quick() {
-  build_modules
-  # These tests end before the optimising compiler has paid off, even in the simulator.
-  run_tests '!lint & !system & !long' '.*' "$class_minutes" -XX:TieredStopAtLevel=1
+  build_modules -pl '!package/bom'
+  # These tests end before the optimising compiler has paid off, even in the simulator. Much of their time goes into loading
+  # classes, so verifying the bytecode is left to the launched network and the system tier.
+  run_tests '!lint & !system & !long' '.*' "$class_minutes" -XX:TieredStopAtLevel=1 \
+    -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
 }
 
 part_system() {

@@ -2,6 +2,7 @@ package dev.sorcha.peer.runner;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +20,8 @@ import java.util.stream.Stream;
  * @param waiting the classes that no lane has taken
  */
 record Suite(Path module, Kind kind, String tags, Queue<String> waiting) {
+
+  private static final Pattern CLASS_TAG = Pattern.compile("@Tag\\(\"(\\w+)\"\\)");
 
   /** The kinds of suites, in the order in which they start. */
   enum Kind {
@@ -39,8 +43,8 @@ record Suite(Path module, Kind kind, String tags, Queue<String> waiting) {
 
   /** Returns the suites of a built module, with the classes whose simple names are selected. */
   static List<Suite> of(Path module, String tags, Predicate<String> selected) throws IOException {
-    List<String> units = classes(module, selected.and(name -> name.endsWith("Test")));
-    List<String> integrations = classes(module, selected.and(name -> name.endsWith("IT")));
+    List<String> units = classes(module, tags, selected.and(name -> name.endsWith("Test")));
+    List<String> integrations = classes(module, tags, selected.and(name -> name.endsWith("IT")));
     boolean isPure = module.endsWith("core") || module.endsWith("sim");
     List<Suite> suites = new ArrayList<>();
     suites.add(of(module, isPure ? Kind.SIMULATION : Kind.UNIT, tags, units));
@@ -59,19 +63,38 @@ record Suite(Path module, Kind kind, String tags, Queue<String> waiting) {
     return new Suite(module, kind, tags, new ConcurrentLinkedQueue<>(classes));
   }
 
-  private static List<String> classes(Path module, Predicate<String> selected) throws IOException {
+  private static List<String> classes(Path module, String tags, Predicate<String> selected) throws IOException {
     Path root = module.resolve("src/test/java");
     if (!Files.isDirectory(root)) {
       return List.of();
     }
     try (Stream<Path> files = Files.walk(root)) {
       return files
+          .filter(file -> file.toString().endsWith(".java") && !isExcluded(file, tags))
           .map(file -> root.relativize(file).toString().replace(File.separatorChar, '.'))
-          .filter(name -> name.endsWith(".java"))
           .map(name -> name.substring(0, name.lastIndexOf('.')))
           .filter(name -> selected.test(ClassResult.simpleName(name)))
           .sorted()
           .toList();
+    }
+  }
+
+  /**
+   * Returns whether a whole class has a tag that an expression such as {@code a & !b} rules out. It
+   * saves starting a JVM that finds no test. JUnit decides all other cases.
+   */
+  private static boolean isExcluded(Path source, String tags) {
+    if (tags.contains("|") || tags.contains("(")) {
+      return false;
+    }
+    List<String> terms = List.of(tags.split(" *& *"));
+    try (Stream<String> lines = Files.lines(source)) {
+      return lines
+          .takeWhile(line -> !line.endsWith("{"))
+          .map(CLASS_TAG::matcher)
+          .anyMatch(tag -> tag.matches() && terms.contains("!" + tag.group(1)));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
     }
   }
 
