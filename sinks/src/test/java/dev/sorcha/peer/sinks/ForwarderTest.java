@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The failure policy, with a real node and a destination that takes whole batches or nothing. */
 @Timeout(120)
+@Tag("system")
 final class ForwarderTest {
 
   private interface Check {
@@ -172,7 +173,6 @@ final class ForwarderTest {
   }
 
   @Test
-  @Tag("system")
   void refusedEnvelopesNeitherCountTowardsTheLimitNorWaitAtIt() throws Exception {
     for (String invalid : List.of("poison 2", "poison 3")) {
       submit(invalid);
@@ -218,7 +218,6 @@ final class ForwarderTest {
   }
 
   @Test
-  @Tag("system")
   void outageRejectsNothing() throws Exception {
     AtomicInteger attempts = new AtomicInteger();
 

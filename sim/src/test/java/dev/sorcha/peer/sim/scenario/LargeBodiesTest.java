@@ -3,6 +3,7 @@ package dev.sorcha.peer.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bodies above 1 MiB in whole networks. */
@@ -18,6 +19,7 @@ class LargeBodiesTest {
   }
 
   @Test
+  @Tag("system")
   void reachEveryNodeDespiteLossAndCrashes() {
     for (int seed = 2; seed < 5; seed++) {
       Runs.complete(new Scenario(12, seed, 2, SIZE, 2, 3, Duration.ZERO, 0, 0, Scenario.SETTLING));
@@ -25,6 +27,7 @@ class LargeBodiesTest {
   }
 
   @Test
+  @Tag("system")
   void reachEveryNodeDespiteSilentAndForgingPeers() {
     for (int seed = 5; seed < 8; seed++) {
       Runs.complete(new Scenario(12, seed, 2, SIZE, 0, 0, Duration.ZERO, 2, 2, Scenario.SETTLING));
