@@ -4,6 +4,7 @@
 
 reports=target/reports
 part=
+fill_lanes=false
 # A test class that takes longer than this hangs. A simulation can wait long for an idle processor.
 class_minutes=45
 long_class_minutes=240
@@ -40,7 +41,7 @@ build_modules() {
 #   run_tests TAGS CLASSES MINUTES [JVM_OPTION…]
 run_tests() {
   local built=({,adapters/,tests/}*/target/class-path) runner=(tests/runner/target/sorcha-peer-*.jar)
-  java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "${runner[0]}:$(cat tests/runner/target/class-path)" \
+  java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dlanes.fill=$fill_lanes" -cp "${runner[0]}:$(cat tests/runner/target/class-path)" \
     dev.sorcha.peer.runner.TestRun "$reports/$part" tests/data/reruns.txt "$@" "${built[@]%/target/class-path}"
 }
 
@@ -95,6 +96,7 @@ part_lint() {
 }
 
 part_quick() {
+  local fill_lanes=true
   build_modules -pl '!package/bom'
   # These tests end before the optimising compiler has paid off, even in the simulator. Much of their time goes into loading
   # classes, so verifying the bytecode is left to the launched network and the system tier.

@@ -34,6 +34,12 @@ public final class TestRun {
    */
   private static final int LANES = Math.min(Runtime.getRuntime().availableProcessors(), MAX_LANES);
 
+  /**
+   * Whether the simulations' lane goes on with other suites. That suits tests that tolerate a busy
+   * machine, as those of the quick tier do.
+   */
+  private static final boolean FILLS_LANES = Boolean.getBoolean("lanes.fill");
+
   record Settings(
       Path reports,
       Reruns reruns,
@@ -76,7 +82,7 @@ public final class TestRun {
   boolean run() throws IOException, InterruptedException, ExecutionException {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       List<Future<?>> lanes = new ArrayList<>();
-      lanes.add(startLane(threads, schedule::nextSimulation));
+      lanes.add(startLane(threads, this::nextForSimulationLane));
       for (int i = 0; i < LANES; i++) {
         lanes.add(startLane(threads, schedule::next));
       }
@@ -85,6 +91,11 @@ public final class TestRun {
       }
     }
     return report.finish(settings.reports().resolve("times.txt"), settings.skipsFail());
+  }
+
+  private Optional<Suite> nextForSimulationLane() {
+    Optional<Suite> simulation = schedule.nextSimulation();
+    return FILLS_LANES ? simulation.or(schedule::next) : simulation;
   }
 
   private Future<?> startLane(ExecutorService threads, Supplier<Optional<Suite>> suites) {

@@ -19,7 +19,7 @@ final class LaunchedNetworkIT {
 
   @Test
   void submissionSurvivesAKillAndReachesAnApplicationOnAnotherNode() throws Exception {
-    try (Program program = Program.current(folder)) {
+    try (Program program = Program.shortLived(folder)) {
       Node hub = program.startNode("hub", "");
       Node alone = program.startNode("branch", "").awaitReady(1);
       Files.writeString(folder.resolve("order"), "order 1");

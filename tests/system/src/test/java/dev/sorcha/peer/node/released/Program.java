@@ -57,6 +57,12 @@ public final class Program implements AutoCloseable {
     return new Program(folder, CHECKOUT.resolve("sorcha-peer").toString());
   }
 
+  /** Returns the launcher without the optimising compiler, for nodes that run only for seconds. */
+  static Program shortLived(Path folder) throws IOException {
+    String launcher = CHECKOUT.resolve("sorcha-peer").toString();
+    return new Program(folder, "env", "SORCHA_PEER_OPTS=-XX:TieredStopAtLevel=1", launcher);
+  }
+
   /** Returns this checkout's program with a start-up cache, for tests that start it many times. */
   static Program cached(Path folder) throws IOException {
     return new Program(folder, StartUpCache.command().toArray(String[]::new));
