@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,6 +47,7 @@ final class PeerClientIT {
   }
 
   @Test
+  @Tag("system")
   void olderNodeGetsOneTransactionPerRequest() throws Exception {
     try (FakeNode node =
             new FakeNode((exchange, request) -> {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -134,6 +135,7 @@ final class NamedAddressesTest {
 
   @ParameterizedTest
   @MethodSource("forbidden")
+  @Tag("system")
   void helloCausesNoDial(String host) {
     node.dialledBy(1);
     node.sends(peer(1), new Frame.Hello(info(peer(1), host, 5001), "test"));
@@ -143,6 +145,7 @@ final class NamedAddressesTest {
 
   @ParameterizedTest
   @MethodSource("forbidden")
+  @Tag("system")
   void registrationCausesNoDial(String host) {
     node.calls(1, new Request.Register(info(peer(1), host, 5001)));
     assertThat(dialledForLong()).noneMatch(at -> at.host().equals(spelt(host)));

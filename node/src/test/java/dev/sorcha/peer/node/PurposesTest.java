@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ final class PurposesTest {
   }
 
   @Test
+  @Tag("system")
   void closedMemberDoesNotStartAsAnOpenNode() throws Exception {
     try (Nodes nodes = new Nodes(folder)) {
       NodeSettings member = nodes.settings("elm");

@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ final class TrustedPeersTest {
 
   @ParameterizedTest
   @CsvSource({"false, 6400MB", "true, 100MB"})
+  @Tag("system")
   void memberShowsTheRaisedByteLimitUnlessItsNetworkIsStillOpen(boolean open, String limit)
       throws Exception {
     List<Setting> defaults = Configuration.of(new ConfigOptions()).origins();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.ParseResult;
@@ -46,6 +47,7 @@ final class PlainCallTest {
         "submit --output json a",
         "submit --output text a=b"
       })
+  @Tag("system")
   void plainCallEqualsThatOfPicocli(String call) {
     for (Map<String, String> environment : List.of(ENVIRONMENT, Map.<String, String>of())) {
       Console console = console(environment);

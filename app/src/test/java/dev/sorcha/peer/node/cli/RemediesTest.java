@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ final class RemediesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("system")
   void recommendedCommandsParse(FindingCode code) {
     for (String command : found(COMMAND, text(code), 1)) {
       String[] words =

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class DemoKeysTest {
@@ -52,6 +53,7 @@ final class DemoKeysTest {
   }
 
   @Test
+  @Tag("system")
   void dropsKeysWhileTooManyWait() throws Exception {
     try (PipedWriter typing = new PipedWriter()) {
       DemoKeys keys = DemoKeys.from(new PipedReader(typing, 1_000)::read);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ final class TransactionLinesTest {
   }
 
   @Test
+  @Tag("system")
   void lineAboveTheLimitIsRefusedAndCanBeSkipped() throws IOException {
     String longest = "x".repeat(TransactionLines.MAX_BYTES);
     byte[] text = (longest + "\n" + longest + "x\nlast").getBytes(StandardCharsets.UTF_8);

@@ -54,6 +54,7 @@ final class DepartedTest {
   }
 
   @Test
+  @Tag("system")
   void retriesWithPausesDoublingToSixHours() {
     List<Duration> tries = tries(Duration.ofDays(4));
     assertThat(tries.getFirst()).isBetween(Duration.ofSeconds(48), Duration.ofSeconds(75));

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application waits for the copies of other nodes. */
@@ -121,6 +122,7 @@ final class CustodyWaitTest {
   }
 
   @Test
+  @Tag("system")
   void fewNodesOfManyAreAskedToFlushAtOnce() {
     Submitter many = new Submitter(30, true);
     assertThat(many.median()).isLessThan(Duration.ofMillis(200));

@@ -37,6 +37,7 @@ class DeterminismTest {
   }
 
   @Test
+  @Tag("system")
   void givesAnotherDigestForEachSeed() {
     LinkedHashSet<String> digests = new LinkedHashSet<>();
     for (int seed = 0; seed < 10; seed++) {

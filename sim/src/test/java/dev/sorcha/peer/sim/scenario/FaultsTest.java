@@ -45,6 +45,7 @@ class FaultsTest {
   }
 
   @Test
+  @Tag("system")
   void survivesTheCrashOfEveryNode() {
     Runs.complete(Scenario.calm(20, 3).withCrashes(20));
   }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.sim.world.Cast;
 import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,7 @@ final class FloodTest {
   }
 
   @Test
+  @Tag("system")
   void flooderIsSlowedDownAndNothingIsLost() {
     Flood limited = run(Sabotage.NONE);
     Flood control =

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bodies above 1 MiB in whole networks. */
+@Tag("system")
 class LargeBodiesTest {
 
   private static final int SIZE = 1_500_000;
@@ -19,7 +20,6 @@ class LargeBodiesTest {
   }
 
   @Test
-  @Tag("system")
   void reachEveryNodeDespiteLossAndCrashes() {
     for (int seed = 2; seed < 5; seed++) {
       Runs.complete(new Scenario(12, seed, 2, SIZE, 2, 3, Duration.ZERO, 0, 0, Scenario.SETTLING));
@@ -27,7 +27,6 @@ class LargeBodiesTest {
   }
 
   @Test
-  @Tag("system")
   void reachEveryNodeDespiteSilentAndForgingPeers() {
     for (int seed = 5; seed < 8; seed++) {
       Runs.complete(new Scenario(12, seed, 2, SIZE, 0, 0, Duration.ZERO, 2, 2, Scenario.SETTLING));

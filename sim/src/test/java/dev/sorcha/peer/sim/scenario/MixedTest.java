@@ -2,6 +2,7 @@ package dev.sorcha.peer.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,6 +12,7 @@ class MixedTest {
 
   @ParameterizedTest
   @ValueSource(ints = {10, 50, 90})
+  @Tag("system")
   void deliversEverythingAmongLegacyPeers(int percent) {
     ScriptReport report = Runs.run(new Mixed(20, 7, percent, 10));
 
@@ -26,6 +28,7 @@ class MixedTest {
 
   /** Fewer places for links than nodes that need one. The other nodes poll for news. */
   @Test
+  @Tag("system")
   void deliversEverythingToNodesWithoutRoomForALink() {
     ScriptReport report = Runs.run(new Hidden(80, 7, 98, 2));
 

@@ -42,6 +42,7 @@ class ReconcileTest {
   }
 
   @Test
+  @Tag("system")
   void partitionHeals() {
     ScriptReport report = apart(Duration.ofSeconds(30), 2_500, 10);
 

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every node tells an operator what is wrong anywhere in the network. */
+@Tag("system")
 final class SummariesTest {
 
   private static final NodeSummary.Problem LOW_DISK =
       new NodeSummary.Problem("disk.low", "critical", "Disk is almost full", "17 MB free");
 
-  @Tag("system")
   @Test
   void idleNodeAmongFiftySpendsLessThanOneKilobytePerSecond() {
     World world = new World(50).start(60);

@@ -63,7 +63,8 @@ record Suite(Path module, Kind kind, String tags, Queue<String> waiting) {
     return new Suite(module, kind, tags, new ConcurrentLinkedQueue<>(classes));
   }
 
-  private static List<String> classes(Path module, String tags, Predicate<String> selected) throws IOException {
+  private static List<String> classes(Path module, String tags, Predicate<String> selected)
+      throws IOException {
     Path root = module.resolve("src/test/java");
     if (!Files.isDirectory(root)) {
       return List.of();

@@ -118,7 +118,12 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"bench, demo, node", "demo --nodes 13, demo, node", "run, node, demo", "version, node, demo"})
+  @CsvSource({
+    "bench, demo, node",
+    "demo --nodes 13, demo, node",
+    "run, node, demo",
+    "version, node, demo"
+  })
   void commandTrainsOnlyItsOwnCacheAndOnlyOnce(String command, String own, String other)
       throws Exception {
     buildWithPendingCaches();

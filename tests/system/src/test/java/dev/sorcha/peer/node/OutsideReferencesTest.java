@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pages, comments and messages cite only documents of this repository. */
+@Tag("system")
 final class OutsideReferencesTest {
 
   private static final Pattern TEXT =

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,6 +71,7 @@ final class FragmentsTest {
 
   @ParameterizedTest
   @CsvSource({"4000, 2, 1", "8000, 0.6, 1", "8000, 0.02, 1", "1250000, 0.6, 40", "1250000, 2, 200"})
+  @Tag("system")
   void fillsTheLineButKeepsItsQueueShort(int bytesPerSecond, double roundTrip, int frames)
       throws Exception {
     double seconds = send(frames, bytesPerSecond, roundTrip, Double.MAX_VALUE);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -63,6 +64,7 @@ final class NonBlockingOutputTest {
   }
 
   @Test
+  @Tag("system")
   void closeDoesNotWaitForAStoppedReader() throws Exception {
     Pipe pipe = new Pipe();
     NonBlockingOutput output = new NonBlockingOutput("test", pipe, lines -> {});

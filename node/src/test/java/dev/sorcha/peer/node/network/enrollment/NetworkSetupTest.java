@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rules of a node with files of a company's own authority. */
+@Tag("system")
 final class NetworkSetupTest {
 
   private static final String PASSWORD = "top secret";

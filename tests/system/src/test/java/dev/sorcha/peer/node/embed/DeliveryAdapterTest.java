@@ -17,12 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The deprecated form keeps its behaviour where that differs from the behaviour of a peer. */
 @Timeout(60)
 @SuppressWarnings("deprecation")
+@Tag("system")
 final class DeliveryAdapterTest {
 
   /** So large that the second body is not read together with the first. */

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Every parser holds its promises for valid messages, and for all inputs that fuzzing found. */
+@Tag("system")
 final class CorpusTest {
 
   @TestFactory

@@ -20,6 +20,7 @@ final class MembershipHistoryTest {
 
   @Test
   @Tag("random")
+  @Tag("system")
   void aFewHistoriesEndInAgreement() {
     for (int seed : Seeds.range(1, 2)) {
       requireEveryPromiseKept(seed, MemberEvents::drawAll);

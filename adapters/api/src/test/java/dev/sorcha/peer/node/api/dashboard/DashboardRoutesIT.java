@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the dashboard's files and sign-in, and its protection against pages of other sites. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class DashboardRoutesIT {
 
   private static final JsonMapper JSON = new JsonMapper();

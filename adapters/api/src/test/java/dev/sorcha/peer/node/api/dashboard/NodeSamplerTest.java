@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ final class NodeSamplerTest {
   }
 
   @Test
+  @Tag("system")
   void statusOfABusyCoreKeepsItsTime() throws Exception {
     try (NodeSampler sampler = sampler(Duration.ofMillis(10))) {
       sampler.enter();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Large bodies for subscribers that want whole messages. */
@@ -57,6 +58,7 @@ final class DeliveredMessagesTest {
   }
 
   @Test
+  @Tag("system")
   void bodyAboveTheLimitWaitsForAnother() throws Exception {
     Transaction film = Transaction.of(new byte[MIB << 20]);
     node.deliver(film.bytes());

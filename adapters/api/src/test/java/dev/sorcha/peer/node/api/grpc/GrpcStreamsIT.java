@@ -53,6 +53,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the submission stream and gRPC's standard services. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class GrpcStreamsIT {
 
   private static final int MAX = 3 << 20;

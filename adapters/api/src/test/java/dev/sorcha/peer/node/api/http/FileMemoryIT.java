@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports and sketches take their memory from that of all bodies, and return it. */
+@Tag("system")
 final class FileMemoryIT {
 
   private static final int LARGEST = 10 << 20;

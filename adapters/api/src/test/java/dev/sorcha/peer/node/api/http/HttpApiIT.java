@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -441,6 +442,7 @@ final class HttpApiIT {
 
   /** The node does not answer, so the request is pending at the end of the grace period. */
   @Test
+  @Tag("system")
   void closesDespiteAPendingRequest() throws Exception {
     int port = api.port();
     node.fallSilent();

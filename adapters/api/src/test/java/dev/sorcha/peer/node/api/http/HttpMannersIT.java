@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the API with monitors, proxies, connection pools and disconnecting clients. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class HttpMannersIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();

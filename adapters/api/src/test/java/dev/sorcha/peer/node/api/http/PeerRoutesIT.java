@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the routes for the peer table. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class PeerRoutesIT {
 
   private static final JsonMapper JSON = new JsonMapper();

@@ -47,6 +47,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that one application cannot harm another, and that limited tokens can do a whole task. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class SharesIT {
   private static final String OK = "ok";
   private static final String REFUSED = "MISSING_RIGHT";

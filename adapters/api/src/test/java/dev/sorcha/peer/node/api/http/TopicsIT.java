@@ -342,6 +342,7 @@ final class TopicsIT {
   }
 
   @Test
+  @Tag("system")
   void searchFindsMessageByIdEnvelopeAndContent() throws Exception {
     String envelope =
         post(

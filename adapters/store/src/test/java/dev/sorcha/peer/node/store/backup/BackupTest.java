@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backup of a node's folder, and restore into a new one. */
+@Tag("system")
 final class BackupTest {
 
   private static final Transaction QUEUED = transaction("queued");
@@ -437,7 +438,6 @@ final class BackupTest {
   }
 
   @Test
-  @Tag("system")
   void manifestOfALargeArchiveIsRead() throws Exception {
     List<BackupManifest.Entry> files = new ArrayList<>(backUp().files());
     for (int stage = 1; stage <= BackupManifest.MAX_FILES; stage++) {

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup as one stream, and streams that are cut off, damaged or hostile. */
+@Tag("system")
 final class TarBackupTest {
 
   private static final Transaction ORDER = transaction("order");

@@ -28,12 +28,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A damaged {@code peers.db} costs only its own contents. */
+@Tag("system")
 final class PeersFileDamageTest {
 
   private static final PeerAddress SEED = new PeerAddress("seed.example", 5001);

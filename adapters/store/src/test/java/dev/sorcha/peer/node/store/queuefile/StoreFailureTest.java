@@ -33,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -161,6 +162,7 @@ final class StoreFailureTest {
   }
 
   @Test
+  @Tag("system")
   void releasesDuringAFailureOfTheDatabaseAreWrittenLater() throws Exception {
     try (OpenStore open = open()) {
       open.accept(ONE);

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data of version 0.1.0 of commit 0fdb649, interrupted at each step of its upgrade. */
+@Tag("system")
 final class UpgradeTest {
 
   private static final int IN_OUTBOX = 10;
@@ -173,7 +174,6 @@ final class UpgradeTest {
 
   /** A block of 512 such bodies would not fit into the heap. */
   @Test
-  @Tag("system")
   void bodiesOfAMegabyteAreCopiedOneByOne() throws Exception {
     try (Connection shell = OpenStore.shell(queue)) {
       for (int i = 1_000; i < 1_070; i++) {
