@@ -4,9 +4,12 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.Delivered;
 import dev.sorcha.peer.node.api.service.FeedReader;
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.lifetime.Holdings.Copy;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -24,6 +27,8 @@ final class Application implements FeedReader.Listener {
   private final World world;
   private final boolean isNamed;
   private final Set<TxId> received = new HashSet<>();
+  private final Set<TxId> receivedTwice = new HashSet<>();
+  private final Map<Tracked, Cause> skipped = new HashMap<>();
   private final Set<Gap> gaps = new HashSet<>();
   private @Nullable NodeRun connectedTo;
   private @Nullable FeedReader reader;
@@ -110,22 +115,62 @@ final class Application implements FeedReader.Listener {
     if (row.sequence() <= (isNamed ? acknowledged : highest)) {
       world.transcript.violated(Promise.CURSOR_CONTINUES, "%s gets %d again", this, row.sequence());
     }
+    if (body.isEmpty()
+        && world.holdings.copies(node, entry.tracked).stream().allMatch(Copy::isHeld)) {
+      world.transcript.violated(
+          Promise.GAPS_HAVE_A_CAUSE, "%s gets %s without its bytes", this, entry.tracked);
+    }
     if (row.sequence() > highest) {
-      node.history.bySequence.subMap(highest, false, row.sequence(), false).values().stream()
-          .filter(skipped -> !skipped.isUndone && !wasToldOf(skipped.sequence))
-          .findFirst()
-          .ifPresent(skipped ->
-              world.transcript.violated(
-                  Promise.GAPS_ARE_REPORTED,
-                  "%s gets %d after %d and is not told of %d, %s",
-                  this,
-                  row.sequence(),
-                  highest,
-                  skipped.sequence,
-                  skipped.tracked));
+      node.history
+          .bySequence
+          .subMap(highest, false, row.sequence(), false)
+          .values()
+          .forEach(this::onSkipped);
       highest = row.sequence();
+      if (received.contains(row.id())) {
+        receivedTwice.add(row.id());
+      }
     }
     received.add(row.id());
+  }
+
+  private void onSkipped(NodeHistory.Entry entry) {
+    if (!entry.isUndone && !wasToldOf(entry.sequence)) {
+      world.transcript.violated(
+          Promise.GAPS_ARE_REPORTED,
+          "%s is not told that it skips %d, %s",
+          this,
+          entry.sequence,
+          entry.tracked);
+    }
+    world
+        .gapCauses
+        .ofSkipping(node, entry, isNamed && node.history.rollbacks == 0)
+        .ifPresentOrElse(
+            cause -> skipped.put(entry.tracked, cause),
+            () ->
+                world.transcript.violated(
+                    Promise.GAPS_HAVE_A_CAUSE,
+                    "%s skips %s, %s",
+                    this,
+                    entry.tracked,
+                    world.holdings.copies(node, entry.tracked)));
+  }
+
+  boolean has(Tracked tracked) {
+    return received.contains(tracked.id());
+  }
+
+  /** Why the application has got a transaction under two sequences, if it has. */
+  Optional<Cause> causeOfRepeat(Tracked tracked) {
+    return Optional.ofNullable(node.history.repeats.get(tracked))
+        .filter(_ -> receivedTwice.contains(tracked.id()));
+  }
+
+  /** Why the application lacks a delivery of its node. */
+  Optional<Cause> causeOfSkipping(NodeHistory.Entry entry) {
+    return Optional.ofNullable(skipped.get(entry.tracked))
+        .or(() -> world.gapCauses.ofSkipping(node, entry, false));
   }
 
   @Override
@@ -134,10 +179,8 @@ final class Application implements FeedReader.Listener {
       world.transcript.note("%s is told: %s", this, gap.describe());
       world.transcript.reachedIf(
           gap.cause() == Gap.Cause.PRUNED, Situation.READER_BEYOND_THE_RETENTION);
-      if (gap.cause() == Gap.Cause.ABSENT) {
-        world.transcript.reached(Situation.LOSS_REPORTED);
-        world.gapCauses.onAbsenceReported(node);
-      }
+      world.transcript.reachedIf(gap.cause() == Gap.Cause.ABSENT, Situation.LOSS_REPORTED);
+      world.gapCauses.onTold(node, gap);
     }
     // A pruned range stands for all other gaps inside it.
     if (gap.cause() != Gap.Cause.PRUNED
@@ -185,7 +228,7 @@ final class Application implements FeedReader.Listener {
   private boolean isGone(NodeHistory.Entry entry) {
     return entry.isUndone
         || node.history.destroyedAt.getOrDefault(entry.tracked.id(), -1L) >= entry.storedAt
-        || node.running().filter(it -> entry.sequence < it.store.firstSequence()).isPresent();
+        || causeOfSkipping(entry).isPresent();
   }
 
   @Override

@@ -2,12 +2,20 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.facts.Gap;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Checks the promises that take time, after all faults have ended and the network has settled. */
 final class Audit {
+  /** Nodes tell each other ages, which the time in transit makes inexact. */
+  private static final Duration DATING_ERROR = Duration.ofSeconds(2);
+
   private final World world;
   private final Transcript transcript;
   private final List<Application> applications;
@@ -24,7 +32,13 @@ final class Audit {
       checkOutbox(run, deadLetters);
       checkBytes(run);
     }
-    applications.forEach(it -> checkComplete(it, deadLetters));
+    for (NodeRun run : world.running()) {
+      Map<Tracked, Cause> lacking = checkLog(run.node, deadLetters);
+      checkStatus(run, lacking);
+      applications.stream()
+          .filter(it -> it.node == run.node)
+          .forEach(it -> checkComplete(it, lacking));
+    }
   }
 
   private void checkOutbox(NodeRun run, Set<TxId> deadLetters) {
@@ -95,7 +109,78 @@ final class Audit {
     }
   }
 
-  private void checkComplete(Application application, Set<TxId> deadLetters) {
+  /** Returns what a node lacks of the history that it asks for, with the cause of each. */
+  private Map<Tracked, Cause> checkLog(Node node, Set<TxId> deadLetters) {
+    Map<Tracked, Cause> lacking = new LinkedHashMap<>();
+    long wantedFrom =
+        node.isArchive || node.wantsHistory
+            ? 0
+            : Math.max(
+                0,
+                node.history.joinedAt
+                    - world
+                        .scenario
+                        .ownAge()
+                        .multipliedBy(node.retentionFactor)
+                        .minus(DATING_ERROR)
+                        .toNanos());
+    for (Tracked tracked : world.ledger.all) {
+      if (tracked.acceptedAt >= wantedFrom
+          && node.isOwed(tracked)
+          && !node.history.hasStanding(tracked)) {
+        Optional<Cause> cause =
+            deadLetters.contains(tracked.id())
+                ? Optional.of(Cause.DEAD_LETTER)
+                : world.lossCauses.of(node, tracked);
+        cause.ifPresentOrElse(
+            it -> lacking.put(tracked, it),
+            () ->
+                transcript.violated(
+                    Promise.AVAILABLE_IS_FETCHED,
+                    "%s lacks %s; %s",
+                    node,
+                    tracked,
+                    world.lossCauses.describe(node, tracked)));
+      }
+    }
+    return lacking;
+  }
+
+  /** Checks the facts behind "healthy" and "0 behind". */
+  private void checkStatus(NodeRun run, Map<Tracked, Cause> lacking) {
+    Node node = run.node;
+    var status = run.catchingUp();
+    boolean looksComplete =
+        status.losses().isEmpty()
+            && status.backlog().isEmpty()
+            && run.store.gaps().all().stream()
+                .allMatch(it -> world.scenario.isPrivate() && it.gap().cause() == Gap.Cause.ABSENT);
+    lacking.forEach((tracked, cause) -> {
+      if (looksComplete
+          && tracked.acceptedAt >= node.history.joinedAt
+          && needsWarning(tracked, cause)) {
+        transcript.violated(
+            Promise.STATUS_IS_TRUE,
+            "%s shows no loss, but lacks %s; %s",
+            node,
+            tracked,
+            world.lossCauses.describe(node, tracked));
+      }
+    });
+    for (Node reader : world.nodes) {
+      if (!reader.isLeaf
+          && !node.isLeaf
+          && world.network.areLinked(reader, node, Scenario.READER_WAIT)) {
+        world.cursorCheck.check(reader, node, status.readers().getOrDefault(reader.id, 0L));
+      }
+    }
+  }
+
+  private boolean needsWarning(Tracked tracked, Cause cause) {
+    return cause != Cause.DEAD_LETTER && !isDestroyedAtItsOrigin(tracked);
+  }
+
+  private void checkComplete(Application application, Map<Tracked, Cause> lacking) {
     Node node = application.node;
     if (!application.isUpToDate()) {
       transcript.violated(
@@ -106,22 +191,37 @@ final class Audit {
       return;
     }
     for (Tracked tracked : world.ledger.all) {
-      if (tracked.acceptedAt >= node.history.joinedAt
-          && node.isOwed(tracked)
-          && !application.hasOrWasWarned(tracked)
-          && !deadLetters.contains(tracked.id())
-          && !isDestroyedAtItsOrigin(tracked)) {
-        transcript.violated(
-            Promise.REACHES_EVERYONE,
-            "%s never gets %s, accepted at %.3f s and delivered by %s",
-            application,
-            tracked,
-            tracked.acceptedAt / 1e9,
-            world.nodes.stream()
-                .filter(it -> it.history.latest.containsKey(tracked.id()))
-                .toList());
+      if (tracked.acceptedAt >= node.history.joinedAt && node.isOwed(tracked)) {
+        Optional<Cause> cause =
+            application.has(tracked)
+                ? application.causeOfRepeat(tracked)
+                : checkMissed(application, tracked, Optional.ofNullable(lacking.get(tracked)));
+        cause.ifPresentOrElse(
+            it -> transcript.excuses.excused(Excuses.Kind.TRANSACTIONS, application, tracked, it),
+            () -> transcript.excuses.delivered(Excuses.Kind.TRANSACTIONS, application, tracked));
       }
     }
+  }
+
+  /** What an application misses needs both a cause and a warning. Returns the cause. */
+  private Optional<Cause> checkMissed(
+      Application application, Tracked tracked, Optional<Cause> ofNode) {
+    Node node = application.node;
+    Optional<Cause> cause =
+        ofNode.or(() ->
+            Optional.ofNullable(node.history.latest.get(tracked.id()))
+                .flatMap(application::causeOfSkipping));
+    if (cause.isEmpty()
+        || (needsWarning(tracked, cause.get()) && !application.hasOrWasWarned(tracked))) {
+      transcript.violated(
+          Promise.REACHES_EVERYONE,
+          "%s never gets %s, and has no %s; %s",
+          application,
+          tracked,
+          cause.isEmpty() ? "cause" : "warning",
+          world.lossCauses.describe(node, tracked));
+    }
+    return cause;
   }
 
   /**
@@ -131,7 +231,7 @@ final class Audit {
     return world.nodes.stream()
         .allMatch(node -> {
           NodeHistory.Entry entry = node.history.latest.get(tracked.id());
-          // Hubs do not recover from a leaf what they have acknowledged.
+          // No hub reads the log of a leaf, so none learns of a loss from it.
           return entry == null
               || node.isLeaf
               || entry.isUndone

@@ -71,23 +71,42 @@ final class CursorCheck {
       }
     } else if (frame instanceof Frame.History.Ack(var cursor)
         && Objects.equals(runs.get(to.running()), cursor.run())) {
-      to.history.bySequence.headMap(cursor.position(), true).values().stream()
-          .filter(it -> it.tracked.acceptedAt > lossesOf(from).changedAt())
-          .filter(it -> !it.isUndone && it.tracked.acceptedAt > from.history.joinedAt)
-          .filter(it ->
-              !from.history.latest.containsKey(it.tracked.id())
-                  && !to.history.destroyedAt.containsKey(it.tracked.id()))
-          .filter(it -> !seemsOlderThanReader(it, to, from))
-          .findFirst()
-          .ifPresent(it ->
-              world.transcript.violated(
-                  Promise.CURSOR_IS_TRUE,
-                  "%s has read %s through %d without %d, %s",
-                  from,
-                  to,
-                  cursor.position(),
-                  it.sequence,
-                  it.tracked));
+      check(from, to, cursor.position());
     }
+  }
+
+  /** Checks that one node has dealt with everything up to a position in the log of another. */
+  void check(Node from, Node to, long position) {
+    to.history.bySequence.headMap(position, true).values().stream()
+        .filter(it -> !it.isUndone && it.tracked.acceptedAt > from.history.joinedAt)
+        .filter(it ->
+            !from.history.latest.containsKey(it.tracked.id())
+                && !to.history.destroyedAt.containsKey(it.tracked.id()))
+        .filter(it -> !seemsOlderThanReader(it, to, from))
+        .filter(it -> !isGivenUp(from, it.tracked))
+        .findFirst()
+        .ifPresent(it ->
+            world.transcript.violated(
+                Promise.CURSOR_IS_TRUE,
+                "%s has read %s through %d without %d, %s",
+                from,
+                to,
+                position,
+                it.sequence,
+                it.tracked));
+  }
+
+  /** A recorded loss covers only a transaction that some log could really not supply. */
+  private boolean isGivenUp(Node node, Tracked tracked) {
+    return tracked.acceptedAt <= lossesOf(node).changedAt()
+        && (world.holdings.copies(tracked).stream()
+                .anyMatch(it -> !it.isHeld() || world.lossCauses.isMisdated(node, it))
+            || world.everyNode.stream()
+                .anyMatch(it ->
+                    !it.isLeaf
+                        && !it.history.hasStanding(tracked)
+                        && (it.history.joinedAt > tracked.acceptedAt
+                            || world.lossCauses.isOlderThanMemory(
+                                it, tracked, world.simulation.nanos()))));
   }
 }

@@ -143,7 +143,11 @@ final class Damage {
         Stream.of(".db", TransactionStore.QUEUE_FILE + "-wal", ".mark")
             .flatMap(suffix -> Folders.list(node.disk.folder, suffix).stream())
             .toList();
-    apply(node, world.pick(files), world.pick(List.of(Kind.values())));
+    Path file = world.pick(files);
+    apply(node, file, world.pick(List.of(Kind.values())));
+    if (file.endsWith("sequence.mark")) {
+      node.history.markDamagedAt = world.simulation.nanos();
+    }
     node.history.rollbacks++;
     node.history.isDatabaseDamaged = true;
   }

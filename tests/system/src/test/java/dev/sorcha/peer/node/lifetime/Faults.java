@@ -54,10 +54,6 @@ final class Faults {
       // A leaf takes no plain transactions.
       return;
     }
-    // These two may only make a backup.
-    if (fault != Fault.RESTORE && fault != Fault.ROLLBACK) {
-      world.gapCauses.onFault(fault);
-    }
     switch (fault) {
       case RESTART, KILL, POWER_CUT -> restart(run, fault, () -> {});
       case POWER_CUT_IN_FSYNC -> run.losePowerInNextFsync();
@@ -236,7 +232,6 @@ final class Faults {
 
   /** Restores a running node from the backup that {@link #backUp} has written, and starts it. */
   void restore(Node node) {
-    world.gapCauses.onFault(Fault.RESTORE);
     end(node.running().orElseThrow(), Fault.KILL);
     restore(node, Objects.requireNonNull(backups.get(node)));
     start(node);
@@ -244,7 +239,6 @@ final class Faults {
 
   /** Restores a stopped node from its backup, or rolls it back to the snapshot of that time. */
   void returnToBackup(Node node) {
-    world.gapCauses.onFault(Fault.RESTORE);
     Saved saved = Objects.requireNonNull(backups.get(node));
     if (world.random.nextBoolean()) {
       restore(node, saved);
@@ -257,7 +251,6 @@ final class Faults {
     Node node = run.node;
     Saved saved = backups.get(node);
     if (saved != null && world.random.nextInt(4) > 0) {
-      world.gapCauses.onFault(Fault.RESTORE);
       restart(run, Fault.KILL, () -> returnTo.accept(node, saved));
     } else {
       backUp(node);

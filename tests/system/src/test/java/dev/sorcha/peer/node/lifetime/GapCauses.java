@@ -2,139 +2,283 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.NodeEvent;
-import java.time.Duration;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.lifetime.Holdings.Copy;
+import dev.sorcha.peer.node.lifetime.Holdings.Fate;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Checks that no member reports a gap until some member has a reason. Gaps are passed on, so one
- * reason excuses all later reports. The reasons come from the deliveries and the limits alone.
+ * Checks that each gap has a cause in the test's record. A loss that a node reports needs a record
+ * in the named log that this node could not get or compare. A gap that an application is told of
+ * needs such a loss at that place, or a pruned or destroyed copy inside the gap.
  */
 final class GapCauses {
+  /** Without a recent cursor in a log, a node compares only this share of its memory with it. */
+  private static final double COMPARED = 0.5;
 
-  /** A store prunes somewhat below its limits. */
-  private static final double MARGIN = 0.9;
+  /** A report whose cause was found, with the node's last sequence and the time. */
+  private record Justified(Node node, Node log, long sequence, long at) {}
 
   private final World world;
-  private boolean hasCause;
+  private final List<Justified> justified = new ArrayList<>();
 
-  /** Whether a hub has lost the index that knew which topics it had pruned. */
-  private boolean isPruningUnknown;
+  /** When each hub last lost the index that knew which topics it had pruned. */
+  private final Map<Node, Long> indexLostAt = new HashMap<>();
 
   GapCauses(World world) {
     this.world = world;
   }
 
-  void onFault(Fault fault) {
-    hasCause |= fault.destroysEvidence();
-  }
-
   void onStartedWithoutIndex(NodeRun run) {
-    isPruningUnknown |= !run.node.isLeaf && run.store.firstSequence() > 1;
+    indexLostAt.put(run.node, now());
   }
 
-  void stepped(Node node, List<Effect> effects) {
+  void stepped(NodeRun run, List<Effect> effects) {
     for (Effect effect : effects) {
-      if (effect instanceof Effect.Publish(NodeEvent.TransactionsLost lost) && isChecked(node)) {
-        world.transcript.violated(Promise.GAPS_HAVE_A_CAUSE, "%s reports %s", node, lost);
+      if (effect instanceof Effect.Publish(NodeEvent.TransactionsLost lost)) {
+        onLoss(run, lost);
       }
     }
   }
 
-  /** An application is told that transactions may never have reached its node. */
-  void onAbsenceReported(Node node) {
-    if (isChecked(node)) {
-      world.transcript.violated(Promise.GAPS_HAVE_A_CAUSE, "%s reports an absence", node);
+  private void onLoss(NodeRun run, NodeEvent.TransactionsLost lost) {
+    Node node = run.node;
+    for (Node log : world.everyNode) {
+      Optional<String> cause =
+          log.keys.contains(lost.source()) ? causeOf(node, log, lost) : Optional.empty();
+      if (cause.isPresent()) {
+        world.transcript.note("%s reports a loss in the log of %s: %s", node, log, cause.get());
+        justified.add(new Justified(node, log, run.store.lastSequence(), now()));
+        return;
+      }
     }
+    world.transcript.violated(
+        Promise.GAPS_HAVE_A_CAUSE,
+        "%s reports %s in the log of %s",
+        node,
+        lost,
+        world.everyNode.stream().filter(it -> it.keys.contains(lost.source())).toList());
   }
 
-  private boolean isChecked(Node node) {
-    update();
-    if (node.isLeaf && (isPruningUnknown || hasYoungerHub(node))) {
+  private Optional<String> causeOf(Node node, Node log, NodeEvent.TransactionsLost lost) {
+    long knownUntil = node == log ? -1 : world.contacts.knownUntil(node, log);
+    Predicate<Copy> isNews = it -> it.storedAt > knownUntil;
+    return find(log, "it cannot get", it -> isOutOfReach(node, it))
+        .or(() ->
+            find(
+                log,
+                "it has forgotten",
+                isNews.and(it -> !it.isHeld() && hasForgotten(node, it.tracked))))
+        .or(() ->
+            find(
+                log,
+                "it cannot compare",
+                isNews.and(it -> lost.count() == 0 && isBeyondComparing(node, it))))
+        .or(() ->
+            node.isLeaf
+                ? gapOfHub(node, log, knownUntil)
+                : Optional.of("the log is younger")
+                    .filter(_ ->
+                        knownUntil < 0
+                            && lost.count() == 0
+                            && missedBeforeItsStart(log, node).findAny().isPresent()))
+        .or(() ->
+            justified.stream()
+                .filter(it -> it.node() != node && !it.node().isLeaf && mayPassOn(it, log, lost))
+                .filter(it -> it.at() > world.contacts.knownUntil(node, it.node()))
+                .findFirst()
+                .map(it -> it.node() + " has passed it on"));
+  }
+
+  /** A loss keeps the name of its log, and is also a possible gap in the log of its own node. */
+  private static boolean mayPassOn(Justified earlier, Node log, NodeEvent.TransactionsLost lost) {
+    return earlier.node() == log
+        ? earlier.log() == log || lost.count() == 0
+        : earlier.log() == log && lost.isPassedOn();
+  }
+
+  /** When a node first found a transaction gone from some log while this copy of it existed. */
+  OptionalLong firstMissed(Node node, Copy copy) {
+    return justified.stream()
+        .filter(
+            it -> it.node() == node && it.at() > Math.max(copy.storedAt, node.history.restoredAt))
+        .filter(it ->
+            world.holdings.copies(it.log(), copy.tracked).stream()
+                .anyMatch(gone -> gone.endedAt < it.at()))
+        .mapToLong(Justified::at)
+        .findFirst();
+  }
+
+  private Optional<String> find(Node log, String why, Predicate<Copy> isCause) {
+    return world.holdings.copies(log).reversed().stream()
+        .filter(isCause)
+        .findFirst()
+        .map(it -> why + " " + it.tracked + ", " + it);
+  }
+
+  /** Whether a node lacks a transaction that it is owed, and cannot have this copy of it. */
+  private boolean isOutOfReach(Node node, Copy copy) {
+    if (!node.isOwed(copy.tracked) || !lacks(node, copy.tracked) || predates(copy, node)) {
       return false;
     }
-    return world.scenario.isPrivate() && !hasCause;
+    return copy.isHeld()
+        ? world.lossCauses.isOlderThanMemory(node, copy.tracked, now())
+            || world.lossCauses.isMisdated(node, copy)
+        : copy.fate != Fate.EXPIRED || !mustKeepFor(node, copy);
   }
 
-  /** A hub cannot tell the topics of what it has missed before its first start. */
-  private boolean hasYoungerHub(Node leaf) {
-    return world.nodes.stream()
-        .filter(hub -> hub.isDialable && hub.history.joinedAt > leaf.history.joinedAt)
-        .anyMatch(hub ->
-            world.ledger.all.stream()
-                .anyMatch(it ->
-                    it.acceptedAt >= 0
-                        && it.acceptedAt < hub.history.joinedAt
-                        && !hub.history.hasStanding(it)));
+  private boolean lacks(Node node, Tracked tracked) {
+    return !node.history.hasStanding(tracked)
+        || world.holdings.copies(node, tracked).stream().allMatch(Copy::isDestroyed);
   }
 
-  /** Notes whether a member has fallen behind another one's retention. */
-  void update() {
-    for (Node keeper : world.nodes) {
-      for (Node reader : world.nodes) {
-        if (!hasCause
-            && world.scenario.isPrivate()
-            && !keeper.isLeaf
-            && (reader.isDialable || keeper.isDialable)
-            && (cannotRecognise(reader, keeper)
-                || (!keeper.isArchive
-                    && (isOvertaken(reader, keeper) || hasOutrunItsReaders(keeper))))) {
-          world.transcript.note("%s is beyond the retention of %s", reader, keeper);
-          hasCause = true;
-        }
-      }
+  /** Time decides where a new node begins, so this needs right clocks. */
+  private static boolean predates(Copy copy, Node node) {
+    return copy.storedAt < node.history.joinedAt
+        && !node.clock.wasEverWrong()
+        && !copy.node.clock.wasEverWrong();
+  }
+
+  /** A member keeps what a neighbour has not read beyond its age. */
+  private boolean mustKeepFor(Node node, Copy copy) {
+    return world.scenario.isPrivate()
+        && node.onlyHub == null
+        && copy.node.onlyHub == null
+        && node.history.restoredAt < copy.storedAt
+        && world.holdings.copies(node, copy.tracked).isEmpty()
+        && world.contacts.met(node, copy.node, copy.node.history.restoredAt, copy.storedAt);
+  }
+
+  private boolean hasForgotten(Node node, Tracked tracked) {
+    List<Copy> own = world.holdings.copies(node, tracked);
+    return !own.isEmpty() && own.getLast().forgottenAt != Holdings.NEVER;
+  }
+
+  /** Whether the log or the node no longer reaches back to a record, which is a possible gap. */
+  private boolean isBeyondComparing(Node node, Copy copy) {
+    return node.isOwed(copy.tracked)
+        && !predates(copy, node)
+        && (copy.forgottenAt != Holdings.NEVER
+            || world.lossCauses.hasStoredSince(node, copy.tracked, now(), COMPARED)
+            || world.lossCauses.isMisdated(node, copy)
+            || isPassedOverByANewcomer(node, copy));
+  }
+
+  private boolean isPassedOverByANewcomer(Node node, Copy copy) {
+    return world.everyNode.stream()
+        .anyMatch(it ->
+            it != node
+                && !it.isLeaf
+                && it.history.joinedAt > copy.storedAt
+                && !it.history.hasStanding(copy.tracked));
+  }
+
+  /** A hub cannot tell the topics of what it lacks, so it warns all its leaves. */
+  private Optional<String> gapOfHub(Node leaf, Node hub, long knownUntil) {
+    if (hub.history.restoredAt > knownUntil
+        || justified.stream().anyMatch(it -> it.node() == hub && it.at() > knownUntil)) {
+      return Optional.of("the hub has a gap");
     }
+    if (knownUntil < 0 && hasMissedBeforeItsStart(hub, leaf)) {
+      return Optional.of("the hub is younger");
+    }
+    long lostAt = indexLostAt.getOrDefault(hub, -1L);
+    return find(
+            hub,
+            "the hub has lost",
+            it -> it.isDestroyed() && Math.max(it.endedAt, lostAt) > knownUntil)
+        .or(() ->
+            find(
+                hub,
+                "the hub's new index lacks",
+                it ->
+                    lostAt > knownUntil
+                        && it.endedAt <= lostAt
+                        && (!hasReadBeyond(leaf, it.storedAt)
+                            || WaitingTests.tolerates(
+                                "LeafFaultsTest#rebuildAtTheHubGivesACompleteLeafNoGap"))));
+  }
+
+  /** What a younger node lacks from the time between the first starts of the two. */
+  private Stream<Tracked> missedBeforeItsStart(Node younger, Node older) {
+    return world.ledger.all.stream()
+        .filter(it ->
+            it.acceptedAt >= older.history.joinedAt && it.acceptedAt < younger.history.joinedAt)
+        .filter(it -> !younger.history.hasStanding(it));
+  }
+
+  private boolean hasMissedBeforeItsStart(Node hub, Node leaf) {
+    return missedBeforeItsStart(hub, leaf)
+        .anyMatch(it ->
+            !hasReadBeyond(leaf, it.acceptedAt)
+                || WaitingTests.tolerates("LeafFaultsTest#newHubGivesACompleteLeafNoGap"));
+  }
+
+  private boolean hasReadBeyond(Node leaf, long nanos) {
+    return world.everyNode.stream()
+        .anyMatch(hub -> hub != leaf && world.contacts.knownUntil(leaf, hub) > nanos);
+  }
+
+  /** Checks a gap that an application of a node is told of. */
+  void onTold(Node node, Gap gap) {
+    Stream<Copy> inside =
+        world.holdings.copies(node).stream()
+            .filter(it -> gap.after() < it.position && it.position <= gap.through());
+    boolean hasCause =
+        switch (gap.cause()) {
+          case PRUNED -> inside.anyMatch(it -> !it.isHeld());
+          case DAMAGED -> inside.anyMatch(Copy::isDestroyed);
+          case LOST -> inside.anyMatch(Copy::isDestroyed);
+          case RESTORED ->
+              beginsBefore(
+                  gap, node, Math.max(node.history.restoredAt, node.history.markDamagedAt));
+          case ABSENT ->
+              justified.stream()
+                  .anyMatch(it ->
+                      it.node() == node
+                          && gap.after() <= it.sequence()
+                          && it.sequence() <= gap.through());
+          // All nodes of a life have the same size limit.
+          case TOO_LARGE -> false;
+        };
+    if (!hasCause) {
+      world.transcript.violated(Promise.GAPS_HAVE_A_CAUSE, "%s says that %s", node, gap.describe());
+    }
+  }
+
+  /** Whether a gap begins before all that a node has delivered since a fault, if there was one. */
+  private static boolean beginsBefore(Gap gap, Node node, long faultAt) {
+    return faultAt >= 0
+        && node.history.bySequence.headMap(gap.after(), true).values().stream()
+            .allMatch(it -> it.storedAt <= faultAt);
   }
 
   /**
-   * Whether a node has caught up on more IDs at once than it remembers. Its log has then forgotten
-   * records beyond the cursors of its neighbours, which is a possible gap by design.
+   * Why an application may have skipped a delivery of its node; empty if it may not.
+   *
+   * @param holdsRetention whether the node must keep what it has not read beyond its age
    */
-  private boolean hasOutrunItsReaders(Node keeper) {
-    List<NodeHistory.Entry> log = keeper.history.standing();
-    int remembered = (int) (MARGIN * world.scenario.idsOf(keeper));
-    return log.size() > remembered
-        && log.getLast().ledgerSize - log.get(log.size() - 1 - remembered).ledgerSize
-            < remembered / 4;
-  }
-
-  /** Whether a node lacks a transaction that is older than its memory, and so cannot ask for it. */
-  private boolean cannotRecognise(Node reader, Node keeper) {
-    List<NodeHistory.Entry> log = reader.history.standing();
-    int forgotten = log.size() - (int) (MARGIN * world.scenario.idsOf(reader));
-    return forgotten > 0
-        && !reader.isArchive
-        && keeper.history.standing().stream()
-            .map(entry -> entry.tracked)
-            .anyMatch(it ->
-                it.acceptedAt >= reader.history.joinedAt
-                    && it.acceptedAt < log.get(forgotten).storedAt
-                    && reader.isOwed(it)
-                    && !reader.history.hasStanding(it));
-  }
-
-  private boolean isOvertaken(Node reader, Node keeper) {
-    Scenario scenario = world.scenario;
-    // Only a neighbour keeps transactions beyond their age for a member.
-    Duration maxAge = scenario.cacheTtl().multipliedBy(keeper.retentionFactor);
-    boolean isHeld = reader.onlyHub == null && keeper.onlyHub == null;
-    long count = 0;
-    long bytes = 0;
-    for (NodeHistory.Entry entry : keeper.history.standing().reversed()) {
-      Tracked tracked = entry.tracked;
-      count++;
-      bytes += tracked.transaction.size();
-      boolean mayBePruned =
-          count > MARGIN * scenario.idsOf(keeper) / 2
-              || bytes > MARGIN * scenario.maxBytesOf(keeper)
-              || (!isHeld && world.simulation.since(tracked.acceptedAt).compareTo(maxAge) > 0);
-      // A node is owed what its neighbour stores after it has joined, also from an older outbox.
-      if (mayBePruned
-          && entry.storedAt >= reader.history.joinedAt
-          && reader.isOwed(tracked)
-          && !reader.history.hasStanding(tracked)) {
-        return true;
-      }
+  Optional<Cause> ofSkipping(Node node, NodeHistory.Entry entry, boolean holdsRetention) {
+    if (entry.isUndone || world.holdings.wasDestroyed(node, entry.tracked)) {
+      return Optional.of(Cause.DESTROYED_BEFORE_READING);
     }
-    return false;
+    // Own transactions stay longer than others, but a cursor must lie after all that is pruned.
+    return world.holdings.copies(node).stream()
+        .filter(it -> it.position >= entry.sequence)
+        .flatMap(it -> it.pruning.stream())
+        .filter(it -> it == Fate.DISPLACED || !holdsRetention)
+        .findFirst()
+        .map(_ -> Cause.PRUNED_BEFORE_READING);
+  }
+
+  private long now() {
+    return world.simulation.nanos();
   }
 }

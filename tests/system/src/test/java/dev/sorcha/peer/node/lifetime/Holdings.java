@@ -1,9 +1,11 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.node.lifetime.Holdings.Fate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The test's own record of which node has held each transaction, from when, and what became of the
@@ -40,6 +42,9 @@ final class Holdings {
 
     Fate fate = Fate.HELD;
 
+    /** Why it was pruned, even if damage had destroyed it before. */
+    Optional<Fate> pruning = Optional.empty();
+
     private Copy(Node node, Tracked tracked, long position, long storedAt) {
       this.node = node;
       this.tracked = tracked;
@@ -65,6 +70,9 @@ final class Holdings {
 
     /** Ends the period, unless it has ended already. */
     void end(Fate how, long nanos) {
+      if (how != Fate.DESTROYED) {
+        pruning = Optional.of(how);
+      }
       if (isHeld()) {
         fate = how;
         endedAt = nanos;

@@ -6,7 +6,6 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Report;
-import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
@@ -52,6 +51,7 @@ final class Ledger {
   private final List<Node> nodes;
   private final Network network;
   private final Holdings holdings;
+  private final RepeatCauses repeats;
 
   Ledger(
       Simulation simulation,
@@ -60,12 +60,14 @@ final class Ledger {
       List<Node> nodes,
       Network network,
       Holdings holdings) {
-    this.holdings = holdings;
+
     this.simulation = simulation;
     this.transcript = transcript;
     this.scenario = scenario;
     this.nodes = nodes;
     this.network = network;
+    this.holdings = holdings;
+    this.repeats = new RepeatCauses(scenario, holdings, all);
   }
 
   Tracked track(Transaction transaction) {
@@ -330,15 +332,8 @@ final class Ledger {
       transcript.violated(Promise.REFUSED_IS_GONE, "%s delivers the refused %s", node, tracked);
     }
     NodeHistory.Entry earlier = history.latest.get(tracked.id());
-    if (earlier != null && !mayRepeat(node, earlier, delivery.from())) {
-      transcript.violated(
-          Promise.OLD_IS_NEVER_NEW,
-          "%s delivers %s as %d and again as %d, from %s",
-          node,
-          tracked,
-          earlier.sequence,
-          delivery.sequence(),
-          nodes.stream().filter(it -> delivery.from().equals(Optional.of(it.id))).toList());
+    if (earlier != null) {
+      repeated(node, earlier, delivery);
     }
     if (!history.givenAt.containsKey(tracked.id())) {
       transcript.reachedIf(!scenario.isPrivate(), Situation.DELIVERY_IN_AN_OPEN_NETWORK);
@@ -348,58 +343,23 @@ final class Ledger {
     history.add(delivery.sequence(), tracked, all.size(), simulation.nanos());
   }
 
-  /**
-   * A delivery may be repeated if a fault has destroyed its record. After the node has forgotten
-   * the ID, it may also be repeated if somebody insists on it, if its own clock or the sender's was
-   * wrong, or after a late relay. docs/concepts/guarantees.md lists these cases.
-   */
-  private boolean mayRepeat(Node node, NodeHistory.Entry earlier, Optional<PeerId> from) {
-    Tracked tracked = earlier.tracked;
-    if (earlier.isUndone
-        || node.history.destroyedAt.getOrDefault(tracked.id(), -1L) >= earlier.storedAt) {
-      return true;
-    }
-    boolean isForgotten =
-        !node.isArchive
-            && node.history.bySequence.size() - earlier.position > scenario.idsOf(node) * 0.9;
-    boolean isInsistedOn =
-        !tracked.pending.isEmpty()
-            || tracked.lastPendingAt - earlier.ledgerSize > scenario.ids() / 4
-            || node.history.givenAt.getOrDefault(tracked.id(), -1L) >= earlier.storedAt;
-    boolean hadWrongClock =
-        nodes.stream()
-            .anyMatch(
-                it -> it.clock.wasEverWrong() && (it == node || from.equals(Optional.of(it.id))));
-    boolean isLate =
-        nodes.stream()
-            .anyMatch(it -> from.equals(Optional.of(it.id)) && wasRelayedLate(it, node, earlier));
-    boolean isImportedAtSender =
-        nodes.stream()
-            .filter(it -> from.equals(Optional.of(it.id)))
-            .anyMatch(
-                it -> it.history.reimportedAt.getOrDefault(tracked.id(), -1L) >= earlier.storedAt);
-    return isForgotten && (isInsistedOn || isImportedAtSender || hadWrongClock || isLate);
-  }
-
-  /**
-   * Whether the sender has passed this transaction on while it was far behind: it has stored it
-   * that late, or has stored that much less than the receiver since.
-   */
-  private boolean wasRelayedLate(Node sender, Node receiver, NodeHistory.Entry earlier) {
-    int farBehind = scenario.ids() * 2 / 5;
-    if (sender.history.saving.contains(earlier.tracked.id())) {
-      // A node relays a transaction before its own commit.
-      return all.size() - earlier.tracked.number > farBehind;
-    }
-    NodeHistory.Entry sent = sender.history.latest.get(earlier.tracked.id());
-    if (sent == null) {
-      return false;
-    }
-    int delay = sent.ledgerSize - sent.tracked.number;
-    int lag =
-        (receiver.history.bySequence.size() - earlier.position)
-            - (sender.history.bySequence.size() - sent.position);
-    return Math.max(delay, lag) > farBehind;
+  private void repeated(Node node, NodeHistory.Entry earlier, Delivery delivery) {
+    Optional<Node> sender =
+        nodes.stream().filter(it -> delivery.from().equals(Optional.of(it.id))).findFirst();
+    repeats
+        .of(node, earlier, sender)
+        .ifPresentOrElse(
+            cause -> node.history.repeats.put(earlier.tracked, cause),
+            () ->
+                transcript.violated(
+                    Promise.OLD_IS_NEVER_NEW,
+                    "%s delivers %s as %d and again as %d, from %s; its copies are %s",
+                    node,
+                    earlier.tracked,
+                    earlier.sequence,
+                    delivery.sequence(),
+                    sender.stream().toList(),
+                    holdings.copies(earlier.tracked)));
   }
 
   /**
@@ -446,6 +406,7 @@ final class Ledger {
   void restored(Node node, Set<NodeHistory.Entry> saved) {
     node.history.rollbacks++;
     node.history.wasRestored = true;
+    node.history.restoredAt = simulation.nanos();
     for (NodeHistory.Entry entry : node.history.bySequence.values()) {
       entry.isUndone = !saved.contains(entry);
     }

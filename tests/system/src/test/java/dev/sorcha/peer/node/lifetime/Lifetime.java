@@ -57,12 +57,22 @@ final class Lifetime {
 
   /** The same with a bug in topics or leaves. */
   static Transcript run(long seed, Path root, Optional<Set<Fault>> chosen, Messaging.Bug topicBug) {
+    return run(seed, root, chosen, PlantedBug.NONE, topicBug);
+  }
+
+  /** The same with a bug in catching up. */
+  static Transcript run(long seed, Path root, PlantedBug bug) {
+    return run(seed, root, Optional.empty(), bug, Messaging.Bug.NONE);
+  }
+
+  private static Transcript run(
+      long seed, Path root, Optional<Set<Fault>> chosen, PlantedBug bug, Messaging.Bug topicBug) {
     return run(
         new World(
             seed,
             root,
             random -> Scenario.draw(random, chosen).withLeavesIf(seed % 4 == 0),
-            PlantedBug.NONE,
+            bug,
             Optional.of(topicBug)),
         Lifetime::live);
   }
@@ -170,7 +180,6 @@ final class Lifetime {
         tick < MAX_TICKS_PER_ROUND && (world.ledger.all.size() < wanted || faults.isSomebodyAway());
         tick++) {
       faults.recover();
-      world.gapCauses.update();
       if (tick == largeAt && !world.runningFullMembers().isEmpty()) {
         workload.submitLarge(world.pick(world.runningFullMembers()));
         workload.submitAbove(Frame.MAX_PUSHED_BYTES, world.pick(world.runningFullMembers()));

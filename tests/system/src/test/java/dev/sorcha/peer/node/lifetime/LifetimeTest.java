@@ -76,6 +76,24 @@ final class LifetimeTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "STORED_IS_LISTED_AS_PRUNED, GAPS_HAVE_A_CAUSE",
+    "BODIES_ARE_CALLED_GONE, GAPS_HAVE_A_CAUSE",
+    "READS_ONLY_THE_LAST_SECONDS, GAPS_HAVE_A_CAUSE",
+    "PAGES_INVENT_OMISSIONS, GAPS_HAVE_A_CAUSE",
+    "PRUNES_TOO_EARLY, PRUNING_HAS_A_CAUSE"
+  })
+  @Tag("system")
+  void fixedLivesFindABugInCatchingUp(PlantedBug bug, Promise broken) {
+    boolean isFound =
+        Arrays.stream(FURTHER_SEEDS)
+            .mapToObj(seed -> Folders.inTemporary(root -> Lifetime.run(seed, root, bug)))
+            .anyMatch(life -> life.broken().containsKey(broken));
+
+    assertThat(isFound).as("whether some life breaks %s", broken).isTrue();
+  }
+
+  @ParameterizedTest
   @EnumSource(TopicRule.class)
   @Tag("system")
   void guaranteeOfTopicsHoldsAndItsPlantedBugIsFound(TopicRule rule) {

@@ -69,7 +69,6 @@ final class Members implements InstantSource {
   void pass(Duration time) {
     world.simulation.skip(time);
     world.nodes.forEach(node -> node.disturbedAt = world.simulation.nanos());
-    world.gapCauses.update();
   }
 
   void note(String line) {
@@ -152,7 +151,6 @@ final class Members implements InstantSource {
       world.simulation.run(TICK);
       faults.recover();
     }
-    world.gapCauses.update();
     world.applications.forEach(Application::readSometimes);
   }
 

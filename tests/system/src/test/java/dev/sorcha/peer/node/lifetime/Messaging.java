@@ -207,6 +207,7 @@ final class Messaging {
   Topics topicsOf(NodeRun run) {
     EnvelopeSigner signer =
         signers.computeIfAbsent(run.node, it -> new EnvelopeSigner(TestKeys.pair(it.name)));
+    run.node.keys.add(signer.id());
     var context =
         new TopicContext(
             run.node.disk.folder,

@@ -6,7 +6,9 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.config.NodeSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A machine of the simulated network: an identity, a disk, and a process while it is running. */
@@ -26,6 +28,9 @@ final class Node {
 
   /** It changes with a member's key. */
   PeerId id;
+
+  /** Every ID under which it has run or signed. */
+  final Set<PeerId> keys = new HashSet<>();
 
   /**
    * Present if the node has the files of a private network. Otherwise membership is only asserted.

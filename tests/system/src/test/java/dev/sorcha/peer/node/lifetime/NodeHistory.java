@@ -32,11 +32,20 @@ final class NodeHistory {
   /** When an import last brought back each transaction that this node had pruned. */
   final Map<TxId, Long> reimportedAt = new HashMap<>();
 
+  /** Why each repeated transaction was last delivered again. */
+  final Map<Tracked, Cause> repeats = new HashMap<>();
+
   /** How often a restore or a damaged database may have moved cursors back. */
   int rollbacks;
 
   /** Whether the node has ever returned to a backup or a snapshot. */
   boolean wasRestored;
+
+  /** When it last did; negative if it never has. */
+  long restoredAt = -1;
+
+  /** When a fault last hit the mark without which its folder may be an old copy. */
+  long markDamagedAt = -1;
 
   /** Whether a fault has damaged the database or a mark since the last start. */
   boolean isDatabaseDamaged;

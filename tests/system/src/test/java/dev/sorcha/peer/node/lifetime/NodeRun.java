@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.DeadLetterMatch;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.PeerId;
@@ -89,7 +90,12 @@ final class NodeRun implements SimulatedStore.Hardware {
     try {
       store =
           SimulatedStore.open(
-              node.disk.mounted(), limits, mailbox::put, this::committed, this, writer);
+              node.disk.mounted(),
+              world.bug.change(limits),
+              mailbox::put,
+              this::committed,
+              this,
+              writer);
       observer = new LogObserver(world, node, SimulatedStore.logOf(store), limits);
       var _ = store.failure().thenAccept(this::crashed);
       var around =
@@ -151,7 +157,7 @@ final class NodeRun implements SimulatedStore.Hardware {
       engine.checkInvariants();
     }
     world.ledger.stepped(node, input, effects);
-    world.gapCauses.stepped(node, effects);
+    world.gapCauses.stepped(this, effects);
     world.cursorCheck.stepped(node, effects);
   }
 
@@ -200,8 +206,13 @@ final class NodeRun implements SimulatedStore.Hardware {
 
   /** The position from which this node keeps its log for each member. */
   Map<PeerId, Long> readers() {
+    return catchingUp().readers();
+  }
+
+  /** The facts about catching up from which the node's screens and findings are made. */
+  NodeStatus.CatchingUp catchingUp() {
     CompletableFuture<Report.Status> report = mailbox.ask(Input.NodeAsked::new);
-    return await(report).join().status().catchingUp().readers();
+    return await(report).join().status().catchingUp();
   }
 
   /** Returns the first dead letters. */

@@ -5,12 +5,16 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.PageDetails;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.store.RetentionLimits;
+import dev.sorcha.peer.node.store.StoreConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
-/** A break of one rule of catching up (docs/adr/0057), made by changing what nodes send. */
+/** A break of one rule of catching up (ADR 0057), made by changing what nodes send or keep. */
 enum PlantedBug {
   NONE,
   /** A cursor is a plain position, which a rollback of the server gives another meaning. */
@@ -26,7 +30,25 @@ enum PlantedBug {
   LOSSES_ARE_NOT_PASSED_ON,
   /** A read starts earlier than the reader recognises duplicates. */
   READS_BEYOND_ITS_MEMORY,
-  NEW_NODE_STARTS_AT_THE_END;
+  NEW_NODE_STARTS_AT_THE_END,
+  /** A page calls its transactions pruned, although the node has them. */
+  STORED_IS_LISTED_AS_PRUNED,
+  /** A node answers each request for bodies of its log by saying that they are gone. */
+  BODIES_ARE_CALLED_GONE,
+  /** A reader asks only for the last seconds, and reports the rest as a possible gap. */
+  READS_ONLY_THE_LAST_SECONDS,
+  /** Each page claims to leave records out. */
+  PAGES_INVENT_OMISSIONS,
+  /** A node keeps half of the bodies that it should, and truthfully reports the gaps. */
+  PRUNES_TOO_EARLY;
+
+  /** Returns the limits that a store gets in place of the configured ones. */
+  StoreConfig change(StoreConfig limits) {
+    RetentionLimits peers = limits.peers();
+    return this == PRUNES_TOO_EARLY
+        ? limits.withPeers(new RetentionLimits(peers.age(), peers.bytes(), peers.count() / 2))
+        : limits;
+  }
 
   /**
    * Returns the frame that is sent in place of the intended one.
@@ -44,6 +66,8 @@ enum PlantedBug {
       // Such a node would see no reason to tell its readers, so this frame says nothing.
       case Frame.History.More() when this == AGREEMENT_COVERS_EVERYTHING ->
           new Frame.History.Unavailable(List.of(), List.of());
+      case Frame.History.Bodies(var bodies) when this == BODIES_ARE_CALLED_GONE ->
+          new Frame.History.Unavailable(bodies.stream().map(it -> it.id()).toList(), List.of());
       default -> frame;
     };
   }
@@ -51,9 +75,12 @@ enum PlantedBug {
   private LogQuery change(LogQuery query) {
     UnaryOperator<Optional<Duration>> limit =
         age ->
-            this == READS_BEYOND_ITS_MEMORY
-                ? Optional.empty()
-                : this == NEW_NODE_STARTS_AT_THE_END ? Optional.of(query.joinedAge()) : age;
+            switch (this) {
+              case READS_BEYOND_ITS_MEMORY -> Optional.empty();
+              case NEW_NODE_STARTS_AT_THE_END -> Optional.of(query.joinedAge());
+              case READS_ONLY_THE_LAST_SECONDS -> Optional.of(Duration.ofSeconds(10));
+              default -> age;
+            };
     return new LogQuery(
         this == CURSOR_IGNORES_THE_RUN ? 0 : query.run(),
         query.pages(),
@@ -62,7 +89,7 @@ enum PlantedBug {
         query.wantsCursors(),
         limit.apply(query.maxAge()),
         limit.apply(query.startAge()),
-        query.isCursorRecent(),
+        query.isCursorRecent() && this != READS_ONLY_THE_LAST_SECONDS,
         query.joinedAge(),
         query.sentAt());
   }
@@ -71,7 +98,8 @@ enum PlantedBug {
     PageDetails details = page.details().orElseThrow();
     UnaryOperator<List<Announcement>> listed =
         entries ->
-            this == AGREEMENT_COVERS_EVERYTHING && isRoundAgreed
+            this == STORED_IS_LISTED_AS_PRUNED
+                    || (this == AGREEMENT_COVERS_EVERYTHING && isRoundAgreed)
                 ? List.of()
                 : this == NEWEST_FIRST ? entries.reversed() : entries;
     return new Frame.History.Page(
@@ -84,10 +112,22 @@ enum PlantedBug {
             new PageDetails(
                 details.run(),
                 details.isLast(),
-                this == PRUNED_IDS_ARE_LEFT_OUT ? List.of() : details.pruned(),
+                pruned(page, details),
                 details.oldAge(),
-                details.omitted(),
+                this == PAGES_INVENT_OMISSIONS
+                    ? List.of(new PageDetails.Omission(Duration.ZERO, Optional.empty(), 0))
+                    : details.omitted(),
                 this == LOSSES_ARE_NOT_PASSED_ON ? List.of() : details.losses(),
                 details.firstContact())));
+  }
+
+  private List<TxId> pruned(Frame.History.Page page, PageDetails details) {
+    Stream<TxId> stored =
+        Stream.concat(page.old().stream(), page.recent().stream()).map(Announcement::id);
+    return switch (this) {
+      case PRUNED_IDS_ARE_LEFT_OUT -> List.of();
+      case STORED_IS_LISTED_AS_PRUNED -> Stream.concat(details.pruned().stream(), stored).toList();
+      default -> details.pruned();
+    };
   }
 }

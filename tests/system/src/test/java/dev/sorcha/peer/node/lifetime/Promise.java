@@ -18,7 +18,13 @@ enum Promise {
   SPREADS_AT_ONCE,
   /** D4, D8: every application gets every transaction, or is told that it may have missed some. */
   REACHES_EVERYONE,
-  /** D8: a member that stays within the retention of the others reports no gap. */
+  /**
+   * A node has what a neighbour could give it, within its rights and the history that it asks for.
+   */
+  AVAILABLE_IS_FETCHED,
+  /** A node that lacks a transaction shows that to its operator. */
+  STATUS_IS_TRUE,
+  /** D8: each gap has a cause that concerns its node and its place. */
   GAPS_HAVE_A_CAUSE,
   /** A member has what lies before the cursor that it reports, or has recorded a loss. */
   CURSOR_IS_TRUE,

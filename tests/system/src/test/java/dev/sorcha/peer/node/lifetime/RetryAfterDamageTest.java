@@ -45,7 +45,6 @@ final class RetryAfterDamageTest {
       Node mill = publishAndCrash(script);
       Folders.delete(mill.disk.segments().getLast());
       script.envelopes().forEach(it -> script.lifetime.world.ledger.destroyed(mill, it));
-      script.lifetime.world.gapCauses.onFault(Fault.SEGMENT_LOST);
       restartAndRetry(script, mill);
 
       assertThat(script.envelopes()).hasSize(2);

@@ -124,7 +124,6 @@ final class Script {
   void restartWithClock(Node node, Duration error) {
     node.running().ifPresent(_ -> stop(node));
     node.clock.setError(world.simulation.nanos(), error);
-    world.gapCauses.onFault(Fault.WRONG_CLOCK);
     restart(node);
   }
 
@@ -135,7 +134,6 @@ final class Script {
       Folders.write(segment, Folders.read(segment).replace(body, "\0".repeat(body.length())));
     }
     world.ledger.destroyed(node, tracked);
-    world.gapCauses.onFault(Fault.SEGMENT_CORRUPTED);
   }
 
   void restartWithoutIndex(Node node) {
@@ -280,7 +278,6 @@ final class Script {
 
   void pass(Duration time) {
     world.simulation.run(time);
-    world.gapCauses.update();
     world.applications.forEach(Application::read);
     world.messaging.read();
   }

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.lifetime;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -31,5 +32,14 @@ final class WallClock {
     Duration lost = Collections.max(before.values()).minus(then);
     Duration gained = Collections.max(errors.tailMap(before.lastKey(), true).values()).minus(then);
     return lost.compareTo(gained) < 0 ? lost : gained;
+  }
+
+  boolean wasSetBack() {
+    return !List.copyOf(errors.values()).equals(errors.values().stream().sorted().toList());
+  }
+
+  boolean wasAdvancedSince(long nanos) {
+    Duration then = errors.headMap(nanos, false).lastEntry().getValue();
+    return errors.tailMap(nanos).values().stream().anyMatch(it -> it.compareTo(then) > 0);
   }
 }

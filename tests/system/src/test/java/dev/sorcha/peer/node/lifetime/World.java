@@ -24,10 +24,16 @@ final class World {
   final Path root;
   final PlantedBug bug;
   final List<Node> nodes = new ArrayList<>();
+
+  /** The same, with those that were removed. */
+  final List<Node> everyNode = new ArrayList<>();
+
   final List<Application> applications = new ArrayList<>();
   final Network network;
   final Ledger ledger;
   final Holdings holdings = new Holdings();
+  final Contacts contacts;
+  final LossCauses lossCauses = new LossCauses(this);
   final GapCauses gapCauses = new GapCauses(this);
   final CursorCheck cursorCheck = new CursorCheck(this);
 
@@ -62,6 +68,7 @@ final class World {
     this.root = root;
     this.network = new Network(this, simulation);
     this.ledger = new Ledger(simulation, transcript, scenario, nodes, network, holdings);
+    this.contacts = new Contacts(this);
   }
 
   List<BootstrapNode> bootstrapOf(Node node) {
@@ -110,6 +117,7 @@ final class World {
 
     Node node = new Node(nodesAdded++, isArchive, isDialable, factor, root, simulation.nanos());
     nodes.add(node);
+    everyNode.add(node);
     transcript.note("%s has %d times the retention", node, factor);
     return node;
   }
@@ -135,6 +143,7 @@ final class World {
         gapCauses.onStartedWithoutIndex(run);
       }
       node.run = run;
+      node.keys.add(node.id);
       Optional.ofNullable(member).ifPresent(MemberRun::onStarted);
       node.disturbedAt = simulation.nanos();
       long reported = node.history.lastSequence();

@@ -1,0 +1,27 @@
+package dev.sorcha.peer.node.lifetime;
+
+/** Why a reader may miss a transaction, or get it twice. Each is a fact about that transaction. */
+enum Cause {
+  /** The reader's own node pruned it, or a later one, while the reader was away. */
+  PRUNED_BEFORE_READING,
+  /** A fault destroyed it on the reader's own node. */
+  DESTROYED_BEFORE_READING,
+  /** Other nodes pruned it before the reader's node could fetch it. */
+  PRUNED_BEFORE_FETCHING,
+  /** Faults destroyed every copy before the reader's node could fetch it. */
+  DESTROYED_BEFORE_FETCHING,
+  /** Only nodes without a link to the reader's node have it. */
+  NO_LINK_TO_A_HOLDER,
+  /** When the node could first fetch it, it was older than the IDs that the node remembered. */
+  OLDER_THAN_MEMORY,
+  /** The clock of the node, or of the neighbour that had it, made it look too old. */
+  MISDATED,
+  DEAD_LETTER,
+  /** A known fault: a hub does not fetch it from the leaf that published it. */
+  ONLY_AT_ITS_LEAF,
+  REPEATED_AFTER_DESTRUCTION,
+  /** An application, an import or an outbox offered it after the node had forgotten it. */
+  REPEATED_ON_REQUEST,
+  REPEATED_BY_A_WRONG_CLOCK,
+  REPEATED_BY_A_LATE_RELAY
+}

@@ -1,0 +1,130 @@
+package dev.sorcha.peer.node.lifetime;
+
+import dev.sorcha.peer.node.lifetime.Holdings.Copy;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a node may lack a transaction. It may not if it ever had time to fetch it from a
+ * neighbour, whatever gaps it has reported.
+ */
+final class LossCauses {
+  /** A node asks for nothing older than this share of the IDs that it remembers. */
+  private static final double RECOGNISED = 0.9;
+
+  /** It searches for a recorded loss until it has stored this many times those IDs. */
+  private static final double SEARCHED = 1.75;
+
+  private final World world;
+
+  /** A node could fetch a copy from this time on. */
+  private record Chance(Copy copy, long from) {}
+
+  LossCauses(World world) {
+    this.world = world;
+  }
+
+  /** Why a node of a settled network lacks a transaction; empty if it must have it. */
+  Optional<Cause> of(Node node, Tracked tracked) {
+    List<Optional<Cause>> obstacles = chances(node, tracked).map(it -> obstacle(node, it)).toList();
+    if (!obstacles.isEmpty()) {
+      return obstacles.contains(Optional.<Cause>empty()) ? Optional.empty() : obstacles.getFirst();
+    }
+    List<Copy> copies =
+        world.holdings.copies(tracked).stream().filter(it -> maySupply(it, node)).toList();
+    if (copies.stream().anyMatch(Copy::isHeld)) {
+      return Optional.of(Cause.NO_LINK_TO_A_HOLDER);
+    }
+    return Optional.of(
+        copies.stream().anyMatch(Copy::isPruned)
+            ? Cause.PRUNED_BEFORE_FETCHING
+            : Cause.DESTROYED_BEFORE_FETCHING);
+  }
+
+  /** A leaf passes on only its own messages. */
+  private static boolean maySupply(Copy copy, Node to) {
+    return copy.node != to
+        && (!copy.node.isLeaf || copy.node.history.givenAt.containsKey(copy.tracked.id()));
+  }
+
+  private Stream<Chance> chances(Node node, Tracked tracked) {
+    long lackingSince =
+        world.holdings.copies(node, tracked).stream()
+            .mapToLong(it -> it.endedAt)
+            .filter(at -> at != Holdings.NEVER)
+            .reduce(node.history.restoredAt, Math::max);
+    return world.holdings.copies(tracked).stream()
+        .filter(it -> maySupply(it, node))
+        .flatMap(it -> chance(node, it, lackingSince).stream());
+  }
+
+  private Optional<Chance> chance(Node node, Copy copy, long lackingSince) {
+    boolean isAtHand =
+        copy.isHeld() && world.network.areLinked(node, copy.node, Scenario.READER_WAIT);
+    // Between a leaf and a hub, a message can wait for an earlier one until it is pruned.
+    if (!isAtHand && (node.isLeaf || copy.node.isLeaf)) {
+      return Optional.empty();
+    }
+    OptionalLong first =
+        world.contacts.firstExchange(
+            node, copy.node, Math.max(lackingSince, copy.storedAt), copy.endedAt);
+    return isAtHand || first.isPresent()
+        ? Optional.of(new Chance(copy, first.orElse(world.simulation.nanos())))
+        : Optional.empty();
+  }
+
+  private Optional<Cause> obstacle(Node node, Chance chance) {
+    Copy copy = chance.copy();
+    long soughtFrom =
+        Math.min(chance.from(), world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
+    if (isOlderThanMemory(node, copy.tracked, soughtFrom)
+        || hasStoredSince(node, copy.tracked, chance.from() + Contacts.EXCHANGE_NANOS, SEARCHED)) {
+      return Optional.of(Cause.OLDER_THAN_MEMORY);
+    }
+    if (isMisdated(node, copy)) {
+      return Optional.of(Cause.MISDATED);
+    }
+    return Optional.of(Cause.ONLY_AT_ITS_LEAF)
+        .filter(_ ->
+            copy.node.isLeaf
+                && WaitingTests.tolerates("LeafFaultsTest#salesOfALostHubComeBackFromTheirShop"));
+  }
+
+  /** Whether a node could not tell at some time if it has ever had a transaction. */
+  boolean isOlderThanMemory(Node node, Tracked tracked, long nanos) {
+    return hasStoredSince(node, tracked, nanos, RECOGNISED);
+  }
+
+  /** Whether a node has filled a share of its memory since a transaction first reached any log. */
+  boolean hasStoredSince(Node node, Tracked tracked, long until, double share) {
+    long from = world.holdings.copies(tracked).getFirst().storedAt;
+    return !node.isArchive
+        && world.holdings.copies(node).stream()
+                .filter(it -> from <= it.storedAt && it.storedAt <= until)
+                .mapToLong(it -> it.position)
+                .distinct()
+                .count()
+            >= share * world.scenario.idsOf(node);
+  }
+
+  /** Whether a clock has changed so that a copy looks older to a node than it is. */
+  boolean isMisdated(Node node, Copy copy) {
+    return node.clock.wasSetBack()
+        || world.holdings.copies(copy.tracked).stream()
+            .anyMatch(
+                it -> it.storedAt <= copy.storedAt && it.node.clock.wasAdvancedSince(it.storedAt));
+  }
+
+  /** What the record says about a transaction that a node lacks. */
+  String describe(Node node, Tracked tracked) {
+    return "its copies are %s, and %s could fetch it from %s"
+        .formatted(
+            world.holdings.copies(tracked),
+            node,
+            chances(node, tracked)
+                .map(it -> "%s at %.1f s".formatted(it.copy().node, it.from() / 1e9))
+                .toList());
+  }
+}
