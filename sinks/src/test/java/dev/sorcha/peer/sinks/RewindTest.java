@@ -3,6 +3,7 @@ package dev.sorcha.peer.sinks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.client.Delivery;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,18 @@ final class RewindTest {
       assertThat(written.has(second)).isFalse();
       assertThat(written.isOutdatedBy(first.withRewoundAt(7))).isFalse();
       assertThat(written.isOutdatedBy(first.withRewoundAt(8))).isTrue();
+    }
+  }
+
+  @Test
+  void releasedFileKeepsItsRewind(@TempDir Path folder) throws Exception {
+    String name = "messages-00000001.jsonl";
+    Files.copy(Path.of("../tests/data/c70fece", name), folder.resolve(name));
+
+    try (Sink sink = new FileSink(folder, "messages", 1 << 20)) {
+      var marks =
+          List.of(new Written.Mark(14, "7b36e9e027e8"), new Written.Mark(15, "d80a1aff10bf"));
+      assertThat(sink.written()).contains(new Written(marks, 1_798_755_118_899L));
     }
   }
 

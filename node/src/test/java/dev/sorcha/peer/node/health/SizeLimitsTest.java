@@ -9,7 +9,9 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.members.StatementSet;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.network.PrivateNetwork;
 import dev.sorcha.peer.node.topics.publishing.EnvelopeOutbox;
+import dev.sorcha.peer.support.ReleasedData;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -37,6 +39,16 @@ final class SizeLimitsTest {
   private SizeLimits start() {
     var _ = statements.addAll(List.of(admission(HUB, "hub"), admission(SHOP, "shop")));
     return new SizeLimits(folder, 10 << 20, () -> Optional.of(Roster.of(statements)));
+  }
+
+  @Test
+  void releasedFileKeepsTheLimitOfAnAbsentHub() throws Exception {
+    Path released = ReleasedData.unpack("c70fece", "stopped", folder);
+    Roster roster = PrivateNetwork.of(released).orElseThrow().statements().roster();
+
+    var limits = new SizeLimits(released, 10 << 20, () -> Optional.of(roster));
+
+    assertThat(limits.update(Map.of(), Map.of()).nearby()).isEqualTo(400 << 10);
   }
 
   @Test

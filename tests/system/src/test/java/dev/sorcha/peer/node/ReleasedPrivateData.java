@@ -106,7 +106,7 @@ abstract class ReleasedPrivateData {
 
   @Test
   void backupRestoresInFull() throws Exception {
-    run("restored", "restore", backup().toString());
+    run(root.resolve("restored"), "restore", backup().toString());
     ReleasedData.forgetPeers(root.resolve("restored"));
 
     assertIsWhole(start("restored"));
@@ -114,10 +114,10 @@ abstract class ReleasedPrivateData {
 
   @Test
   void exportImportsInFull() throws Exception {
-    run("empty", "network", "create", "acme");
+    run(root.resolve("empty"), "network", "create", "acme");
     PeerNode node = start("empty");
 
-    run("empty", "import", data.resolve("all.sorcha.gz").toString());
+    run(root.resolve("empty"), "import", data.resolve("all.sorcha.gz").toString());
 
     assertThat(verifiedDeliveries(node))
         .extracting(delivery -> delivery.id().hex())
@@ -213,17 +213,21 @@ abstract class ReleasedPrivateData {
     }
   }
 
-  private void run(String dataDir, String... arguments) {
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    PrintStream stream = new PrintStream(output, true, StandardCharsets.UTF_8);
+  /** Runs a command that must succeed, and returns what it prints into a pipe. */
+  static String run(Path dataDir, String... arguments) {
+    var output = new ByteArrayOutputStream();
+    var errors = new ByteArrayOutputStream();
+    var console =
+        new Console(
+            InputStream.nullInputStream(),
+            new PrintStream(output, true, StandardCharsets.UTF_8),
+            new PrintStream(errors, true, StandardCharsets.UTF_8),
+            Map.of(),
+            false);
     String[] all =
-        Stream.concat(
-                Stream.of(arguments), Stream.of("--data-dir", root.resolve(dataDir).toString()))
+        Stream.concat(Stream.of(arguments), Stream.of("--data-dir", dataDir.toString()))
             .toArray(String[]::new);
-
-    int exitCode =
-        Cli.run(new Console(InputStream.nullInputStream(), stream, stream, Map.of(), false), all);
-
-    assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
+    assertThat(Cli.run(console, all)).as("%s: %s%s", List.of(arguments), output, errors).isZero();
+    return output.toString(StandardCharsets.UTF_8);
   }
 }

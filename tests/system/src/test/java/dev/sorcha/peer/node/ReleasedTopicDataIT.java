@@ -1,26 +1,22 @@
 package dev.sorcha.peer.node;
 
+import static dev.sorcha.peer.node.ReportedState.columns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.PrivateNetwork;
 import dev.sorcha.peer.support.ReleasedData;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -91,8 +87,11 @@ final class ReleasedTopicDataIT extends ReleasedPrivateData {
 
   @Override
   void assertOwnState(PeerNode node) throws Exception {
-    assertThat(messages(node)).map(ReleasedTopicDataIT::describe).isEqualTo(lines("messages.txt"));
-    assertSubscribers(node);
+    assertThat(reported(node).messages())
+        .map(ReportedState::describe)
+        .isEqualTo(lines("messages.txt"));
+    assertThat(reported(node).subscribers())
+        .containsExactlyInAnyOrderElementsOf(state("subscriber|rejection"));
     assertMembers(node);
     assertTopicRights(node);
     assertKeysAreKnown(node);
@@ -109,77 +108,13 @@ final class ReleasedTopicDataIT extends ReleasedPrivateData {
     await()
         .atMost(Nodes.SOON)
         .untilAsserted(() ->
-            assertThat(messages(node))
+            assertThat(reported(node).messages())
                 .map(it -> text(it, "id"))
                 .containsExactlyInAnyOrderElementsOf(ids));
   }
 
-  private List<JsonNode> messages(PeerNode node) throws Exception {
-    List<JsonNode> messages = new ArrayList<>();
-    while (true) {
-      String after = messages.isEmpty() ? "0" : text(messages.getLast(), "position");
-      JsonNode page =
-          read(node, "messages?topics=*&strangers=true&after=" + after).required("messages");
-      if (page.isEmpty()) {
-        return messages;
-      }
-      page.forEach(messages::add);
-    }
-  }
-
-  /** Returns a message's line in {@code messages.txt}. */
-  private static String describe(JsonNode message) {
-    JsonNode origin = message.required("origin");
-    byte[] payload =
-        message.hasNonNull("text")
-            ? text(message, "text").getBytes(StandardCharsets.UTF_8)
-            : Base64.getDecoder().decode(text(message, "data"));
-    return String.join(
-        " ",
-        "message",
-        columns(message, "position", "id", "topic"),
-        text(origin, "name"),
-        text(origin, "id").substring(0, 8),
-        text(origin, "standing"),
-        columns(message, "epoch", "number", "order"),
-        message.path("missing").isEmpty() ? "-" : message.path("missing").toString(),
-        columns(message, "publishedAt", "application"),
-        text(message, "envelope").substring(0, 8),
-        text(message, "size"),
-        TxId.hash(payload).hex().substring(0, 16),
-        message.required("headers").toString());
-  }
-
-  private void assertSubscribers(PeerNode node) throws Exception {
-    List<String> found = new ArrayList<>();
-    for (JsonNode row : read(node, "subscribers").required("subscribers")) {
-      String name = text(row, "name");
-      String topics =
-          row.path("topics").valueStream().map(JsonNode::asString).collect(Collectors.joining(","));
-      found.add(
-          "subscriber %s %s %s"
-              .formatted(name, text(row, "acknowledged"), topics.isEmpty() ? "-" : topics));
-      for (JsonNode item :
-          read(node, "subscribers/" + name + "/rejections").required("rejections")) {
-        String state = item.required("retrying").asBoolean() ? "retrying" : "kept";
-        found.add(
-            "rejection %s %s %s %s"
-                .formatted(
-                    name, columns(item, "position", "hash"), state, item.required("reason")));
-      }
-    }
-    assertThat(found).containsExactlyInAnyOrderElementsOf(state("subscriber|rejection"));
-  }
-
   private void assertMembers(PeerNode node) throws Exception {
-    assertThat(read(node, "network/members").required("members"))
-        .map(row ->
-            "member %s %s %s"
-                .formatted(
-                    columns(row, "name", "id", "role"),
-                    row.path("removed").isNumber() ? "removed" : "current",
-                    text(row, "id").equals(node.id().hex()) ? "-" : text(row, "displayName")))
-        .containsExactlyInAnyOrderElementsOf(state("member"));
+    assertThat(reported(node).members()).containsExactlyInAnyOrderElementsOf(state("member"));
     var network = PrivateNetwork.of(root.resolve(node.name())).orElseThrow();
     assertThat(network.statements().roster().invitations())
         .extracting(
@@ -202,7 +137,7 @@ final class ReleasedTopicDataIT extends ReleasedPrivateData {
   private void assertKeysAreKnown(PeerNode node) throws Exception {
     String till =
         Files.readAllLines(root.resolve(node.name(), "api.tokens")).getFirst().split(" ", 3)[2];
-    List<JsonNode> messages = messages(node);
+    List<JsonNode> messages = reported(node).messages();
     try (HttpClient client = HttpClient.newHttpClient()) {
       for (var used :
           Map.of("sale-1041", messages.getFirst(), "sale-1042", messages.getLast()).entrySet()) {
@@ -226,7 +161,7 @@ final class ReleasedTopicDataIT extends ReleasedPrivateData {
     return lines("state.txt").stream().filter(line -> line.matches("(" + kinds + ") .*")).toList();
   }
 
-  private static String columns(JsonNode row, String... members) {
-    return Stream.of(members).map(member -> text(row, member)).collect(Collectors.joining(" "));
+  private ReportedState reported(PeerNode node) {
+    return new ReportedState(node, root.resolve(node.name()));
   }
 }
