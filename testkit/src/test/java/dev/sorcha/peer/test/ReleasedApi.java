@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Field;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -156,6 +157,42 @@ final class ReleasedApi {
       }
     }
     return breaks;
+  }
+
+  /**
+   * Returns the types whose record components, sealed cases or enum constants differ on this class
+   * path. That breaks record patterns and exhaustive switches, which japicmp does not consider.
+   */
+  List<String> reshapedIn(List<String> newClassPath) throws IOException, ClassNotFoundException {
+    List<String> reshaped = new ArrayList<>();
+    try (URLClassLoader released = loader(withTestLibraries());
+        URLClassLoader current = loader(newClassPath)) {
+      for (String name : types.keySet()) {
+        List<String> shape = shapeOf(released.loadClass(name));
+        if (!shape.isEmpty() && !shape.equals(shapeOf(current.loadClass(name)))) {
+          reshaped.add(name.replace(OURS, ""));
+        }
+      }
+    }
+    return reshaped;
+  }
+
+  private static List<String> shapeOf(Class<?> type) {
+    if (type.isRecord()) {
+      return Stream.of(type.getRecordComponents())
+          .map(it -> it.getGenericType().getTypeName() + " " + it.getName())
+          .toList();
+    }
+    if (type.isEnum()) {
+      return Stream.of(type.getFields())
+          .filter(Field::isEnumConstant)
+          .map(Field::getName)
+          .sorted()
+          .toList();
+    }
+    return type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).map(Class::getName).sorted().toList()
+        : List.of();
   }
 
   /** Returns a jar with those of the released types that are on this class path. */

@@ -59,6 +59,32 @@ final class ReleasedApiTest {
     assertThat(api.breaksIn(ReleasedApi.currentClassPath())).isEmpty();
   }
 
+  @Test
+  void typesOfC70feceAreKept() throws Exception {
+    assertThat(new ReleasedApi("c70fece").breaksIn(ReleasedApi.currentClassPath())).isEmpty();
+  }
+
+  /** The settings and reports behind {@code PeerNode} must be able to grow with the node. */
+  @Test
+  void typesOfApplicationsKeepTheirShapesAndTheChangelogNamesOtherChanges() throws Exception {
+    List<String> reshaped = new ReleasedApi("c70fece").reshapedIn(ReleasedApi.currentClassPath());
+    String laterVersions = Files.readString(Path.of("../CHANGELOG.md")).split("\n## 0.3.0\n", 2)[0];
+
+    assertThat(reshaped).noneMatch(name -> name.matches("(client|node\\.embed|test)\\..*"));
+    assertThat(reshaped)
+        .map(name -> name.substring(name.lastIndexOf('.') + 1).replace('$', '.'))
+        .filteredOn(name -> !laterVersions.contains("`" + name + "`"))
+        .as("types with another shape that the upgrade notes must name")
+        .isEmpty();
+  }
+
+  @Test
+  void newComponentsAndCasesAreReported() throws Exception {
+    assertThat(new ReleasedApi("6948564").reshapedIn(ReleasedApi.currentClassPath()))
+        .contains("client.Message", "core.boundary.Report")
+        .doesNotContain("client.Message$Origin");
+  }
+
   /** The releases contradict each other in the listed members, and the newer one stands. */
   @Test
   void typesOf0fdb649AreKept() throws Exception {
