@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that remembers 240 IDs fetches a much longer backlog while new transactions arrive. */
 @Tag("system")
-@ExtendWith(QuietNodes.class)
+@ExtendWith({QuietNodes.class, WaitingTests.class})
 final class BusyReturnTest {
 
   private static final int IDS = 240;
@@ -76,6 +76,25 @@ final class BusyReturnTest {
           assertThat(own).allMatch(member.history::hasStanding);
           expectEachOnce(script, member, all);
         });
+  }
+
+  @Test
+  void reconciliationDoesNotBringBackWhatABacklogHasDisplaced() {
+    Script.check(script -> {
+      Node archive = script.startArchive();
+      Node member = script.start();
+      script.stop(member);
+      script.pass(Script.EVICTION);
+      script.start();
+      List<Tracked> missed = script.submit(archive, 3 * IDS);
+      script.lifetime.world.start(member);
+      script.submit(member, 3, Duration.ZERO);
+      script.awaitAll(member, missed);
+      script.pass(Script.EXCHANGE);
+      script.restart(member);
+      script.pass(Script.EXCHANGE);
+      script.expectNoRepeat(member);
+    });
   }
 
   @Test
