@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A private network can be upgraded node by node: the releases work with this version. */
 @Tag("system")
@@ -35,7 +36,9 @@ final class MixedVersionsIT {
     "1f40920, true",
     "1f40920, false",
     "6948564, true",
-    "6948564, false"
+    "6948564, false",
+    "c70fece, true",
+    "c70fece, false"
   })
   void memberJoinsExchangesTransactionsAndIsRemoved(String commit, boolean founderIsReleased)
       throws Exception {
@@ -72,6 +75,60 @@ final class MixedVersionsIT {
       founding.output("network remove lab --data-dir founder");
       api.awaitRemoved(member);
     }
+  }
+
+  @ParameterizedTest(name = "the hub is released: {0}")
+  @ValueSource(booleans = {true, false})
+  void leafGetsOnlyItsTopicsAndBothEndsCatchUpAfterAnAbsence(boolean hubIsReleased)
+      throws Exception {
+    try (Program released = Program.released("c70fece", folder);
+        Program current = Program.cached(folder)) {
+      Program ofHub = hubIsReleased ? released : current;
+      Program ofLeaf = hubIsReleased ? current : released;
+      int port = Ports.unused();
+      ofHub.output("network create acme --data-dir hub");
+      Node hub = ofHub.startNode("hub", port, "").awaitReady(1);
+      String terms =
+          """
+          {"name":"shop","role":"leaf","receive":["prices"],"publish":["sales"]}\
+          """;
+      String line = api.post(hub, "/network/invitations", terms).required("invitation").asString();
+      Node leaf = ofLeaf.startNode("shop", "--join " + line).awaitReady(1);
+      api.post(hub, "/topics/wages/messages", "wage 1");
+      api.post(hub, "/topics/prices/messages", "price 1");
+      api.post(leaf, "/topics/sales/messages", "sale 1");
+      awaitMessages(leaf, "prices", "price 1");
+      awaitMessages(hub, "sales", "sale 1");
+
+      hub.stop();
+      api.post(leaf, "/topics/sales/messages", "sale 2");
+      leaf.stop();
+      hub = ofHub.startNode("hub", port, "").awaitReady(1);
+      api.post(hub, "/network/members/shop/rights", "{\"receive\":[\"prices\",\"news\"]}");
+      api.post(hub, "/topics/wages/messages", "wage 2");
+      api.post(hub, "/topics/prices/messages", "price 2");
+      api.post(hub, "/topics/news/messages", "news 1");
+      Node returned = ofLeaf.startNode("shop", "").awaitReady(1);
+
+      awaitMessages(hub, "sales", "sale 1", "sale 2");
+      awaitMessages(returned, "prices", "price 1", "price 2");
+      awaitMessages(returned, "news", "news 1");
+      assertThat(api.deliveries(returned)).hasSize(5).noneMatch(it -> it.contains("wages"));
+      await()
+          .atMost(NodeApi.TIMEOUT)
+          .until(() -> api.get(returned, "/queue").required("waiting").asInt() == 0);
+    }
+  }
+
+  /** Waits for exactly these messages of a topic, in order and without a gap. */
+  private void awaitMessages(Node reader, String topic, String... texts) {
+    await()
+        .atMost(NodeApi.TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(api.get(reader, "/messages?after=0&topics=" + topic).required("messages"))
+                .allMatch(it -> it.path("order").asString().equals("next") && !it.hasNonNull("gap"))
+                .map(it -> it.path("text").asString())
+                .containsExactly(texts));
   }
 
   @Test

@@ -110,7 +110,7 @@ final class ReleasedAbsenceIT {
 
   static List<Absence> otherAbsences() {
     List<Absence> absences = new ArrayList<>();
-    for (String commit : List.of("0fdb649", "38fcef5", "1f40920", "6948564")) {
+    for (String commit : List.of("0fdb649", "38fcef5", "1f40920", "6948564", "c70fece")) {
       for (Role released : Role.values()) {
         for (Role lowerId : Role.values()) {
           absences.add(new Absence(commit, released, lowerId, 5_000));
