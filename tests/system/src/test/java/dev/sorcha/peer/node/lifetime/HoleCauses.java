@@ -17,9 +17,6 @@ final class HoleCauses {
   private static final String LEAF_IS_NOT_ASKED =
       "LeafFaultsTest#saleIsNotMissingWhileItsShopIsLinked";
 
-  /** A store prunes somewhat below its limits. */
-  private static final double MARGIN = 0.9;
-
   /** The waits in an open network, less a tick: for any message, and for one before its time. */
   private static final Duration TIMEOUT = Duration.ofSeconds(28);
 
@@ -110,14 +107,14 @@ final class HoleCauses {
 
   private Optional<MessageExcuse> causeOfHole(
       SignedEnvelope lacking, long overtakenAt, boolean beganEarlier) {
-    if (heldSince(node, lacking, world.simulation.nanos() - DECISION_TIME.toNanos())) {
+    if (isInTheLog(lacking)) {
       return Optional.empty();
     }
     if (node.history.hasStanding(lacking.tracked) && lossHere(lacking).isPresent()) {
       return lossHere(lacking);
     }
     if (beganEarlier && overtakenAt <= indexLostAt) {
-      return Optional.of(MessageExcuse.INDEX_LOST);
+      return Optional.of(MessageExcuse.BEFORE_A_NEW_INDEX);
     }
     if (overtakenAt <= importedOfflineAt) {
       return Optional.of(MessageExcuse.IMPORTED_WITHOUT_A_LINK);
@@ -130,6 +127,13 @@ final class HoleCauses {
     return isTooOldToAskFor(lacking)
         ? Optional.of(MessageExcuse.TOO_OLD_TO_ASK_FOR)
         : causeAtNeighbours(lacking, overtakenAt);
+  }
+
+  /** Bytes that have returned after pruning serve peers, but are not delivered again. */
+  private boolean isInTheLog(SignedEnvelope envelope) {
+    return world.holdings.copies(node, envelope.tracked).stream()
+        .filter(it -> it.isHeld() && node.history.bySequence.containsKey(it.position))
+        .anyMatch(it -> world.simulation.since(it.storedAt).compareTo(DECISION_TIME) > 0);
   }
 
   private Optional<MessageExcuse> causeAtNeighbours(SignedEnvelope lacking, long overtakenAt) {
@@ -190,16 +194,22 @@ final class HoleCauses {
         || (node == envelope.origin() && world.holdings.copies(node, envelope.tracked).isEmpty());
   }
 
-  /** A node asks for nothing older than its memory of IDs, and a new one only for its retention. */
+  /**
+   * A node asks for nothing that is or looks older than its memory of IDs, and a new one only for
+   * its retention.
+   */
   boolean isTooOldToAskFor(SignedEnvelope envelope) {
     long retention = world.scenario.ownAge().multipliedBy(node.retentionFactor).toNanos();
-    long storedSince =
-        node.history.bySequence.values().stream()
-            .filter(it -> it.storedAt > envelope.signedAt)
-            .count();
-    return !node.isArchive
-        && (storedSince > MARGIN * world.scenario.idsOf(node)
-            || (!node.wantsHistory && envelope.signedAt < node.history.joinedAt - retention));
+    if (!node.isArchive
+        && !node.wantsHistory
+        && envelope.signedAt < node.history.joinedAt - retention) {
+      return true;
+    }
+    List<Holdings.Copy> copies = world.holdings.copies(envelope.tracked);
+    return !copies.isEmpty()
+        && (world.lossCauses.isOlderThanMemory(node, envelope.tracked, world.simulation.nanos())
+            || copies.stream()
+                .anyMatch(it -> it.isHeld() && world.lossCauses.isMisdated(node, it)));
   }
 
   /** The node delivers an envelope as late. Returns why it may. */

@@ -76,6 +76,28 @@ final class HoleCausesTest {
         });
   }
 
+  @Test
+  void bytesThatReturnAfterPruningDoNotFillAHoleOfANewIndex() {
+    check(
+        MESH,
+        script -> {
+          Node mill = script.startWithRetention(4);
+          Node shop = script.start();
+          script.connectOnly();
+          script.publish(mill, 3);
+          Tracked returning = script.envelopes().get(1);
+          script.importOld(shop, mill, List.of(returning));
+          script.importHistory(140, shop);
+          assertThat(shop.holds(returning.id())).isFalse();
+          script.importOld(shop, mill, script.envelopes());
+          script.pass(Duration.ofSeconds(3));
+          script.restartWithoutIndex(shop);
+          script.connectAll();
+
+          assertThat(deliveries(script, shop)).containsExactly("1 after 1 missing", "0 late", "2");
+        });
+  }
+
   private static List<String> deliveries(Script script, Node node) {
     return List.copyOf(
         script.lifetime.world.messaging.readersOf(node).getFirst().deliveries.values());

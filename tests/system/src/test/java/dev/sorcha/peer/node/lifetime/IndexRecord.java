@@ -42,7 +42,7 @@ final class IndexRecord {
 
     Optional<MessageExcuse> repeatedBy = Optional.empty();
 
-    /** The fault after which the index may no longer have this slot. */
+    /** Present if a fault may have taken this slot from the index, which excuses a repeat. */
     Optional<MessageExcuse> undoneBy = Optional.empty();
 
     private Slot(long last, Optional<SignedEnvelope> envelope, long indexedAt) {
@@ -116,13 +116,13 @@ final class IndexRecord {
     } else if (!hasIndex) {
       onIndexLost();
     } else if (node.history.wasKilled || !canSave) {
-      undoUnsaved(MessageExcuse.POSITION_NOT_SAVED);
+      undoUnsaved(MessageExcuse.REPEATED_AFTER_A_CRASH);
     }
   }
 
   private void onIndexLost() {
     savedUntil = -1;
-    undoUnsaved(MessageExcuse.INDEX_LOST);
+    undoUnsaved(MessageExcuse.REPEATED_BY_A_NEW_INDEX);
     holes.onIndexLost();
   }
 
@@ -257,7 +257,7 @@ final class IndexRecord {
           earlier
               .get()
               .undoneBy
-              .or(() -> Optional.of(MessageExcuse.STORED_AGAIN).filter(_ -> isStoredAgain));
+              .or(() -> Optional.of(MessageExcuse.REPEATED_IN_THE_LOG).filter(_ -> isStoredAgain));
       if (slot.repeatedBy.isEmpty()) {
         world.transcript.violated(
             Promise.OLD_IS_NEVER_NEW,

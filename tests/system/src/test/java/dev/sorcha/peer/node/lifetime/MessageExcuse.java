@@ -19,15 +19,17 @@ enum MessageExcuse {
   TIMED_OUT,
   /** A successor was waiting when an import ended, and the node had no link. */
   IMPORTED_WITHOUT_A_LINK,
+  /** A new index began the stream with the oldest envelope that the log had. */
+  BEFORE_A_NEW_INDEX,
   /** After a fault at the origin, the stream continued on a branch without the envelope. */
   FORKED,
   /** The leaf that published the envelope still had it, but no hub asks a leaf again. */
   KNOWN_FAULT_LEAF_IS_NOT_ASKED,
 
   /** The node's index was deleted, damaged or set back, and so began again. */
-  INDEX_LOST,
+  REPEATED_BY_A_NEW_INDEX,
   /** A crash came before the index had saved the envelope's position. */
-  POSITION_NOT_SAVED,
+  REPEATED_AFTER_A_CRASH,
   /** The node's log has the envelope twice. {@link Ledger} demands the cause of that. */
-  STORED_AGAIN
+  REPEATED_IN_THE_LOG
 }
