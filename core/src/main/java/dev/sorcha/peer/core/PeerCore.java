@@ -445,7 +445,7 @@ public final class PeerCore {
   private void onTimer(Timer timer, Instant now, Effects out) {
     switch (timer) {
       case Timer.BootstrapDue() -> dialling.onBootstrapDue(now, out);
-      case Timer.DiscoveryDue() -> directory.onDiscoveryDue(now, out);
+      case Timer.DiscoveryDue() -> directory.onDiscoveryDue(membership.hubs(), now, out);
       case Timer.RoundExpired(var number) -> directory.onRoundExpired(number, now, out);
       case Timer.NewsDue() -> directory.onNewsDue(out);
       case Timer.RefreshDue() -> directory.checks().onRefreshDue(now, out);

@@ -308,6 +308,16 @@ public enum FindingCode {
       "'sorcha-peer peers refresh' asks all peers again; 'sorcha-peer peers' shows which do not"
           + " answer",
       List.of("net.offline", "net.partition-suspected", "bootstrap.failing", "net.standalone")),
+  HUB_UNKNOWN(
+      "discovery.hub-unknown",
+      Severity.INFO,
+      Duration.ofMinutes(1),
+      "This leaf knows no second hub",
+      "The member list has another full member, but the leaf has no working address for it, and"
+          + " cannot fail over. It keeps asking its hub.",
+      "start that member, and run 'sorcha-peer netcheck --inbound' there to see whether it can be"
+          + " dialled",
+      List.of("net.offline")),
   PROTO_FALLBACK(
       "proto.fallback-majority",
       Severity.WARNING,

@@ -16,18 +16,21 @@ import java.util.Optional;
  * @param names the names of the current members by peer ID, in the order in which they joined
  * @param forked the members that have several valid keys
  * @param leaves the current members that are leaves
+ * @param hubs the current members that can serve leaves
  */
 public record MembershipFacts(
     Optional<Authority> authority,
     Instant rootUntil,
     Map<PeerId, String> names,
     List<Fork> forked,
-    List<PeerId> leaves) {
+    List<PeerId> leaves,
+    List<PeerId> hubs) {
 
   public MembershipFacts {
     names = Collections.unmodifiableMap(new LinkedHashMap<>(names));
     forked = List.copyOf(forked);
     leaves = List.copyOf(leaves);
+    hubs = List.copyOf(hubs);
   }
 
   /** The facts of a network without leaves. */
@@ -36,7 +39,7 @@ public record MembershipFacts(
       Instant rootUntil,
       Map<PeerId, String> names,
       List<Fork> forked) {
-    this(authority, rootUntil, names, forked, List.of());
+    this(authority, rootUntil, names, forked, List.of(), List.of());
   }
 
   /** The facts of a network in which every member has one valid key. */

@@ -32,6 +32,7 @@ final class MembershipRules {
                 authority(facts, membership),
                 root(facts, membership),
                 names(membership),
+                unknownHub(facts, membership),
                 forks(membership)))
         .flatMap(Optional::stream)
         .toList();
@@ -96,6 +97,28 @@ final class MembershipRules {
                 + (authority.problem().isEmpty()
                     ? ""
                     : " (" + Text.plain(authority.problem()) + ")"));
+  }
+
+  private static Optional<Finding> unknownHub(Facts facts, MembershipFacts membership) {
+    NodeStatus status = facts.status();
+    if (!facts.isLeaf() || status.reachable() == 0) {
+      return Optional.empty();
+    }
+    List<PeerId> unknown = new ArrayList<>(membership.hubs());
+    status.peers().forEach(peer -> unknown.remove(peer.info().id()));
+    status.network().absent().forEach(peer -> unknown.remove(peer.info().id()));
+    boolean hasSpare = membership.hubs().size() - unknown.size() > 1;
+    return unknown.stream()
+        .findFirst()
+        .filter(_ -> !hasSpare)
+        .map(hub ->
+            new Finding(
+                FindingCode.HUB_UNKNOWN,
+                "this leaf depends on one hub, because it has no working address for "
+                    + facts.names().label(hub)
+                    + (unknown.size() == 1
+                        ? ""
+                        : " or " + Text.count(unknown.size() - 1, "other full member"))));
   }
 
   private static Optional<Finding> root(Facts facts, MembershipFacts membership) {

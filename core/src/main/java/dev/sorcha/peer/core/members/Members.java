@@ -58,6 +58,7 @@ public final class Members {
 
   private Map<PeerId, LeafRights> admittedLeaves = new LinkedHashMap<>();
   private Map<PeerId, Roster.Member> leavesByKey = new LinkedHashMap<>();
+  private List<PeerId> hubs = List.of();
   private long digest;
 
   private record Permit(Roles roles, Instant until) {}
@@ -137,7 +138,12 @@ public final class Members {
     return !leavesByKey.isEmpty();
   }
 
+  List<PeerId> hubs() {
+    return hubs;
+  }
+
   void onLeaves(Roster roster) {
+    hubs = roster.hubs();
     admittedLeaves = roster.leaves();
     leavesByKey = new LinkedHashMap<>();
     for (Roster.Member member : roster.members()) {

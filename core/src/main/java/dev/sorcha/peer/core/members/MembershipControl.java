@@ -67,6 +67,11 @@ public final class MembershipControl {
     }
   }
 
+  /** The newest keys of the present full members; none if the network has never had a leaf. */
+  public List<PeerId> hubs() {
+    return members.hubs();
+  }
+
   /** Whether the authority removed a peer. */
   public boolean isRemoved(PeerId peer) {
     return members.isRemoved(peer);
@@ -187,7 +192,7 @@ public final class MembershipControl {
     from.ifPresent(others::remove);
     List<Statement> added = replication.merge(page, others, out);
     if (Replication.affectLeaves(added)
-        || (members.hasLeaves() && Replication.affectRemovals(added))) {
+        || (members.hasLeaves() && Replication.affectMembers(added))) {
       members.onLeaves(replication.roster());
     }
     List<Removal> removals =

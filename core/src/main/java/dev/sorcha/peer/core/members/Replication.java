@@ -98,6 +98,13 @@ public final class Replication {
                 || (claim instanceof Claim.Admission admission && admission.leaf().isPresent()));
   }
 
+  /** Whether these new statements admit or remove any member or key. */
+  static boolean affectMembers(List<Statement> added) {
+    return added.stream()
+        .map(Statement::claim)
+        .anyMatch(claim -> claim instanceof Claim.Admission || claim instanceof Claim.Removed);
+  }
+
   Roster roster() {
     return Roster.of(set);
   }

@@ -230,6 +230,14 @@ public final class Roster {
     return byKey;
   }
 
+  /** The newest keys of the present members that can serve leaves, which are the full ones. */
+  public List<PeerId> hubs() {
+    return members.values().stream()
+        .filter(member -> !member.isLeaf() && !member.readOnly() && !member.isRemoved())
+        .map(Member::key)
+        .toList();
+  }
+
   /** The admitted keys of a member that are neither removed nor replaced. Normally it has one. */
   public List<PeerId> validKeysOf(Member member) {
     return member.keys().stream()

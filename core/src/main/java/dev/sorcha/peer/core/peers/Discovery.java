@@ -120,7 +120,7 @@ final class Discovery {
   }
 
   /** The timer for the next round fired. */
-  void onDue(List<PeerId> reachable, Instant now, Effects out) {
+  void onDue(List<PeerId> reachable, List<PeerId> hubs, Instant now, Effects out) {
     // An obsolete timer: the round was brought forward, and another timer is set.
     if (now.isBefore(dueAt)) {
       return;
@@ -135,6 +135,9 @@ final class Discovery {
     }
     for (PeerRecord row : toAsk(reachable)) {
       ask(row, out);
+    }
+    if (lacksSpareHub(hubs)) {
+      askSpared(out);
     }
     if (isWatchful() && !config.isOutboundOnly()) {
       askBootstrap(now, out);
@@ -183,6 +186,22 @@ final class Discovery {
    */
   private boolean isSpared(PeerRecord row) {
     return row.tellsNews && (config.isOutboundOnly() || !row.info.hasAddress());
+  }
+
+  /**
+   * Whether a leaf knows no hub to fail over to, although the member list has one. News may never
+   * name it: a hub ignores a request that precedes the leaf's admission, and one of version 0.3.0
+   * does not report every return. Further hubs cause no requests, because they may be undialable.
+   */
+  private boolean lacksSpareHub(List<PeerId> hubs) {
+    return config.isLeaf()
+        && hubs.stream().filter(hub -> table.find(hub).isPresent()).count()
+            < Math.min(2, hubs.size());
+  }
+
+  /** Asks the linked peers that ordinary rounds leave out. */
+  void askSpared(Effects out) {
+    table.rows().stream().filter(this::isSpared).forEach(row -> ask(row, out));
   }
 
   /**

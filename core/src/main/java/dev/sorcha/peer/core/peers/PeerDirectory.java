@@ -256,6 +256,10 @@ public final class PeerDirectory {
           if (row.silent || !partition.suspicion().isEmpty()) {
             checks.probeSilentPeers(now, out);
           }
+          if (row.failures > 0) {
+            // Peer lists have left it out since its first failure.
+            news.onReached(row, out);
+          }
           row.resetFailures();
           if (row.askedIn == 0) {
             discovery.ask(row, out);
@@ -447,9 +451,13 @@ public final class PeerDirectory {
 
   // Lists.
 
-  /** Begins a round of discovery if it is due. */
-  public void onDiscoveryDue(Instant now, Effects out) {
-    discovery.onDue(List.copyOf(reachable.up()), now, out);
+  /**
+   * Begins a round of discovery if it is due.
+   *
+   * @param hubs the full members, if the member list has leaves
+   */
+  public void onDiscoveryDue(List<PeerId> hubs, Instant now, Effects out) {
+    discovery.onDue(List.copyOf(reachable.up()), hubs, now, out);
   }
 
   /** The time of a discovery round is over. */
@@ -501,6 +509,7 @@ public final class PeerDirectory {
    */
   public int refresh(Instant now, Effects out) {
     int rows = checks.refresh(now, out);
+    discovery.askSpared(out);
     bootstraps.expedite(now, out);
     discovery.expedite(now, out);
     return rows;

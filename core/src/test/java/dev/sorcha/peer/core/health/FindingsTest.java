@@ -370,6 +370,10 @@ final class FindingsTest {
               "2 members are named lab",
               world -> world.isMember(Duration.ofDays(3_000), "first", "lab", "shop", "lab")),
           on(
+              FindingCode.HUB_UNKNOWN,
+              "depends on one hub",
+              world -> world.isLeaf(World.info(0).id(), World.info(77).id())),
+          on(
               FindingCode.SEVERAL_KEYS,
               "member lab has 2 valid keys",
               world ->

@@ -190,4 +190,15 @@ final class LeafHealthTest {
     assertThat(lagOfShop(pruned)).isEmpty();
     assertThat(CatchUpRules.of(world.facts()).getFirst().cause()).endsWith("can no longer keep");
   }
+
+  @Test
+  void unknownHubIsReportedOnlyUntilTheLeafHasASecondOne() {
+    world.isLeaf(HUB, World.info(1).id(), World.info(2).id());
+    assertThat(MembershipRules.of(world.facts()))
+        .map(Finding::code)
+        .containsExactly(FindingCode.HUB_UNKNOWN);
+
+    world.peers = World.peers(2, "stream out");
+    assertThat(MembershipRules.of(world.facts())).isEmpty();
+  }
 }

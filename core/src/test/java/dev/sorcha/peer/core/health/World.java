@@ -147,7 +147,7 @@ final class World {
                 byId));
   }
 
-  void isLeaf() {
+  void isLeaf(PeerId... hubs) {
     membership =
         Optional.of(
             new MembershipFacts(
@@ -155,7 +155,8 @@ final class World {
                 now.plus(Duration.ofDays(3_000)),
                 Map.of(),
                 List.of(),
-                List.of(facts().status().self())));
+                List.of(facts().status().self()),
+                List.of(hubs)));
   }
 
   /** Makes this many peers silent. */

@@ -263,7 +263,7 @@ final class PeersFixture {
 
   void fires(Timer timer) {
     switch (timer) {
-      case Timer.DiscoveryDue() -> directory.onDiscoveryDue(now, out);
+      case Timer.DiscoveryDue() -> directory.onDiscoveryDue(List.of(), now, out);
       case Timer.RoundExpired(var number) -> directory.onRoundExpired(number, now, out);
       case Timer.RefreshDue() -> directory.checks().onRefreshDue(now, out);
       case Timer.FeelerDue() -> directory.onFeelerDue(now, out);

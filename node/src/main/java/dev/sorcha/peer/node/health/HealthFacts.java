@@ -186,7 +186,8 @@ final class HealthFacts {
         roster.members().stream()
             .filter(one -> one.isLeaf() && !one.isRemoved())
             .map(Roster.Member::key)
-            .toList());
+            .toList(),
+        roster.hubs());
   }
 
   private static int minHealthyPeers(int wanted) {
