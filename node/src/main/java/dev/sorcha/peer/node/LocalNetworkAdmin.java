@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.NetworkAdmin;
@@ -39,7 +40,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Adapts the keeper of a private network to the local API, and logs what operators do. */
 final class LocalNetworkAdmin implements NetworkAdmin {
@@ -206,13 +206,19 @@ final class LocalNetworkAdmin implements NetworkAdmin {
   }
 
   @Override
-  public List<MemberRow> changeRights(String who, UnaryOperator<LeafRights> change, String by)
+  public ChangedRights changeRights(String who, RightsEdit edit, String by)
       throws NotPossibleException {
     return attempt(member -> {
-      List<Roster.Member> changed =
-          member.issuer().changeRights(roster(member).completeId(who), change);
-      changed.forEach(leaf -> log("rights", leaf.name() + describe(leaf.leaf().orElseThrow()), by));
-      return changed.stream().map(roster(member)::row).toList();
+      Issuer.ChangedRights changed =
+          member.issuer().changeRights(roster(member).completeId(who), edit);
+      changed
+          .after()
+          .forEach(leaf -> log("rights", leaf.name() + describe(leaf.leaf().orElseThrow()), by));
+      RosterView view = roster(member);
+      return new ChangedRights(
+          changed.before().stream().map(view::row).toList(),
+          changed.after().stream().map(view::row).toList(),
+          changed.wider().stream().map(it -> RosterView.statusOf(it, clock.instant())).toList());
     });
   }
 

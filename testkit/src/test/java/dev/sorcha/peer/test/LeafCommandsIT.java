@@ -145,6 +145,28 @@ final class LeafCommandsIT {
   }
 
   @Test
+  void commandsShowTheDifferenceAndWhatBecomesOfInvitations(@TempDir Path folder) throws Exception {
+    String invite = "invite --name shop --uses 200 --role leaf --receive costs,to.{name}";
+    Networks.tryToJoin(folder.resolve("1"), SecuritySettings.DEFAULT, run(invite).out());
+    run("invite --name partner --role leaf --receive wages");
+
+    assertThat(run("rights shop-* --add-publish sales.{name}").err())
+        .isEqualToIgnoringNewLines("sorcha-peer: shop-1: publish +sales.shop-1");
+    CommandRun narrowed = run("rights shop-1 --remove-receive costs --add-receive news");
+    assertThat(narrowed.out())
+        .matches("NAME +RECEIVE +PUBLISH\\s+shop-1 +news,to.shop-1 +sales.shop-1\\s*");
+    assertThat(narrowed.err())
+        .contains("shop-1: receive +news -costs", "invitation for shop still grants more")
+        .doesNotContain("partner");
+
+    assertThat(run("invite --name shop-1 --replace").err())
+        .contains("the invitation for shop (199 uses left) is withdrawn");
+    assertThat(run("rights shop-* --remove-receive news").err()).doesNotContain("invitation");
+    assertThat(run("remove shop-1").err()).contains("the invitation for shop-1 is withdrawn");
+    assertThat(run("invite --name partner").err()).contains("the new one replaces it");
+  }
+
+  @Test
   void mistakesInRightsAreNamed() {
     assertThat(run("invite --name a --receive prices").err()).contains("the role leaf");
     assertThat(run("invite --name a --role leaf").err()).contains("a leaf needs topics");

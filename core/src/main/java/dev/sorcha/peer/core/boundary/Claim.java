@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.boundary;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -170,11 +171,53 @@ public sealed interface Claim {
   /**
    * The rights of a leaf have changed. This is not part of its admission, which a node that has
    * missed the change may sign again for a renewal.
+   *
+   * @param granted for each pattern to receive, in their order, when the leaf first had any of its
+   *     topics; empty once version 0.3.0 has changed these rights
    */
-  record Rights(PeerId member, LeafRights rights) implements Claim {
+  record Rights(PeerId member, LeafRights rights, Optional<List<Instant>> granted)
+      implements Claim {
+    public Rights {
+      granted = granted.filter(dates -> dates.size() == rights.receive().size()).map(List::copyOf);
+    }
+
+    /** A change without dates. */
+    public Rights(PeerId member, LeafRights rights) {
+      this(member, rights, Optional.empty());
+    }
+
     @Override
     public String subject() {
       return "leaf-rights/" + member;
+    }
+  }
+
+  /**
+   * A leaf has lost the topics of a pattern, whatever its {@link Rights} say. To return them, an
+   * authority must sign this claim again, and so must know of it.
+   *
+   * @param id differs between the runs of authorities, so that none supersedes a withdrawal
+   *     unknowingly
+   * @param except the patterns that the leaf had when this was signed, which are not affected
+   * @param granted the leaf could receive none of the pattern's topics before this time
+   */
+  record WithdrawnRight(
+      PeerId member,
+      String id,
+      LeafRights.Kind kind,
+      String pattern,
+      List<String> except,
+      Instant granted)
+      implements Claim {
+    public WithdrawnRight {
+      TopicPatterns.requirePattern(pattern);
+      except.forEach(TopicPatterns::requirePattern);
+      except = List.copyOf(except);
+    }
+
+    @Override
+    public String subject() {
+      return "withdrawn-right/" + member + "/" + id;
     }
   }
 

@@ -95,6 +95,7 @@ public final class Replication {
         .map(Statement::claim)
         .anyMatch(claim ->
             claim instanceof Claim.Rights
+                || claim instanceof Claim.WithdrawnRight
                 || (claim instanceof Claim.Admission admission && admission.leaf().isPresent()));
   }
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -83,6 +84,7 @@ public final class Roster {
   /** The rights of leaves by the representative of their keys. */
   private final Map<PeerId, LeafRights> rights = new LinkedHashMap<>();
 
+  private final Map<PeerId, LeafGrants> grants = new LinkedHashMap<>();
   private final Map<String, List<Member>> presentByName = new TreeMap<>();
   private final Map<PeerId, String> currentNames = new LinkedHashMap<>();
   private final Map<String, Invitation> invitations = new LinkedHashMap<>();
@@ -94,7 +96,7 @@ public final class Roster {
     authority = claims(oldestFirst, Claim.Authority.class).stream().findFirst();
     root = claims(oldestFirst, Claim.Root.class).stream().findFirst();
     List<Claim.Admission> admitted = claims(oldestFirst, Claim.Admission.class);
-    listRights(admitted, claims(oldestFirst, Claim.Rights.class));
+    listRights(oldestFirst, admitted);
     listMembers(admitted);
     listInvitations(oldestFirst, admitted);
   }
@@ -114,30 +116,53 @@ public final class Roster {
   }
 
   /** One admission as a leaf makes a member a leaf, whatever its other admissions say. */
-  private void listRights(List<Claim.Admission> oldestFirst, List<Claim.Rights> changes) {
-    for (Claim.Admission admission : oldestFirst) {
-      admission
-          .leaf()
-          .ifPresent(granted ->
-              rights.merge(
-                  lineage.representative(admission.key()),
-                  granted,
-                  (earlier, later) -> later.after(earlier)));
+  private void listRights(List<Statement> oldestFirst, List<Claim.Admission> admitted) {
+    Map<PeerId, List<Claim.Rights>> changes =
+        byMember(claims(oldestFirst, Claim.Rights.class), Claim.Rights::member);
+    Map<PeerId, List<Claim.WithdrawnRight>> withdrawals =
+        byMember(claims(oldestFirst, Claim.WithdrawnRight.class), Claim.WithdrawnRight::member);
+    List<Claim.Admission> ofLeaves = admitted.stream().filter(it -> it.leaf().isPresent()).toList();
+    byMember(ofLeaves, Claim.Admission::key)
+        .forEach((leaf, own) -> {
+          List<Claim.Rights> changed = changes.getOrDefault(leaf, List.of());
+          LeafRights signed =
+              Stream.concat(
+                      own.stream().flatMap(it -> it.leaf().stream()),
+                      changed.stream().map(Claim.Rights::rights))
+                  .reduce((earlier, later) -> later.after(earlier))
+                  .orElseThrow();
+          Claim.Admission first = firstOf(own);
+          LeafGrants granted =
+              new LeafGrants(
+                  first.member(),
+                  first.joined(),
+                  signed,
+                  changed.reversed().stream().findFirst(),
+                  withdrawals.getOrDefault(leaf, List.of()));
+          grants.put(leaf, granted);
+          rights.put(leaf, granted.rights());
+        });
+  }
+
+  private <C> Map<PeerId, List<C>> byMember(List<C> claims, Function<C, PeerId> key) {
+    Map<PeerId, List<C>> grouped = new LinkedHashMap<>();
+    for (C claim : claims) {
+      grouped
+          .computeIfAbsent(lineage.representative(key.apply(claim)), _ -> new ArrayList<>())
+          .add(claim);
     }
-    for (Claim.Rights change : changes) {
-      rights.computeIfPresent(
-          lineage.representative(change.member()), (_, earlier) -> change.rights().after(earlier));
-    }
+    return grouped;
+  }
+
+  private static Claim.Admission firstOf(List<Claim.Admission> admissions) {
+    return Collections.min(
+        admissions,
+        Comparator.comparing(Claim.Admission::joined).thenComparing(Claim.Admission::member));
   }
 
   private void listMembers(List<Claim.Admission> oldestFirst) {
-    Map<PeerId, List<Claim.Admission>> byMember = new LinkedHashMap<>();
-    for (Claim.Admission admission : oldestFirst) {
-      admissions.put(admission.key(), admission);
-      byMember
-          .computeIfAbsent(lineage.representative(admission.key()), _ -> new ArrayList<>())
-          .add(admission);
-    }
+    oldestFirst.forEach(admission -> admissions.put(admission.key(), admission));
+    Map<PeerId, List<Claim.Admission>> byMember = byMember(oldestFirst, Claim.Admission::key);
     List<Member> all = new ArrayList<>(byMember.values().stream().map(this::memberOf).toList());
     all.sort(Comparator.comparing(Member::joined).thenComparing(Member::id));
     for (Member member : all) {
@@ -150,10 +175,7 @@ public final class Roster {
   }
 
   private Member memberOf(List<Claim.Admission> oldestFirst) {
-    Claim.Admission first =
-        Collections.min(
-            oldestFirst,
-            Comparator.comparing(Claim.Admission::joined).thenComparing(Claim.Admission::member));
+    Claim.Admission first = firstOf(oldestFirst);
     Set<PeerId> replaced = new LinkedHashSet<>();
     oldestFirst.forEach(admission -> admission.replaces().ifPresent(replaced::add));
     Claim.Admission newest =
@@ -221,6 +243,11 @@ public final class Roster {
   /** The rights of the leaf that has ever had this key; empty for other and unknown members. */
   public Optional<LeafRights> rightsOf(PeerId key) {
     return Optional.ofNullable(rights.get(lineage.representative(key)));
+  }
+
+  /** The statements from which {@link #rightsOf} follows. */
+  public Optional<LeafGrants> grantsOf(PeerId key) {
+    return Optional.ofNullable(grants.get(lineage.representative(key)));
   }
 
   /** The rights of all leaves, including removed ones, under each of their keys. */

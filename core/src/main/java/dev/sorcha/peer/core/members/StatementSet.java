@@ -104,6 +104,7 @@ public final class StatementSet {
           Claim.Invitation _,
           Claim.Withdrawal _,
           Claim.Rights _,
+          Claim.WithdrawnRight _,
           Claim.Unknown _ ->
           addWithin(maxStatements, others, statement);
     }

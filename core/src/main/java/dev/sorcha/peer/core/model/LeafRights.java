@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +15,16 @@ import java.util.stream.Stream;
 public record LeafRights(List<String> receive, List<String> publish, List<String> former) {
   public static final String NAME = "{name}";
   public static final LeafRights NONE = new LeafRights(List.of(), List.of());
+
+  /** One of the two lists of present rights. */
+  public enum Kind {
+    RECEIVE,
+    PUBLISH;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
   public LeafRights {
     requireCount("receive", receive);
@@ -62,6 +73,25 @@ public record LeafRights(List<String> receive, List<String> publish, List<String
       }
     }
     return List.copyOf(kept);
+  }
+
+  public List<String> patterns(Kind kind) {
+    return kind == Kind.RECEIVE ? receive : publish;
+  }
+
+  /** These rights with one list replaced. */
+  public LeafRights with(Kind kind, List<String> patterns) {
+    return (kind == Kind.RECEIVE
+            ? new LeafRights(patterns, publish)
+            : new LeafRights(receive, patterns))
+        .after(this);
+  }
+
+  /** The present patterns that permit a topic which the other rights do not. */
+  public LeafRights beyond(LeafRights other) {
+    return new LeafRights(
+        receive.stream().filter(it -> !other.mayReceive(it)).toList(),
+        publish.stream().filter(it -> !other.mayPublish(it)).toList());
   }
 
   public boolean mayReceive(String topic) {

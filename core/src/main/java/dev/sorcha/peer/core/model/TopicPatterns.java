@@ -49,6 +49,11 @@ public final class TopicPatterns {
     return false;
   }
 
+  /** Whether two patterns have a topic in common. One of them then includes the other. */
+  public static boolean overlap(String one, String other) {
+    return matches(List.of(one), other) || matches(List.of(other), one);
+  }
+
   /** Makes a refused name fit for an error message. */
   public static String shown(String text) {
     String start = text.length() > MAX_SHOWN ? text.substring(0, MAX_SHOWN) + "..." : text;

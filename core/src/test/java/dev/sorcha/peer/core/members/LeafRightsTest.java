@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.core.model.Roles;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,5 +84,33 @@ final class LeafRightsTest {
 
     assertThat(members.isLeaf(SHOP)).isTrue();
     assertThat(members.rightsOf(SHOP)).isEmpty();
+  }
+
+  @Test
+  void editKeepsOtherPatternsAndRemovesAllThatLieWithinAPrefix() {
+    var edit =
+        RightsEdit.of(LeafRights.parse("to.{name}.*", ""), LeafRights.parse("", "stock.{name}"));
+
+    assertThat(edit.applyTo(LeafRights.parse("all.*,to.shop.a,to.shop.b.*", "sales"), "shop"))
+        .isEqualTo(LeafRights.parse("all.*", "sales,stock.shop"));
+  }
+
+  @Test
+  void removalThatAWiderPatternWouldDefeatIsRefused() {
+    var edit = RightsEdit.of(LeafRights.parse("all.costs", ""), LeafRights.NONE);
+
+    assertThatThrownBy(() -> edit.applyTo(FIRST, "shop"))
+        .hasMessageContaining("could still receive 'all.costs' through 'all.*'");
+  }
+
+  @Test
+  void noDateIsInventedAfterAChangeWithoutDates() {
+    LeafGrants grants =
+        roster(leaf(1, SHOP, FIRST), statement(2, new Claim.Rights(SHOP, LeafRights.NONE)))
+            .grantsOf(SHOP)
+            .orElseThrow();
+
+    assertThat(grants.changeTo(FIRST, LeafRights.NONE, id -> id, Instant.EPOCH))
+        .containsExactly(new Claim.Rights(SHOP, FIRST));
   }
 }

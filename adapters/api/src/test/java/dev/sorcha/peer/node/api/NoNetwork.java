@@ -3,13 +3,13 @@ package dev.sorcha.peer.node.api;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.api.service.NetworkAdmin;
 import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** The administration of a node without a private network. */
 final class NoNetwork implements NetworkAdmin {
@@ -61,7 +61,7 @@ final class NoNetwork implements NetworkAdmin {
   }
 
   @Override
-  public List<MemberRow> changeRights(String who, UnaryOperator<LeafRights> change, String by)
+  public ChangedRights changeRights(String who, RightsEdit edit, String by)
       throws NotPossibleException {
     throw refusal();
   }

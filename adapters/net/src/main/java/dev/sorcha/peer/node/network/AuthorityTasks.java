@@ -55,6 +55,7 @@ final class AuthorityTasks {
                 || !adoptions.unsigned().isEmpty()
                 || !state.roster().keysWithoutRemoval().isEmpty()
                 || !new InvitationRules(state.roster(), now).knownToRemoved().isEmpty()
+                || !new LeafRules(state.roster()).corrections(now).isEmpty()
                 || !predecessors().isEmpty()));
   }
 
@@ -80,6 +81,7 @@ final class AuthorityTasks {
       takeOver(signer, List.of());
     }
     coverKeys(signer);
+    signer.sign(new LeafRules(state.roster()).corrections(signer.now()));
     InvitationRules invitations = new InvitationRules(state.roster(), signer.now());
     signer.sign(invitations.withdrawals(invitations.knownToRemoved(), BY_REMOVAL));
   }

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.keys.PeerIds;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +41,17 @@ public final class Issuer {
   private final AuthorityTasks upkeep;
   private final InstantSource clock;
   private final SecureRandom secrets;
+
+  /** Identifies this run of the node; empty until it first changes rights. */
+  private String run = "";
+
+  /**
+   * The same leaves before and after a change of their rights.
+   *
+   * @param wider the open invitations for such leaves that still grant more
+   */
+  public record ChangedRights(
+      List<Roster.Member> before, List<Roster.Member> after, List<Roster.Invitation> wider) {}
 
   /** A request that is refused. The message is for the one who asked, and names the remedy. */
   public static final class RefusedException extends Exception {
@@ -213,19 +224,25 @@ public final class Issuer {
    * Changes the rights of leaves. If the change is refused for one, it is made for none.
    *
    * @param who a name, a peer ID, or the beginning of names followed by a star
-   * @return those leaves as they are now
    */
-  public synchronized List<Roster.Member> changeRights(String who, UnaryOperator<LeafRights> change)
+  public synchronized ChangedRights changeRights(String who, RightsEdit edit)
       throws IOException, RefusedException {
     Signer signer = asAuthority();
-    List<Claim.Rights> claims = new ArrayList<>();
-    for (Roster.Member leaf : new LeafRules(state.roster()).select(who)) {
-      claims.add(LeafRules.change(leaf, change));
+    if (run.isEmpty()) {
+      run = newSecret();
+    }
+    LeafRules before = new LeafRules(state.roster());
+    List<Roster.Member> leaves = before.select(who);
+    List<Claim> claims = new ArrayList<>();
+    for (Roster.Member leaf : leaves) {
+      claims.addAll(before.change(leaf, edit, run, signer.now()));
     }
     signer.sign(claims);
-    return claims.stream()
-        .flatMap(claim -> state.roster().member(claim.member()).stream())
-        .toList();
+    Roster after = state.roster();
+    return new ChangedRights(
+        leaves,
+        leaves.stream().map(leaf -> after.member(leaf.id()).orElse(leaf)).toList(),
+        new LeafRules(after).widerInvitations(who, signer.now()));
   }
 
   private String newSecret() {

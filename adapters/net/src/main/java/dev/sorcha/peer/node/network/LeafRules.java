@@ -4,9 +4,10 @@ import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
+import java.time.Instant;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Decides who may become a leaf, and with which rights. */
@@ -15,6 +16,8 @@ record LeafRules(Roster roster) {
    * Present and former patterns together. They fit into a statement beside the longest admission.
    */
   static final int MAX_CHARACTERS = 4_000;
+
+  private static final int ID_DIGITS = 16;
 
   /** The rights of the leaf with this name. */
   static LeafRights forName(LeafRights template, String name) throws RefusedException {
@@ -25,12 +28,15 @@ record LeafRules(Roster roster) {
     }
   }
 
+  private static int lengthOf(LeafRights rights) {
+    return Stream.of(rights.receive(), rights.publish(), rights.former())
+        .flatMap(List::stream)
+        .mapToInt(pattern -> pattern.length() + 1)
+        .sum();
+  }
+
   private static LeafRights requireFitting(LeafRights rights, String name) throws RefusedException {
-    int length =
-        Stream.of(rights.receive(), rights.publish(), rights.former())
-            .flatMap(List::stream)
-            .mapToInt(pattern -> pattern.length() + 1)
-            .sum();
+    int length = lengthOf(rights);
     if (length > MAX_CHARACTERS) {
       throw new RefusedException(
           "the present and former rights of '%s' have %d characters (expected: at most %d; use prefixes such as stock.*)"
@@ -66,12 +72,71 @@ record LeafRules(Roster roster) {
             || PeerId.named(who).filter(member.keys()::contains).isPresent();
   }
 
-  /** The claim that changes the rights of a leaf. */
-  static Claim.Rights change(Roster.Member leaf, UnaryOperator<LeafRights> change)
+  /**
+   * The claims that change the rights of a leaf.
+   *
+   * @param run a random text that is the same until this node stops. Repeated withdrawals of one
+   *     pattern thus share a statement, but never across a restore
+   */
+  List<Claim> change(Roster.Member leaf, RightsEdit edit, String run, Instant now)
       throws RefusedException {
-    LeafRights before = leaf.leaf().orElseThrow();
-    return new Claim.Rights(
-        leaf.id(),
-        requireFitting(forName(change.apply(before), leaf.name()).after(before), leaf.name()));
+    try {
+      LeafRights after = edit.applyTo(leaf.leaf().orElseThrow(), leaf.name());
+      return roster
+          .grantsOf(leaf.id())
+          .orElseThrow()
+          .changeTo(
+              requireFitting(after, leaf.name()),
+              edit.remove().forName(leaf.name()),
+              right -> Invitation.hashOf(run + right).substring(0, ID_DIGITS),
+              now);
+    } catch (IllegalArgumentException invalid) {
+      throw new RefusedException(String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  /**
+   * The changes that tell hubs of version 0.3.0 about withdrawals which the winning change missed.
+   */
+  List<Claim.Rights> corrections(Instant now) {
+    return roster.members().stream()
+        .filter(member -> member.isLeaf() && !member.isRemoved())
+        .flatMap(leaf -> roster.grantsOf(leaf.id()).flatMap(it -> it.correction(now)).stream())
+        .filter(claim -> lengthOf(claim.rights()) <= MAX_CHARACTERS)
+        .toList();
+  }
+
+  /**
+   * The open invitations that grant more than one of the selected leaves has, if that leaf knows
+   * the secret or their future leaves would be selected too. A replacement gets the present rights.
+   */
+  List<Roster.Invitation> widerInvitations(String who, Instant now) throws RefusedException {
+    List<Roster.Member> leaves = select(who);
+    return new InvitationRules(roster, now)
+        .open(terms -> terms.leaf().isPresent()).stream()
+            .filter(one -> new ReplacementRules(roster).replacedWith(one).isEmpty())
+            .filter(one ->
+                leaves.stream()
+                    .anyMatch(leaf ->
+                        (one.usedBy().contains(leaf.id()) || admitsMore(one.terms(), who))
+                            && grantsMore(one.terms(), leaf)))
+            .toList();
+  }
+
+  private static boolean admitsMore(Claim.Invitation terms, String who) {
+    return who.endsWith("*")
+        && (terms.name() + (terms.uses() > 1 ? "-" : ""))
+            .startsWith(who.substring(0, who.length() - 1));
+  }
+
+  private static boolean grantsMore(Claim.Invitation terms, Roster.Member leaf) {
+    try {
+      return !forName(terms.leaf().orElseThrow(), leaf.name())
+          .beyond(leaf.leaf().orElseThrow())
+          .equals(LeafRights.NONE);
+    } catch (RefusedException unfitName) {
+      // The invitation has a pattern that this leaf cannot have.
+      return true;
+    }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.network.VirtualNetwork.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ final class LeafMembershipTest {
   @Test
   void changedRightsOutlastARenewalANewKeyAndANewMachine() throws Exception {
     Node shop = hub.admit(invite("shop", 1));
-    hub.issuer().changeRights("sh*", _ -> LeafRights.parse("", "stock.{name}"));
+    hub.issuer().changeRights("sh*", RightsEdit.to(LeafRights.parse("", "stock.{name}")));
     var changed = new LeafRights(List.of(), List.of("stock.shop"), List.of("sales"));
 
     network.pass(Duration.ofDays(100));
@@ -120,7 +121,7 @@ final class LeafMembershipTest {
         .hasMessageContaining("a leaf cannot be the authority");
     shop.configuredKey = Optional.of(hub.file("ca.key"));
     assertThat(shop.start().member.status().issues()).isFalse();
-    assertThatThrownBy(() -> hub.issuer().changeRights("first", _ -> RIGHTS))
+    assertThatThrownBy(() -> hub.issuer().changeRights("first", RightsEdit.to(RIGHTS)))
         .hasMessageContaining("no leaf is called");
   }
 
@@ -129,9 +130,10 @@ final class LeafMembershipTest {
     Node shop = hub.admit(invite("s".repeat(63), 1));
     List<String> many = IntStream.range(10, 42).mapToObj(i -> i + "x".repeat(121)).toList();
     var longest = new LeafRights(many, List.of("sales"));
-    hub.issuer().changeRights("*", _ -> longest);
+    hub.issuer().changeRights("*", RightsEdit.to(longest));
 
-    assertThatThrownBy(() -> hub.issuer().changeRights("*", _ -> new LeafRights(many, many)))
+    assertThatThrownBy(
+            () -> hub.issuer().changeRights("*", RightsEdit.to(new LeafRights(many, many))))
         .hasMessageContaining("at most 4000");
     shop.member.changeKey();
     assertIsLeaf(shop.start(), longest);

@@ -103,6 +103,7 @@ final class NetworkInviteCommand extends AuthorityCommand {
             replace ? true : null,
             rights.receive(),
             rights.publish());
+    OpenInvitations open = new OpenInvitations(client());
     Document<InvitationJson.Invited> response =
         client().post("/api/v1/network/invitations", request, InvitationJson.Invited.class);
     switch (output.format()) {
@@ -116,6 +117,11 @@ final class NetworkInviteCommand extends AuthorityCommand {
                   + Cells.text(name)
                   + " are retired; it must join again with this invitation");
     }
+    open.withdrawalNotices(
+            replace
+                ? "because the old machine may know it; issue a new one if you need it"
+                : "because the new one replaces it")
+        .forEach(console()::say);
     List<String> notUpgraded = response.value().notUpgraded();
     if (!notUpgraded.isEmpty()) {
       console()

@@ -39,6 +39,7 @@ final class NetworkRemoveCommand extends AuthorityCommand {
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
+    OpenInvitations open = new OpenInvitations(client());
     Document<NetworkJson.Removed> response =
         client()
             .post(
@@ -52,6 +53,8 @@ final class NetworkRemoveCommand extends AuthorityCommand {
               .print("removed  " + Cells.text(removed.name()) + "  " + Cells.text(removed.id()));
       case JSON -> console().print(response);
     }
+    open.withdrawalNotices("because the removed member may know it; issue a new one if you need it")
+        .forEach(console()::say);
     return ExitCode.OK;
   }
 }

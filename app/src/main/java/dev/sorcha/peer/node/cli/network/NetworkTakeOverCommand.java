@@ -1,12 +1,10 @@
 package dev.sorcha.peer.node.cli.network;
 
 import dev.sorcha.peer.client.internal.EditedText;
-import dev.sorcha.peer.node.api.model.InvitationJson;
 import dev.sorcha.peer.node.api.model.NetworkJson;
 import dev.sorcha.peer.node.api.model.RequestJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
-import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.json.Document;
@@ -19,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,37 +72,16 @@ final class NetworkTakeOverCommand extends NodeCommand {
           "--api: the key would cross the network unencrypted (expected: an https URL, or a"
               + " loopback address)");
     }
-    List<String> wereOpen = invitations("open").map(InvitationJson.Invitation::id).toList();
+    OpenInvitations open = new OpenInvitations(client());
     Document<NetworkJson.Network> response =
         client().post("/api/v1/network/authority", request, NetworkJson.Network.class);
     switch (output.format()) {
       case TEXT -> print(response.value());
       case JSON -> console().print(response);
     }
-    if (!wereOpen.isEmpty()) {
-      invitations("withdrawn")
-          .filter(invitation -> wereOpen.contains(invitation.id()))
-          .forEach(this::reportWithdrawn);
-    }
+    open.withdrawalNotices("because it works only with the previous authority; issue it again")
+        .forEach(console()::say);
     return ExitCode.OK;
-  }
-
-  private Stream<InvitationJson.Invitation> invitations(String state)
-      throws CommandFailed, NodeUnreachable {
-    return OptionalDetails.get(
-            client(), "/api/v1/network/invitations", InvitationJson.Invitations.class)
-        .stream()
-        .flatMap(all -> all.invitations().stream())
-        .filter(invitation -> invitation.state().equals(state));
-  }
-
-  private void reportWithdrawn(InvitationJson.Invitation invitation) {
-    console()
-        .say(
-            "the invitation for "
-                + Cells.text(invitation.name())
-                + " is withdrawn, because it works only with the previous authority; issue it"
-                + " again");
   }
 
   private String readKey() throws CommandFailed {

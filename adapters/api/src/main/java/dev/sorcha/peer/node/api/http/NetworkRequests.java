@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
@@ -74,9 +75,28 @@ final class NetworkRequests {
     return body.has("receive") || body.has("publish");
   }
 
+  static RightsEdit rightsEdit(JsonBody body) {
+    LeafRights given = rights(body);
+    RightsEdit edit =
+        new RightsEdit(
+            Optional.of(given.receive()).filter(_ -> body.has("receive")),
+            Optional.of(given.publish()).filter(_ -> body.has("publish")),
+            rights(body, "removeReceive", "removePublish"),
+            rights(body, "addReceive", "addPublish"));
+    if (edit.equals(RightsEdit.of(LeafRights.NONE, LeafRights.NONE))) {
+      throw bad(
+          "there is nothing to change (expected: receive, publish, or patterns to add or remove)");
+    }
+    return edit;
+  }
+
   static LeafRights rights(JsonBody body) {
+    return rights(body, "receive", "publish");
+  }
+
+  private static LeafRights rights(JsonBody body, String receive, String publish) {
     try {
-      return new LeafRights(body.texts("receive"), body.texts("publish"));
+      return new LeafRights(body.texts(receive), body.texts(publish));
     } catch (IllegalArgumentException wrong) {
       throw bad(String.valueOf(wrong.getMessage()));
     }

@@ -7,10 +7,10 @@ import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.health.MemberHealth;
 import dev.sorcha.peer.core.health.NetworkOverview;
-import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
 import dev.sorcha.peer.node.api.model.NetworkJson;
@@ -29,7 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** Routes about the network of the node: its members and its authority. */
 final class NetworkRoutes {
@@ -76,7 +75,7 @@ final class NetworkRoutes {
   }
 
   void members(Context ctx) {
-    respond(ctx, admin.network().members());
+    HttpListener.json(ctx, 200, list(admin.network().members()));
   }
 
   void changeRights(Context ctx) throws IOException {
@@ -87,21 +86,19 @@ final class NetworkRoutes {
             "{\"receive\":[\"all.*\"]}",
             "receive",
             "publish",
+            "addReceive",
+            "removeReceive",
+            "addPublish",
+            "removePublish",
             "by");
-    if (!NetworkRequests.hasRights(asked)) {
-      throw bad("there is nothing to change (expected: receive, publish or both)");
-    }
-    LeafRights given = NetworkRequests.rights(asked);
-    UnaryOperator<LeafRights> change =
-        before ->
-            new LeafRights(
-                (asked.has("receive") ? given : before).receive(),
-                (asked.has("publish") ? given : before).publish());
+    RightsEdit edit = NetworkRequests.rightsEdit(asked);
     String by = NetworkRequests.by(asked.text("by"));
-    respond(ctx, orRefuse(() -> admin.network().changeRights(ctx.pathParam("member"), change, by)));
+    NetworkAdmin.ChangedRights changed =
+        orRefuse(() -> admin.network().changeRights(ctx.pathParam("member"), edit, by));
+    HttpListener.json(ctx, 200, NetworkJson.ChangedRights.of(list(changed.after()), changed));
   }
 
-  private void respond(Context ctx, List<MemberRow> members) {
+  private NetworkJson.Members list(List<MemberRow> members) {
     NetworkAdmin network = admin.network();
     Map<PeerId, Signs> signs = signs(members);
     PeerNames names = monitor.names();
@@ -109,8 +106,7 @@ final class NetworkRoutes {
     NetworkAdmin.View view = network.view();
     String authority = view.authority().map(info -> info.node().hex()).orElse(null);
     String self = monitor.facts().id().hex();
-    HttpListener.json(
-        ctx, 200, new NetworkJson.Members("members/v1", view.name(), rows, self, authority));
+    return new NetworkJson.Members("members/v1", view.name(), rows, self, authority);
   }
 
   /** Signs of life of a peer at this node. */

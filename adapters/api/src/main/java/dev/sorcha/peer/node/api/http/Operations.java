@@ -612,7 +612,7 @@ final class Operations {
                 "Change the topics of a leaf",
                 on -> on.network::changeRights)
             .takes(RequestJson.RightsRequest.class)
-            .answers(NetworkJson.Members.class),
+            .answers(NetworkJson.ChangedRights.class),
         read(
                 "listInvitations",
                 "GET /api/v1/network/invitations",

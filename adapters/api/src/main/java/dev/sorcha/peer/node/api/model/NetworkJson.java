@@ -4,7 +4,9 @@ import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.api.service.NetworkAdmin;
 import dev.sorcha.peer.node.facts.Member;
+import dev.sorcha.peer.node.facts.MemberRow;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON documents about the network and its members. */
@@ -97,6 +99,49 @@ public final class NetworkJson {
    */
   public record Members(
       String schema, String network, List<Row> members, String self, @Nullable String authority) {}
+
+  /** The patterns that a change has added to the lists of a leaf, and removed from them. */
+  public record RightsDifference(String id, String name, Rights added, Rights removed) {
+    static RightsDifference of(MemberRow before, MemberRow after) {
+      LeafRights was = before.leaf().orElseThrow();
+      LeafRights is = after.leaf().orElseThrow();
+      return new RightsDifference(
+          after.id().hex(), after.member().name(), onlyIn(is, was), onlyIn(was, is));
+    }
+
+    private static Rights onlyIn(LeafRights one, LeafRights other) {
+      return new Rights(
+          one.receive().stream().filter(it -> !other.receive().contains(it)).toList(),
+          one.publish().stream().filter(it -> !other.publish().contains(it)).toList());
+    }
+  }
+
+  /**
+   * A list of the leaves whose rights were changed, with the effects of the change.
+   *
+   * @param widerInvitations the open invitations for such leaves that still grant more
+   */
+  public record ChangedRights(
+      String schema,
+      String network,
+      List<Row> members,
+      String self,
+      @Nullable String authority,
+      List<RightsDifference> differences,
+      List<InvitationJson.Invitation> widerInvitations) {
+    public static ChangedRights of(Members list, NetworkAdmin.ChangedRights change) {
+      return new ChangedRights(
+          list.schema(),
+          list.network(),
+          list.members(),
+          list.self(),
+          list.authority(),
+          IntStream.range(0, change.after().size())
+              .mapToObj(i -> RightsDifference.of(change.before().get(i), change.after().get(i)))
+              .toList(),
+          change.wider().stream().map(InvitationJson.Invitation::of).toList());
+    }
+  }
 
   public record Removed(String schema, Row member) {}
 

@@ -36,9 +36,18 @@ public final class RequestJson {
       @Nullable List<String> receive,
       @Nullable List<String> publish) {}
 
-  /** An absent list stays as it is, and an empty one permits nothing. */
+  /**
+   * An absent list stays as it is, and an empty one permits nothing. Patterns are then removed, and
+   * then added.
+   */
   public record RightsRequest(
-      @Nullable List<String> receive, @Nullable List<String> publish, @Nullable String by) {}
+      @Nullable List<String> receive,
+      @Nullable List<String> publish,
+      @Nullable String by,
+      @Nullable List<String> addReceive,
+      @Nullable List<String> removeReceive,
+      @Nullable List<String> addPublish,
+      @Nullable List<String> removePublish) {}
 
   public record OperatorRequest(@Nullable String by) {}
 

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.api.service;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.facts.MemberRow;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** The network of a node as operators see it. The calls block for the disk. */
 public interface NetworkAdmin {
@@ -109,12 +109,19 @@ public interface NetworkAdmin {
       throws NotPossibleException;
 
   /**
-   * Changes the rights of leaves, and returns those leaves.
+   * The same leaves before and after a change of their rights.
+   *
+   * @param wider the open invitations for such leaves that still grant more
+   */
+  record ChangedRights(
+      List<MemberRow> before, List<MemberRow> after, List<InvitationStatus> wider) {}
+
+  /**
+   * Changes the rights of leaves.
    *
    * @param who a name, a peer ID, or the beginning of names followed by a star
    */
-  List<MemberRow> changeRights(String who, UnaryOperator<LeafRights> change, String by)
-      throws NotPossibleException;
+  ChangedRights changeRights(String who, RightsEdit edit, String by) throws NotPossibleException;
 
   /** Renews the root certificate, on every member. */
   void renewRoot(String by) throws NotPossibleException;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -50,7 +51,13 @@ final class StatementText {
     return switch (claim) {
       case Claim.Admission admission -> fields(admission);
       case Claim.Invitation invitation -> fields(invitation);
-      case Claim.Rights change -> fields(change.rights());
+      case Claim.Rights change -> fields(change);
+      case Claim.WithdrawnRight right ->
+          List.of(
+              "right=" + right.kind().word(),
+              "pattern=" + right.pattern(),
+              "except=" + joined(right.except()),
+              "granted=" + right.granted());
       case Claim.Withdrawal withdrawal -> List.of("at=" + withdrawal.at(), "by=" + withdrawal.by());
       case Claim.Authority authority -> fields(authority);
       case Claim.Root(var certificate) -> List.of("certificate=" + certificate);
@@ -71,6 +78,12 @@ final class StatementText {
                 "until=" + invitation.until(),
                 "by=" + invitation.by()));
     invitation.leaf().ifPresent(rights -> fields.addAll(fields(rights)));
+    return fields;
+  }
+
+  private static List<String> fields(Claim.Rights change) {
+    List<String> fields = new ArrayList<>(fields(change.rights()));
+    change.granted().ifPresent(dates -> fields.add("granted=" + joined(dates)));
     return fields;
   }
 
@@ -163,7 +176,20 @@ final class StatementText {
           subject.startsWith("leaf-") ? Optional.of(fields.rights()) : Optional.empty();
       return switch (parts[0]) {
         case String kind when kind.equals("leaf-rights") && parts.length == 2 ->
-            new Claim.Rights(new PeerId(parts[1]), leaf.orElseThrow());
+            new Claim.Rights(
+                new PeerId(parts[1]),
+                leaf.orElseThrow(),
+                fields.values().containsKey("granted")
+                    ? Optional.of(fields.list("granted", Instant::parse))
+                    : Optional.empty());
+        case String kind when kind.equals("withdrawn-right") && parts.length == 3 ->
+            new Claim.WithdrawnRight(
+                new PeerId(parts[1]),
+                parts[2],
+                LeafRights.Kind.valueOf(fields.text("right").toUpperCase(Locale.ROOT)),
+                fields.text("pattern"),
+                fields.list("except", it -> it),
+                fields.time("granted"));
         case String kind
             when (kind.equals("admission") || kind.equals("leaf-admission")) && parts.length == 3 ->
             new Claim.Admission(
