@@ -410,7 +410,8 @@ public enum FindingCode {
       "Outbox is nearly full",
       "When it is full, submissions are refused with QUEUE_FULL. The node never drops what it"
           + " accepted.",
-      "restore the connection to peers, submit less, or raise OfflineMode.MaxQueueSize",
+      "restore the connection to peers, submit less, or raise OfflineMode.MaxQueueSize for more"
+          + " entries and Retention.Size for more bytes",
       List.of()),
   TRANSACTION_TOO_LARGE(
       "transactions.too-large",

@@ -2,9 +2,11 @@ package dev.sorcha.peer.core.health;
 
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,7 +55,11 @@ public final class TransactionRules {
     if (queue.full()
         || queue.counted() > NEARLY_FULL * queue.capacity()
         || queue.waitingBytes() > NEARLY_FULL * queue.capacityBytes()) {
-      found.add(filling(queue));
+      Finding filling = filling(queue);
+      found.add(
+          remedyForLoneHub(facts)
+              .map(remedy -> new Finding(filling.code(), filling.cause(), remedy))
+              .orElse(filling));
     }
     facts
         .sightings()
@@ -138,6 +144,23 @@ public final class TransactionRules {
                 + queue.capacityBytes()
                 + " bytes"
             : queue.counted() + " of " + queue.capacity() + " transactions wait in the outbox");
+  }
+
+  /** A hub's outbox waits for as long as the member list has anybody who could hold a copy. */
+  private static Optional<String> remedyForLoneHub(Facts facts) {
+    if (facts.leaves().isEmpty() || facts.isLeaf() || facts.status().reachable() > 0) {
+      return Optional.empty();
+    }
+    MembershipFacts membership = facts.membership().orElseThrow();
+    List<PeerId> absent = new ArrayList<>(membership.names().keySet());
+    absent.remove(facts.status().self());
+    absent.removeAll(new LinkedHashSet<>(facts.leaves()));
+    return absent.stream()
+        .findFirst()
+        .flatMap(membership::argument)
+        .map(name ->
+            "connect %s, because leaves do not count as copies; if it is lost for good, run 'sorcha-peer network remove %s' on the authority"
+                .formatted(name, name));
   }
 
   private static Finding tooLarge(NodeEvent.TransactionTooLarge event) {

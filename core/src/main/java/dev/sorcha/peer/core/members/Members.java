@@ -59,6 +59,7 @@ public final class Members {
   private Map<PeerId, LeafRights> admittedLeaves = new LinkedHashMap<>();
   private Map<PeerId, Roster.Member> leavesByKey = new LinkedHashMap<>();
   private List<PeerId> hubs = List.of();
+  private boolean isAloneWithLeaves;
   private long digest;
 
   private record Permit(Roles roles, Instant until) {}
@@ -138,12 +139,21 @@ public final class Members {
     return !leavesByKey.isEmpty();
   }
 
+  /** Whether the member list has leaves, and no other present member but this node. */
+  public boolean isAloneWithLeaves() {
+    return isAloneWithLeaves;
+  }
+
   List<PeerId> hubs() {
     return hubs;
   }
 
   void onLeaves(Roster roster) {
     hubs = roster.hubs();
+    List<Roster.Member> others =
+        roster.members().stream().filter(it -> !it.isRemoved() && !it.key().equals(self)).toList();
+    isAloneWithLeaves =
+        hubs.contains(self) && !others.isEmpty() && others.stream().allMatch(Roster.Member::isLeaf);
     admittedLeaves = roster.leaves();
     leavesByKey = new LinkedHashMap<>();
     for (Roster.Member member : roster.members()) {

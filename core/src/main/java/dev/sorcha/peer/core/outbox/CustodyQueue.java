@@ -624,6 +624,15 @@ public final class CustodyQueue {
     out.publish(new NodeEvent.InCustody(entry.id, entry.receipt.custody()));
   }
 
+  /** Leaves an entry to retention. It gets no receipt, because that would show it as in custody. */
+  void releaseWithoutCopy(Entry entry, Effects out) {
+    entries.forget(entry);
+    lanes.remove(entry);
+    relayed.remove(entry);
+    out.save(new Change.Release(entry.id));
+    callers.onEnded(entry.id, out);
+  }
+
   private void remove(Entry entry) {
     entries.remove(entry);
     lanes.remove(entry);

@@ -91,7 +91,8 @@ final class Entries {
     applications.addToBacklog(entry.application, entry.sizeBytes);
   }
 
-  private void forget(Entry entry) {
+  /** Removes an entry without keeping its receipt. */
+  void forget(Entry entry) {
     byId.remove(entry.id);
     damaged.remove(entry.id);
     bySequence.remove(entry.sequence, entry);

@@ -38,7 +38,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>A submission is confirmed only after its fsync. An entry leaves only when it reaches custody,
  * becomes a dead letter, or is discarded by an operator (guarantee D1). Nothing is dropped to make
- * room: at a bound the outbox refuses new submissions.
+ * room: at a bound the outbox refuses new submissions. The only exception is {@link
+ * SoleHubOverflow}.
  *
  * <p>Only the disk limits its length. {@link Paging} keeps a window of the entries in memory, and
  * the rest in the {@link OutboxBacklog}.
@@ -64,6 +65,7 @@ public final class Outbox {
   private final OutboxBacklog backlog = new OutboxBacklog();
   private final Lanes lanes;
   private final Paging paging;
+  private final SoleHubOverflow overflow;
 
   /** Receives the response to a query, in this step or a later one. */
   public interface Reply<T> {
@@ -107,6 +109,7 @@ public final class Outbox {
             backlog,
             peers,
             id -> intake.isSaving(id) || callers.isAwaited(id));
+    this.overflow = new SoleHubOverflow(room, entries, queue, paging);
   }
 
   /** Returns the part that tracks each entry until peers have taken custody. */
@@ -265,6 +268,9 @@ public final class Outbox {
    * Ends a batch: admits submissions that waited for room, and reports an outbox that is drained.
    */
   public void onBatchEnded(Instant now, Effects out) {
+    if (peers.isSoleHub()) {
+      overflow.makeRoom(out);
+    }
     intake.admitWaiting(now, out);
     paging.onBatchEnded(now, out);
     if (drain.isAwaited() && size() == 0 && intake.isEmpty()) {

@@ -38,6 +38,9 @@ final class OutboxRoom {
 
   private long reservedBytes;
 
+  /** The largest size that was refused for lack of room, until one as large is admitted. */
+  private int refusedBytes;
+
   OutboxRoom(
       OutboxConfig config,
       Entries entries,
@@ -58,6 +61,7 @@ final class OutboxRoom {
   /** Refuses a request that has met a limit. What exceeds the whole outbox is not worth a retry. */
   Report.Refused refusal(TxId id, int sizeBytes, String limit) {
     if (sizeBytes <= config.maxBytes()) {
+      refusedBytes = Math.max(refusedBytes, sizeBytes);
       return new Report.Refused(id, Report.Refusal.QUEUE_FULL, limit);
     }
     String detail =
@@ -105,6 +109,7 @@ final class OutboxRoom {
 
   /** Holds room for a submission on its way to the disk. */
   void reserve(String application, int sizeBytes) {
+    refusedBytes = sizeBytes >= refusedBytes ? 0 : refusedBytes;
     reserved++;
     reservedBytes += sizeBytes;
     applications.add(application, sizeBytes);
@@ -137,6 +142,15 @@ final class OutboxRoom {
   /** An outbox that keeps up with its submitters stays within the window in memory. */
   private int usualCapacity() {
     return Math.min(config.entryLimit(), OutboxConfig.DEFAULT.window());
+  }
+
+  /**
+   * Whether more than half of a limit is used, counting a refused submission that may be retried.
+   */
+  boolean isCrowded() {
+    return 2L * (size() + reserved) > config.entryLimit()
+        || 2 * (entries.size() + reserved) > MAX_IN_MEMORY
+        || bytes() + reservedBytes + refusedBytes > config.maxBytes() / 2;
   }
 
   boolean isDiskBusy() {

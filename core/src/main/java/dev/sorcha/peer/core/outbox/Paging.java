@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -118,6 +120,18 @@ final class Paging {
       reachable = peers.reachable().size();
       takePage(out);
     }
+  }
+
+  /** Whether the backlog has entries before a sequence. If so, their first page is requested. */
+  boolean loadsOlderThan(long sequence, Effects out) {
+    Optional<BacklogGroup> oldest =
+        backlog.groups().stream()
+            .min(Comparator.comparingLong(BacklogGroup::firstSequence))
+            .filter(group -> group.firstSequence() < sequence);
+    if (oldest.isPresent() && !backlog.isTakingPage() && !hasFailed) {
+      backlog.takePage(oldest.get(), page, out);
+    }
+    return oldest.isPresent() || backlog.firstUnsent() < sequence;
   }
 
   private void deferEntries(boolean isNewInterval, Effects out) {

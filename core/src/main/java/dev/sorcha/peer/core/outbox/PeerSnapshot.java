@@ -41,6 +41,11 @@ public interface PeerSnapshot {
     return false;
   }
 
+  /** Whether all other members are leaves, so that no peer could hold a copy. */
+  default boolean isSoleHub() {
+    return false;
+  }
+
   /** The net group of a reachable peer. */
   NetGroup groupOf(PeerId peer);
 

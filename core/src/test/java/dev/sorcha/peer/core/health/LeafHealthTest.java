@@ -10,8 +10,10 @@ import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -200,5 +202,23 @@ final class LeafHealthTest {
 
     world.peers = World.peers(2, "stream out");
     assertThat(MembershipRules.of(world.facts())).isEmpty();
+  }
+
+  @Test
+  void fullOutboxOfALoneHubNamesTheAbsentMember() {
+    world.membership =
+        Optional.of(
+            new MembershipFacts(
+                Optional.empty(),
+                Instant.MAX,
+                Map.of(HUB, "depot", SHOP, "shop"),
+                List.of(),
+                List.of(SHOP),
+                List.of(HUB)));
+    world.waiting = 9_999;
+    world.nobodyAnswers();
+
+    assertThat(TransactionRules.of(world.facts()).getFirst().remedy())
+        .contains("'sorcha-peer network remove depot'");
   }
 }

@@ -221,6 +221,12 @@ public final class KnownPeers implements PeerSnapshot {
   }
 
   @Override
+  public boolean isSoleHub() {
+    // The member list of a restored node may lack a peer that it knows.
+    return members.isAloneWithLeaves() && peers() == 0;
+  }
+
+  @Override
   public boolean isRemoved(PeerId peer) {
     return members.isRemoved(peer);
   }

@@ -291,10 +291,18 @@ final class Ledger {
     }
   }
 
+  /** Such a node may release what nobody has acknowledged, but its leaves are still owed it. */
+  private boolean isSoleHub(Node node) {
+    return !node.isLeaf
+        && nodes.size() > 1
+        && nodes.stream().allMatch(it -> it == node || it.isLeaf);
+  }
+
   private void released(Node node, Tracked tracked) {
     tracked.lastPendingAt = all.size();
     Long acceptedAt = tracked.pending.remove(node);
     if (acceptedAt != null
+        && !isSoleHub(node)
         && tracked.acknowledgementsTo(node).values().stream()
             .noneMatch(at -> at >= acceptedAt - ACKNOWLEDGEMENT_DELAY.toNanos())) {
       transcript.violated(

@@ -1,0 +1,57 @@
+package dev.sorcha.peer.node.lifetime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import dev.sorcha.peer.core.boundary.Report;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The life of an office that is the only hub of its shop, with most of its outbox on disk. */
+@Tag("system")
+@ExtendWith(QuietNodes.class)
+final class SoleHubLivesTest {
+  @Test
+  void soleHubPublishesMoreThanItsOutboxHoldsAndAnAbsentLeafGetsItAll() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> assertThatCode(() -> live(script)).doesNotThrowAnyException());
+
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  private static void live(Script script) throws Exception {
+    World world = script.lifetime.world;
+    var members =
+        new Members(
+            script.lifetime, () -> world.nodes.size() == 1 ? world.addLeaf() : world.add(false, 1));
+    var operators = new Operators(members);
+    Member office = members.machines.getFirst();
+    Node shop = operators.join(operators.inviteLeaf(office, "shop")).host;
+    int capacity = world.scenario.ids() / 4;
+    script.pass(Script.EXCHANGE);
+
+    script.publish(office.host, capacity);
+    script.stop(shop);
+    script.restart(office.host);
+    script.publish(office.host, capacity);
+    script.skip(Duration.ofDays(7));
+    script.restart(shop);
+    script.pass(Script.EXCHANGE);
+
+    assertThat(script.envelopes()).hasSize(2 * capacity).allMatch(shop.history::hasStanding);
+    script.publish(office.host, capacity / 2);
+    assertThat(office.host.holds(script.envelopes().getFirst().id())).as("expired").isFalse();
+    assertThat(office.host.running().orElseThrow().outbox(capacity))
+        .map(Report.WaitingRow::id)
+        .containsExactlyElementsOf(
+            script.envelopes().stream().skip(2L * capacity).map(Tracked::id).toList());
+
+    // The audit requires that the rest of the outbox reaches a second hub.
+    operators.join(operators.invite(office, "second", 1));
+  }
+}
