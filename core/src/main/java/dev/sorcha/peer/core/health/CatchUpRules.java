@@ -42,9 +42,12 @@ final class CatchUpRules {
                             .orElse(""))));
   }
 
+  static boolean isAtRisk(Facts.Unread unread) {
+    return unread.retentionShare() >= WARNING_SHARE;
+  }
+
   private static Optional<Finding> nearLimit(Facts facts) {
-    List<Facts.Unread> endangered =
-        facts.unread().stream().filter(it -> it.retentionShare() >= WARNING_SHARE).toList();
+    List<Facts.Unread> endangered = facts.unread().stream().filter(CatchUpRules::isAtRisk).toList();
     return endangered.stream()
         .max(Comparator.comparingDouble(Facts.Unread::retentionShare))
         .map(worst ->

@@ -179,6 +179,7 @@ public record Facts(
    * @param fanout peers that get an announcement per round; 0: the node chooses
    * @param streamsPreferred whether streams are the preferred transport
    * @param notInForce lines about configured keys without effect
+   * @param maxLinks the number of links at which the node stops dialling
    */
   public record Settings(
       Instant startedAt,
@@ -186,7 +187,8 @@ public record Facts(
       Duration refreshInterval,
       int fanout,
       boolean streamsPreferred,
-      List<String> notInForce) {
+      List<String> notInForce,
+      int maxLinks) {
     public Settings {
       notInForce = List.copyOf(notInForce);
     }

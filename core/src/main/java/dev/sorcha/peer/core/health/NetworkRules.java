@@ -290,8 +290,11 @@ final class NetworkRules {
     boolean anyGood =
         status.peers().stream()
             .anyMatch(peer -> peer.bootstrap() && (peer.reachable() || peer.failures() == 0));
+    // A node with all its links dials nobody, so earlier failures say nothing about the present.
+    boolean isDialling = status.reachable() < facts.settings().maxLinks();
     // If no known peer can be reached, the network is the problem and not the bootstrap nodes.
     if (configured == 0
+        || !isDialling
         || anyGood
         || reachesAuthority(facts)
         || bootstrapsAreReportedGone(facts)

@@ -221,4 +221,47 @@ final class LeafHealthTest {
     assertThat(TransactionRules.of(world.facts()).getFirst().remedy())
         .contains("'sorcha-peer network remove depot'");
   }
+
+  @Test
+  void leafThatIsCurrentAtAnotherHubIsNotAtRisk() {
+    assertThat(findingsAboutAPrunedCursor())
+        .as("while it is away")
+        .containsExactly(FindingCode.RETENTION_FILLING);
+
+    heard(SHOP, Duration.ZERO);
+    assertThat(findingsAboutAPrunedCursor()).isEmpty();
+
+    world.linkedLeaves = List.of(SHOP);
+    assertThat(findingsAboutAPrunedCursor()).as("while it reads here").hasSize(1);
+  }
+
+  @Test
+  void oldSummaryOfALeafDoesNotEndItsRisk() {
+    heard(SHOP, Duration.ofHours(5));
+
+    assertThat(findingsAboutAPrunedCursor()).hasSize(1);
+  }
+
+  private List<FindingCode> findingsAboutAPrunedCursor() {
+    world.unread =
+        StaleCursors.removeFrom(
+            List.of(Facts.Unread.ofLeaf(SHOP, 3, 0.1, true)),
+            world.facts().status(),
+            () -> overview(SHOPS));
+    return CatchUpRules.of(world.facts()).stream().map(Finding::code).toList();
+  }
+
+  @Test
+  void failureOfABootstrapNodeExpiresWhenTheLeafStopsDialling() {
+    world.peers = List.of(World.peer(0, "", true, 1), World.peer(1, "stream out", false, 0));
+    world.maxLinks = 2;
+    assertThat(NetworkRules.of(world.facts()))
+        .map(Finding::code)
+        .contains(FindingCode.BOOTSTRAP_FAILING);
+
+    world.maxLinks = 1;
+    assertThat(NetworkRules.of(world.facts()))
+        .map(Finding::code)
+        .doesNotContain(FindingCode.BOOTSTRAP_FAILING);
+  }
 }

@@ -33,6 +33,7 @@ final class World {
   int bootstrapNodes = 2;
   int minHealthyPeers = 5;
   int fanout;
+  int maxLinks = Integer.MAX_VALUE;
   boolean streamsPreferred = true;
   Map<PeerId, String> carriers = Map.of();
   List<String> notInForce = List.of();
@@ -241,7 +242,13 @@ final class World {
     return new Facts(
         now,
         new Facts.Settings(
-            START, minHealthyPeers, Duration.ofMinutes(15), fanout, streamsPreferred, notInForce),
+            START,
+            minHealthyPeers,
+            Duration.ofMinutes(15),
+            fanout,
+            streamsPreferred,
+            notInForce,
+            maxLinks),
         new NodeStatus(
             new PeerId("f".repeat(64)),
             state,

@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.Finding;
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.health.MembershipFacts;
+import dev.sorcha.peer.core.health.NetworkOverview;
 import dev.sorcha.peer.core.health.Rules;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.membership.MembershipConfig;
@@ -103,33 +104,46 @@ final class HealthFacts {
     TransactionStore store = node.store();
     StoreStatus stored = store.status();
     NodeStatus status = node.status().get();
+    Optional<MembershipFacts> membership = node.trust().member().map(HealthFacts::membership);
+    boolean isLeaf = membership.filter(it -> it.leaves().contains(status.self())).isPresent();
     return new Facts(
         context.clock().instant(),
-        settings(node.settings().get()),
+        settings(node.settings().get(), isLeaf),
         status,
         address(),
         storage(store, stored),
         machine(),
         node.observations().facts(node.network().port().clockOffset()),
         GapFacts.of(gaps, losses(status), dismissed, store.cursorProblem(), Instant.now()),
-        node.trust().member().map(HealthFacts::membership),
+        membership,
         node.names().current(),
         node.network().port().connector().carriersByPeer(),
-        readers.unread(status),
+        readers.unread(status, () -> overview(status, membership)),
         new Facts.Messages(
             node.topics().facts(),
             new TreeMap<>(subscribers.rejected()),
             store.rejections().unkept()));
   }
 
-  private Facts.Settings settings(NodeSettings settings) {
+  private NetworkOverview overview(NodeStatus status, Optional<MembershipFacts> membership) {
+    return NetworkOverview.of(
+        status,
+        node.summaries().received(),
+        membership.map(it -> it.names().keySet()).orElse(Set.of()),
+        membership.map(MembershipFacts::leaves).orElse(List.of()),
+        node.names().current(),
+        context.clock().instant());
+  }
+
+  private Facts.Settings settings(NodeSettings settings, boolean isLeaf) {
     return new Facts.Settings(
         startedAt,
         minHealthyPeers(settings.membership().minHealthyPeers()),
         settings.membership().refreshInterval(),
         settings.gossip().fanout(),
         settings.link().ladder().preferred() == Protocol.GRPC_STREAM,
-        settings.notInForce());
+        settings.notInForce(),
+        settings.membership().withIsLeaf(isLeaf).maxLinks());
   }
 
   private Facts.Storage storage(TransactionStore store, StoreStatus stored) {

@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.health;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Report;
-import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.boundary.SummaryAudience;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.HealthVerdict;
@@ -32,7 +31,7 @@ public final class SummaryExchange {
   private final SummaryAudience audience;
   private final Mailbox mailbox;
   private final SizeLimits sizeLimits;
-  private volatile List<SharedSummary.Aged> received = List.of();
+  private volatile Report.Summaries received = new Report.Summaries(false, List.of(), List.of());
   private CompletableFuture<?> request = CompletableFuture.completedFuture(List.of());
 
   /**
@@ -57,6 +56,11 @@ public final class SummaryExchange {
     } else {
       this.audience = SummaryAudience.NOBODY;
     }
+  }
+
+  /** Returns the summaries as of the last health check. */
+  Report.Summaries received() {
+    return received;
   }
 
   boolean isSharing() {
@@ -85,7 +89,7 @@ public final class SummaryExchange {
             audience,
             admitted));
     CompletableFuture<Report.Summaries> asked = mailbox.ask(Input.SummariesAsked::new);
-    request = asked.thenAccept(report -> received = report.all());
+    request = asked.thenAccept(report -> received = report);
   }
 
   /** Returns the size up to which requests may share an envelope. It may wait for the disk. */
@@ -104,8 +108,9 @@ public final class SummaryExchange {
 
   private Map<PeerId, Integer> limitsOfSummaries() {
     Map<PeerId, Integer> ofSummaries = new HashMap<>();
-    received.forEach(
-        aged -> ofSummaries.put(aged.shared().id(), aged.shared().summary().sizeLimit()));
+    received
+        .all()
+        .forEach(aged -> ofSummaries.put(aged.shared().id(), aged.shared().summary().sizeLimit()));
     ofSummaries.remove(self);
     return ofSummaries;
   }
@@ -114,7 +119,9 @@ public final class SummaryExchange {
   public Map<PeerId, String> names() {
     Map<PeerId, String> names = new LinkedHashMap<>();
     names.put(self, name);
-    received.forEach(aged -> names.putIfAbsent(aged.shared().id(), aged.shared().summary().name()));
+    received
+        .all()
+        .forEach(aged -> names.putIfAbsent(aged.shared().id(), aged.shared().summary().name()));
     return names;
   }
 }

@@ -2,6 +2,8 @@ package dev.sorcha.peer.node.health;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.health.Facts;
+import dev.sorcha.peer.core.health.NetworkOverview;
+import dev.sorcha.peer.core.health.StaleCursors;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.engine.LogPages;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +33,7 @@ final class UnreadMonitor {
   }
 
   /** Returns the last measurement, and begins the next one. */
-  List<Facts.Unread> unread(NodeStatus status) {
+  List<Facts.Unread> unread(NodeStatus status, Supplier<NetworkOverview> overview) {
     Map<PeerId, Long> cursors = status.catchingUp().readers();
     // A linked member reports its own losses, and a new one passes what was pruned before it came.
     Set<PeerId> linked =
@@ -66,11 +69,12 @@ final class UnreadMonitor {
                         ? store.retentionShare(it.getValue())
                         : store.retentionShareOfAbsent(
                             cursors.getOrDefault(it.getKey(), 0L), it.getValue())));
-    last =
+    List<Facts.Unread> all =
         Stream.concat(
                 ofMembers,
                 backlogs.entrySet().stream().map(it -> ofLeaf(it.getKey(), it.getValue(), status)))
             .toList();
+    last = StaleCursors.removeFrom(all, status, overview);
     return last;
   }
 
