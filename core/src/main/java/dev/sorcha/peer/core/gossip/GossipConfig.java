@@ -33,6 +33,7 @@ import java.time.Duration;
  * @param obeysVerdicts whether transactions rejected by a local subscriber are neither announced
  *     nor served; default false: otherwise any holder of the API token could censor transactions
  * @param announces whether the node announces and pushes transactions; false for a read-only one
+ * @param leafBytesPerSecond the most that a hub fetches from each leaf; default 0, for no limit
  */
 @RecordBuilder
 public record GossipConfig(
@@ -52,7 +53,8 @@ public record GossipConfig(
     int recentOnLinkUp,
     PushConfig push,
     boolean obeysVerdicts,
-    boolean announces)
+    boolean announces,
+    long leafBytesPerSecond)
     implements GossipConfigBuilder.With {
 
   /** The defaults. */
@@ -78,6 +80,7 @@ public record GossipConfig(
 
   public GossipConfig {
     Check.atLeast("fanout", fanout, 0);
+    Check.atLeast("leafBytesPerSecond", leafBytesPerSecond, 0);
     Check.atLeast("rounds", rounds, 1);
     Check.atLeast("maxTransactionBytes", maxTransactionBytes, 1);
     Check.atLeast("poolBytes", poolBytes, 0);
@@ -88,6 +91,46 @@ public record GossipConfig(
     Check.atLeast("inFlightTotal", inFlightTotal, inFlightPerPeer);
     Check.atLeast("announcersKept", announcersKept, 1);
     Check.atLeast("recentOnLinkUp", recentOnLinkUp, 0);
+  }
+
+  /** Settings without a limit on the bytes of leaves. */
+  public GossipConfig(
+      int fanout,
+      int rounds,
+      Duration roundInterval,
+      int maxTransactionBytes,
+      long poolBytes,
+      int seenCapacity,
+      Duration pullTimeout,
+      int announcedPerPeer,
+      int announcedTotal,
+      int inFlightPerPeer,
+      int inFlightTotal,
+      int announcersKept,
+      Duration announcedTtl,
+      int recentOnLinkUp,
+      PushConfig push,
+      boolean obeysVerdicts,
+      boolean announces) {
+    this(
+        fanout,
+        rounds,
+        roundInterval,
+        maxTransactionBytes,
+        poolBytes,
+        seenCapacity,
+        pullTimeout,
+        announcedPerPeer,
+        announcedTotal,
+        inFlightPerPeer,
+        inFlightTotal,
+        announcersKept,
+        announcedTtl,
+        recentOnLinkUp,
+        push,
+        obeysVerdicts,
+        announces,
+        0);
   }
 
   /** Settings of a node that announces transactions. */

@@ -1,21 +1,71 @@
 package dev.sorcha.peer.core.gossip;
 
+import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.LinkedHashMap;
 
-/** Limits the requests to one leaf, because each body costs the event loop a signature check. */
+/**
+ * Limits the requests to each leaf: their number, because each body costs the event loop a
+ * signature check, and their bytes, if the operator has set a rate. A new link does not end a wait.
+ */
 final class LeafPace {
   private static final int MAX_PER_SECOND = 250;
 
-  private Instant secondEndsAt = Instant.MIN;
-  private int asked;
+  /** Retention also limits the number of records, so a tiny envelope counts as this size. */
+  private static final int MIN_BYTES = 1_024;
 
-  /** Counts a request. If the next one must wait, returns until when. */
-  Optional<Instant> onAsked(Instant now) {
-    if (!now.isBefore(secondEndsAt)) {
-      secondEndsAt = now.plusSeconds(1);
-      asked = 0;
+  /** Sixteen times the leaves that a hub takes. The one that was asked longest ago is forgotten. */
+  private static final int MAX_LEAVES = 4_096;
+
+  private final LinkedHashMap<PeerId, Use> uses = new LinkedHashMap<>();
+
+  private static final class Use {
+    Instant secondEndsAt = Instant.MIN;
+    int asked;
+
+    /** When the bytes so far would have arrived at the permitted rate. */
+    Instant paidAt = Instant.MIN;
+  }
+
+  /** Counts a request. A rate of zero is no limit. */
+  void onAsked(PeerId leaf, long announcedBytes, long bytesPerSecond, Instant now) {
+    Use use = useOf(leaf);
+    if (!now.isBefore(use.secondEndsAt)) {
+      use.secondEndsAt = now.plusSeconds(1);
+      use.asked = 0;
     }
-    return ++asked < MAX_PER_SECOND ? Optional.empty() : Optional.of(secondEndsAt);
+    use.asked++;
+    charge(leaf, Math.max(MIN_BYTES, announcedBytes), bytesPerSecond, now);
+  }
+
+  /** Counts bytes. An idle leaf saves up those of one second. */
+  void charge(PeerId leaf, long bytes, long bytesPerSecond, Instant now) {
+    if (bytesPerSecond > 0) {
+      Use use = useOf(leaf);
+      use.paidAt =
+          later(use.paidAt, now.minusSeconds(1)).plusNanos(bytes * 1_000_000_000L / bytesPerSecond);
+    }
+  }
+
+  /** The earliest time of the next request, which may be in the past. */
+  Instant nextRequestAt(PeerId leaf) {
+    Use use = uses.get(leaf);
+    if (use == null) {
+      return Instant.MIN;
+    }
+    return use.asked < MAX_PER_SECOND ? use.paidAt : later(use.paidAt, use.secondEndsAt);
+  }
+
+  private Use useOf(PeerId leaf) {
+    Use use = uses.computeIfAbsent(leaf, _ -> new Use());
+    uses.putLast(leaf, use);
+    if (uses.size() > MAX_LEAVES) {
+      uses.pollFirstEntry();
+    }
+    return use;
+  }
+
+  private static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
   }
 }

@@ -85,6 +85,7 @@ public final class Pulls {
   private final LinkedHashMap<TxId, Entry> entries = new LinkedHashMap<>();
   private final LinkedHashMap<PeerId, PeerSide> peers = new LinkedHashMap<>();
   private final LeafShare leaves = new LeafShare();
+  private final LeafPace leafPace = new LeafPace();
   private int inFlight;
 
   /** The announcers of all entries together. */
@@ -145,7 +146,6 @@ public final class Pulls {
 
     final PullWindow window;
     boolean isLeaf;
-    final LeafPace leafPace = new LeafPace();
 
     /** Whether the peer has served or pushed a body. */
     boolean proven;
@@ -349,6 +349,7 @@ public final class Pulls {
         PeerSide side = row.getValue();
         if (side.waiting.isEmpty()
             || side.restsUntil.isAfter(now)
+            || (side.isLeaf && pausesForPace(row.getKey(), now))
             || side.inFlight >= side.window.size()
             || side.inFlightBytes >= IN_FLIGHT_BYTES_PER_PEER
             || (side.isLeaf && !leaves.mayAsk(side.inFlight, nextBytes(side), config))
@@ -364,7 +365,7 @@ public final class Pulls {
           side.inFlightBytes += entry.sizeBytes;
           if (side.isLeaf) {
             leaves.onAsked(entry.sizeBytes);
-            side.leafPace.onAsked(now).ifPresent(until -> pause(side, until));
+            leafPace.onAsked(row.getKey(), entry.sizeBytes, config.leafBytesPerSecond(), now);
             askedLeaves.add(row.getKey());
           }
           inFlight++;
@@ -376,6 +377,20 @@ public final class Pulls {
     // The leaf that has waited longest gets the next free room.
     askedLeaves.forEach(leaf -> peers.putLast(leaf, side(leaf)));
     return asks;
+  }
+
+  private boolean pausesForPace(PeerId leaf, Instant now) {
+    Instant until = leafPace.nextRequestAt(leaf);
+    if (until.isAfter(now)) {
+      pause(side(leaf), until);
+    }
+    return until.isAfter(now);
+  }
+
+  /** A leaf has served a body that it {@link #wasAsked} for, which may be larger than announced. */
+  public void onLeafServed(PeerId leaf, TxId id, int sizeBytes, Instant now) {
+    leafPace.charge(
+        leaf, Math.max(0, sizeBytes - entry(id).sizeBytes), config.leafBytesPerSecond(), now);
   }
 
   private long nextBytes(PeerSide side) {

@@ -285,6 +285,7 @@ public record Configuration(
           .withRounds(value(Keys.GOSSIP_ROUNDS))
           .withMaxTransactionBytes(value(Keys.MAX_TRANSACTION_SIZE))
           .withObeysVerdicts(value(Keys.VERDICTS_STOP_SPREADING))
+          .withLeafBytesPerSecond(value(Keys.LEAF_RATE))
           .withAnnouncedPerPeer(value(Keys.LIMIT_ANNOUNCED));
     }
 

@@ -291,6 +291,13 @@ final class Keys {
           ValueType.time(ChronoUnit.SECONDS, Duration.ofMinutes(10), Duration.ofDays(365)),
           DEFAULT.topics().retryWindow());
 
+  static final Key<Long> LEAF_RATE =
+      key(
+          TOPICS,
+          "LeafBytesPerSecond",
+          ValueType.size(0L, 1L << 30),
+          DEFAULT.gossip().leafBytesPerSecond());
+
   static final Key<Integer> MAX_QUEUE_SIZE =
       number(OFFLINE, "MaxQueueSize", 1, 10_000_000, DEFAULT.outbox().maxEntries());
   static final Key<Integer> QUEUE_MAX_RETRIES =

@@ -82,6 +82,7 @@ public final class LeafSubmissions {
     if (!gossip.pulls().wasAsked(leaf, id) || gossip.holdings().isSaving(id)) {
       return;
     }
+    gossip.pulls().onLeafServed(leaf, id, body.transaction().size(), now);
     Optional<LeafIntake.Refusal> refusal =
         intake.refusalOf(
             leaf, members.rightsOf(leaf).orElse(LeafRights.NONE), id, body.transaction());
