@@ -53,13 +53,16 @@ final class CatchUpRules {
         .map(worst ->
             new Finding(
                 FindingCode.RETENTION_FILLING,
-                "%s lacks %s%s"
+                "%s lacks %s%s%s"
                     .formatted(
                         facts.names().label(worst.member()),
                         lack(worst),
                         endangered.size() == 1
                             ? ""
-                            : "; " + endangered.size() + " members are at risk"),
+                            : "; " + endangered.size() + " members are at risk",
+                        TopicRules.dominantOrigin(facts.messages().topics())
+                            .map("; "::concat)
+                            .orElse("")),
                 FindingCode.RETENTION_FILLING
                     .remedy()
                     .replace(

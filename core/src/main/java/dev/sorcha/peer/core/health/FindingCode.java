@@ -573,6 +573,27 @@ public enum FindingCode {
           + " is missing or late in them.",
       "reuse topics, for example by moving an order's number from the topic into a header",
       List.of()),
+  LEAF_FILLS_RETENTION(
+      "topics.leaf-fills-retention",
+      Severity.INFO,
+      Duration.ZERO,
+      "One leaf takes much of the retention",
+      "All origins share the space for stored messages. When it is full, the node prunes the oldest"
+          + " ones of every topic, even if a member has not read them.",
+      "if this volume is not intended, fix that leaf's application, or set"
+          + " Topics.LeafBytesPerSecond on its hubs; otherwise consider a larger Retention.Size",
+      List.of()),
+  KEY_NOT_VALID(
+      "topics.key-not-valid",
+      Severity.INFO,
+      Duration.ZERO,
+      "Readers with key:valid skip some messages",
+      "These messages arrived after their key was replaced or removed, or before this node saw its"
+          + " certificate. They may well be genuine, as after a routine change of key. Other"
+          + " readers get them. The finding ends when they are pruned.",
+      "if an application here uses key:valid, have the origin publish its current state again."
+          + " To inspect the messages, read without that filter and look at keyStatus",
+      List.of()),
   RETRY_KEYS_NEARLY_FULL(
       "topics.keys-nearly-full",
       Severity.WARNING,

@@ -21,8 +21,10 @@ public record TopicFacts(
     Optional<Stall> stall,
     int waitingStreams,
     double streamShare,
-    double retryKeyShare) {
-  static final TopicFacts NONE = new TopicFacts("", false, "", Optional.empty(), 0, 0, 0);
+    double retryKeyShare,
+    OriginFacts origins) {
+  static final TopicFacts NONE =
+      new TopicFacts("", false, "", Optional.empty(), 0, 0, 0, OriginFacts.NONE);
 
   /**
    * Messages that wait for earlier ones.

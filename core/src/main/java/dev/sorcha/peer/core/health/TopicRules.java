@@ -3,11 +3,17 @@ package dev.sorcha.peer.core.health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The findings about topics. */
 public final class TopicRules {
   /** Keys are refused from 94%, and streams are forgotten at 100%. */
   private static final int WARNING_PERCENT = 75;
+
+  /** An origin with this much of the retention shortens it noticeably for all others. A guess. */
+  private static final int DOMINANT_PERCENT = 25;
+
+  private static final int MAX_NAMED = 3;
 
   private TopicRules() {}
 
@@ -22,7 +28,22 @@ public final class TopicRules {
     }
     facts.stall().ifPresent(stall -> found.add(stalled(stall, facts.waitingStreams())));
     nearlyFull(FindingCode.STREAMS_NEARLY_FULL, "pairs of origin and topic", facts.streamShare())
+        .map(full ->
+            new Finding(
+                full.code(),
+                full.cause()
+                    + facts
+                        .origins()
+                        .streams()
+                        .map(it -> "; " + it.origin() + " alone takes " + it.percent() + "%")
+                        .orElse("")))
         .ifPresent(found::add);
+    facts
+        .origins()
+        .retention()
+        .filter(it -> it.isOtherLeaf() && it.percent() >= DOMINANT_PERCENT)
+        .ifPresent(it -> found.add(new Finding(FindingCode.LEAF_FILLS_RETENTION, describe(it))));
+    excluded(facts.origins().excluded()).ifPresent(found::add);
     nearlyFull(FindingCode.RETRY_KEYS_NEARLY_FULL, "idempotency keys", facts.retryKeyShare())
         .ifPresent(found::add);
     return found;
@@ -39,6 +60,39 @@ public final class TopicRules {
                 FindingCode.TOPIC_INDEX_REBUILDING,
                 "the node is rebuilding topics.db from its log"))
         : Optional.empty();
+  }
+
+  /** Names the origin that fills the retention, if there is one. */
+  static Optional<String> dominantOrigin(TopicFacts facts) {
+    return facts
+        .origins()
+        .retention()
+        .filter(it -> it.percent() >= DOMINANT_PERCENT)
+        .map(TopicRules::describe);
+  }
+
+  private static String describe(OriginFacts.Share retention) {
+    return "the messages of %s take %d%% of what this node can keep"
+        .formatted(retention.origin(), retention.percent());
+  }
+
+  private static Optional<Finding> excluded(List<OriginFacts.Excluded> all) {
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            FindingCode.KEY_NOT_VALID,
+            "key:valid leaves out %s: %s%s"
+                .formatted(
+                    Text.count(
+                        all.stream().mapToLong(OriginFacts.Excluded::messages).sum(),
+                        "stored message"),
+                    all.stream()
+                        .limit(MAX_NAMED)
+                        .map(it -> it.messages() + " of " + it.origin())
+                        .collect(Collectors.joining(", ")),
+                    all.size() > MAX_NAMED ? ", and others" : "")));
   }
 
   private static Finding stalled(TopicFacts.Stall stall, int waitingStreams) {

@@ -264,6 +264,24 @@ final class FindingsTest {
               "take 80% of their limit",
               world -> world.retryKeyShare = 0.8),
           on(FindingCode.STREAMS_NEARLY_FULL, "take 75%", world -> world.streamShare = 0.75),
+          on(
+              FindingCode.LEAF_FILLS_RETENTION,
+              "the messages of shop take 25%",
+              world ->
+                  world.origins =
+                      new OriginFacts(
+                          Optional.of(new OriginFacts.Share("shop", true, 0.25)),
+                          Optional.empty(),
+                          List.of())),
+          on(
+              FindingCode.KEY_NOT_VALID,
+              "leaves out 7 stored messages: 7 of office",
+              world ->
+                  world.origins =
+                      new OriginFacts(
+                          Optional.empty(),
+                          Optional.empty(),
+                          List.of(new OriginFacts.Excluded("office", 7)))),
           on(FindingCode.TOPIC_INDEX_REBUILDING, "topics.db", world -> world.isRebuilding = true),
           on(
               FindingCode.TOPIC_INDEX_REBUILT,

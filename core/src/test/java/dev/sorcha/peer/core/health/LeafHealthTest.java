@@ -264,4 +264,17 @@ final class LeafHealthTest {
         .map(Finding::code)
         .doesNotContain(FindingCode.BOOTSTRAP_FAILING);
   }
+
+  @Test
+  void warningsAboutSpaceNameTheOriginThatTakesIt() {
+    var depot = Optional.of(new OriginFacts.Share("depot", false, 0.7));
+    world.origins = new OriginFacts(depot, depot, List.of());
+    world.streamShare = 0.8;
+    world.unread = List.of(unread(SHOP, 5));
+
+    assertThat(Rules.findings(world.facts()))
+        .filteredOn(it -> it.cause().contains("depot"))
+        .map(Finding::code)
+        .containsExactly(FindingCode.RETENTION_FILLING, FindingCode.STREAMS_NEARLY_FULL);
+  }
 }

@@ -66,6 +66,7 @@ final class World {
   boolean isLossTooLarge;
   double retryKeyShare;
   double streamShare;
+  OriginFacts origins = OriginFacts.NONE;
   boolean isRebuilding;
   String indexDamage = "";
   Optional<TopicFacts.Stall> stall = Optional.empty();
@@ -338,7 +339,8 @@ final class World {
                 stall,
                 waitingStreams,
                 streamShare,
-                retryKeyShare),
+                retryKeyShare,
+                origins),
             new TreeMap<>(rejected),
             unkept));
   }

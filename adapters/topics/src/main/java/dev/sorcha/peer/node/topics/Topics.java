@@ -307,7 +307,8 @@ public final class Topics implements AutoCloseable {
         status.stalled().stream().findFirst().map(WaitingStream::asStall),
         status.waitingStreams(),
         (double) status.streams() / maxStreams,
-        (double) publisher.windowSize() / RetryWindow.MAX_KEYS);
+        (double) publisher.windowSize() / RetryWindow.MAX_KEYS,
+        indexer.origins());
   }
 
   public MessageCounts counts() {

@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.health.Finding;
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.health.MachineRules;
+import dev.sorcha.peer.core.health.OriginFacts;
 import dev.sorcha.peer.core.health.Severity;
 import dev.sorcha.peer.core.health.Shown;
 import dev.sorcha.peer.core.health.TopicFacts;
@@ -189,7 +190,8 @@ final class TelemetryApiIT {
   void rebuildOfTheTopicIndexCountsOnlyOnRequest() throws IOException {
     assertThat(get("/readyz?topics=true")).startsWith("HTTP/1.1 200 ");
     health.topicsUnready =
-        TopicRules.unready(new TopicFacts("", true, "", Optional.empty(), 0, 0, 0));
+        TopicRules.unready(
+            new TopicFacts("", true, "", Optional.empty(), 0, 0, 0, OriginFacts.NONE));
 
     assertThat(get("/readyz")).startsWith("HTTP/1.1 200 ");
     assertThat(get("/readyz?topics=true"))

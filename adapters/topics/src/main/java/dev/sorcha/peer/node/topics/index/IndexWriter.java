@@ -22,6 +22,7 @@ public final class IndexWriter {
   private final IndexFile file;
   private final TopicIndex index;
   private final Function<PeerId, Origin> origins;
+  private final OriginTotals totals;
   private long last;
 
   /** After an error, readers see only what is saved. Each retry would otherwise repeat messages. */
@@ -43,6 +44,7 @@ public final class IndexWriter {
         "SELECT max(last) FROM (SELECT max(last) AS last FROM entries"
             + " UNION SELECT max(last) FROM pruned UNION SELECT max(position) FROM notices)";
     last = Math.max(assigned, file.query(on -> on.number(newest)));
+    totals = new OriginTotals(file, last);
     index.setNotices(file.query(IndexWriter::notices));
     index.tail.dropThrough(last);
     index.tail.show(last);
@@ -57,6 +59,10 @@ public final class IndexWriter {
         .map(Row::checked)
         .map(row -> new Gap(row.number(0) - 1, row.number(0), Gap.Cause.valueOf(row.text(1))))
         .toList();
+  }
+
+  public OriginTotals totals() {
+    return totals;
   }
 
   /** The last position that was given out. */
@@ -93,6 +99,7 @@ public final class IndexWriter {
       IndexRows.insert(on, entry);
       index.backlogs.onAdded(entry);
     });
+    totals.onAdded(entry);
     index.tail.add(entry);
     advanceTo(entry.last());
   }
@@ -134,6 +141,7 @@ public final class IndexWriter {
       }
       index.backlogs.onDeleted(entry, isPruned);
     });
+    totals.onDeleted(entry);
   }
 
   public Optional<IndexEntry> find(TxId identity) throws StoreException {

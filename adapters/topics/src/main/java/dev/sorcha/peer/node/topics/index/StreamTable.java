@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -106,6 +107,14 @@ public final class StreamTable {
         key.isTrusted(),
         key.origin().hex(),
         sequence);
+  }
+
+  /** The origin with the most streams, and their number. Strangers give way, and do not count. */
+  public Optional<Map.Entry<PeerId, Long>> heaviestOrigin() throws StoreException {
+    String query =
+        "SELECT origin, streams FROM origins WHERE is_trusted = 1 ORDER BY streams DESC LIMIT 1";
+    return file.query(
+        on -> on.first(query).map(row -> Map.entry(new PeerId(row.text(0)), row.number(1))));
   }
 
   private void forgetOne(IndexConnection on) throws SQLException {

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics.indexing;
 
+import dev.sorcha.peer.core.health.OriginFacts;
 import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
@@ -67,6 +68,7 @@ public final class Indexer implements Worker {
   private String damage = "";
   private String problem = "";
   private volatile TopicStatus status = new TopicStatus(0, 0, List.of(), 0, 0, false, "", "");
+  private volatile OriginFacts origins = OriginFacts.NONE;
   private volatile boolean isStopping;
 
   public Indexer(IndexRun.Shared shared, IndexLimits limits) {
@@ -127,6 +129,7 @@ public final class Indexer implements Worker {
           current.judge.longest(new MessageSelection(TopicFilter.ALL, false), MAX_STALLED).stream()
               .filter(stream -> stream.stalledFor().compareTo(STALL) >= 0)
               .toList();
+      origins = new OriginSurvey(shared.context(), current.tables, limits).take();
       if (now - scrubAt >= 0 && !scrub.step(shared.file())) {
         scrubAt = now + SCRUB_INTERVAL.toNanos();
       }
@@ -205,6 +208,11 @@ public final class Indexer implements Worker {
       throw new StoreException("the topic index is being rebuilt; try again");
     }
     return table.read(new StreamKey(shared.context().ownId(), topic, true), OriginStream::head);
+  }
+
+  /** The origins that stood out at the last tick. */
+  public OriginFacts origins() {
+    return origins;
   }
 
   public TopicStatus status() {

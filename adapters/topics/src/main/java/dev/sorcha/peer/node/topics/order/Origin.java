@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.topics.order;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerNames;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -72,6 +73,11 @@ public record Origin(
                     roster.get().generationOf(key))
                 .asLeaf(member.leaf()))
         .orElseGet(() -> new Origin(key, "", Standing.UNKNOWN, !isClosed));
+  }
+
+  /** Its name for people, or else the start of its ID. */
+  public String label() {
+    return name.isEmpty() ? PeerNames.NONE.label(id) : name;
   }
 
   /** Whether this key is retired while its member remains. */

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.node.topics.ordering;
 
 import dev.sorcha.peer.core.health.TopicFacts;
-import dev.sorcha.peer.core.model.PeerNames;
 import dev.sorcha.peer.node.topics.order.NumberRange;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.time.Duration;
@@ -23,7 +22,7 @@ public record WaitingStream(
 
   public TopicFacts.Stall asStall() {
     return new TopicFacts.Stall(
-        origin.name().isEmpty() ? PeerNames.NONE.label(origin.id()) : origin.name(),
+        origin.label(),
         topic,
         messages,
         lacking.stream().map(NumberRange::numbers).toList(),

@@ -1,0 +1,71 @@
+package dev.sorcha.peer.node.topics.indexing;
+
+import dev.sorcha.peer.core.health.OriginFacts;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.engine.LogPages;
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.index.IndexTables;
+import dev.sorcha.peer.node.topics.index.OriginTotals;
+import dev.sorcha.peer.node.topics.order.Origin;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the origins that health findings name. It runs once a tick on the indexer's thread. */
+record OriginSurvey(TopicContext context, IndexTables tables, IndexLimits limits) {
+  /** A guess that keeps a tick short. A million entries take about eight minutes after a start. */
+  private static final int ENTRIES_PER_TICK = 2_048;
+
+  OriginFacts take() throws StoreException {
+    OriginTotals totals = tables.entries().totals();
+    totals.countEarlier(ENTRIES_PER_TICK);
+    Map<PeerId, OriginTotals.Total> all = totals.byOrigin();
+    return new OriginFacts(
+        retention(all), streams(), context.admitted().areKnown() ? excluded(all) : List.of());
+  }
+
+  /** Retention limits both bytes and records, so either leader may take the larger share. */
+  private Optional<OriginFacts.Share> retention(Map<PeerId, OriginTotals.Total> all) {
+    return Stream.of(
+            Comparator.comparingLong(OriginTotals.Total::bytes),
+            Comparator.comparingLong(OriginTotals.Total::envelopes))
+        .flatMap(order -> all.entrySet().stream().max(Map.Entry.comparingByValue(order)).stream())
+        .map(it ->
+            share(
+                it.getKey(),
+                context
+                    .store()
+                    .retentionShare(
+                        new LogPages.Tail(it.getValue().envelopes(), it.getValue().bytes()))))
+        .max(Comparator.comparingDouble(OriginFacts.Share::share));
+  }
+
+  /** A table that is at most half full causes no finding, and is not worth a query. */
+  private Optional<OriginFacts.Share> streams() throws StoreException {
+    return tables.streams().size() <= limits.maxStreams() / 2
+        ? Optional.empty()
+        : tables
+            .streams()
+            .heaviestOrigin()
+            .map(it -> share(it.getKey(), (double) it.getValue() / limits.maxStreams()));
+  }
+
+  private List<OriginFacts.Excluded> excluded(Map<PeerId, OriginTotals.Total> all) {
+    return all.entrySet().stream()
+        .filter(it -> it.getValue().notValid() > 0)
+        .map(it ->
+            new OriginFacts.Excluded(
+                context.origins().apply(it.getKey()).label(), it.getValue().notValid()))
+        .sorted(Comparator.comparingLong(OriginFacts.Excluded::messages).reversed())
+        .toList();
+  }
+
+  private OriginFacts.Share share(PeerId id, double share) {
+    Origin origin = context.origins().apply(id);
+    return new OriginFacts.Share(
+        origin.label(), origin.leaf().isPresent() && !id.equals(context.ownId()), share);
+  }
+}

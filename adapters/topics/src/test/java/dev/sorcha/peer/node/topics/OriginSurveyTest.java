@@ -1,0 +1,71 @@
+package dev.sorcha.peer.node.topics;
+
+import static dev.sorcha.peer.node.topics.IndexedNode.MILL;
+import static dev.sorcha.peer.node.topics.IndexedNode.NEW_KEY;
+import static dev.sorcha.peer.node.topics.IndexedNode.SELF;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.health.OriginFacts;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
+import dev.sorcha.peer.node.topics.order.KeyStatus;
+import dev.sorcha.peer.node.topics.order.KeyValidity;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which origins a node names as taking its space, or as left out by {@code key:valid}. */
+final class OriginSurveyTest {
+  private final IndexedNode node;
+
+  OriginSurveyTest(@TempDir Path folder) throws StoreException {
+    node = new IndexedNode(folder, new IndexLimits(5, 2_000));
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void leafThatFillsRetentionAndTheTableOfStreamsIsNamed() {
+    node.members.computeIfPresent(
+        MILL.id(), (_, it) -> it.asLeaf(Optional.of(LeafRights.parse("", "*"))));
+    node.retain(10);
+    node.store(SELF, node.header("prices", 1, 1, 0, 0));
+    List.of("a", "b", "c").forEach(topic -> node.store(topic, "1:1"));
+
+    assertThat(survey().retention()).contains(new OriginFacts.Share("mill", true, 0.3));
+    assertThat(survey().streams()).contains(new OriginFacts.Share("mill", true, 0.6));
+  }
+
+  @Test
+  void messagesOfARetiredKeyAreCountedAcrossARestartUntilTheyArePruned() {
+    var retired =
+        new KeyValidity(
+            KeyStatus.VALID,
+            List.of(new KeyValidity.Transition(1, Long.MAX_VALUE, KeyStatus.RETIRED)));
+    node.members.computeIfPresent(MILL.id(), (_, it) -> it.with(retired));
+    node.arrive("1:1 1:2 1:3");
+    // This key is a stranger's, whose messages no ordinary reader gets.
+    node.arrive(NEW_KEY, node.header("stock", 1, 1, 0, 0));
+    assertThat(survey().excluded()).containsExactly(new OriginFacts.Excluded("mill", 2));
+
+    node.restart();
+    node.arrive("1:4");
+    assertThat(survey().excluded()).containsExactly(new OriginFacts.Excluded("mill", 3));
+
+    node.pruneThrough(5);
+    assertThat(survey().excluded()).isEmpty();
+  }
+
+  private OriginFacts survey() {
+    node.work();
+    node.pass(2);
+    return node.topics.facts().origins();
+  }
+}
