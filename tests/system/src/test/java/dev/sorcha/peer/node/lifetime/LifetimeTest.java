@@ -93,6 +93,24 @@ final class LifetimeTest {
     assertThat(isFound).as("whether some life breaks %s", broken).isTrue();
   }
 
+  @Test
+  @Tag("system")
+  void reportedLossDoesNotExcuseWhatANeighbourHas() {
+    Transcript life = CatchUpRule.READER_GOES_OLDEST_FIRST.run(PlantedBug.BODIES_ARE_CALLED_GONE);
+
+    assertThat(life.hasReached(Situation.LOSS_REPORTED)).isTrue();
+    assertThat(life.broken()).containsKeys(Promise.AVAILABLE_IS_FETCHED, Promise.CURSOR_IS_TRUE);
+  }
+
+  @Test
+  @Tag("system")
+  void nodeThatLooksHealthyDespiteALossIsFound() {
+    Transcript life =
+        CatchUpRule.PRUNED_TRANSACTION_IS_A_GAP.run(PlantedBug.PRUNED_IDS_ARE_LEFT_OUT);
+
+    assertThat(life.broken()).containsKey(Promise.STATUS_IS_TRUE);
+  }
+
   @ParameterizedTest
   @EnumSource(TopicRule.class)
   @Tag("system")
