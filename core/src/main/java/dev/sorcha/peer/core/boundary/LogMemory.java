@@ -40,6 +40,15 @@ public record LogMemory(
     this(end, recentFrom, horizon, 0, Long.MAX_VALUE, 0);
   }
 
+  /**
+   * Whether old transactions may have displaced newer ones, which neighbours still take for recent.
+   * Only a cursor then tells which of those this node has had.
+   */
+  public boolean beginsWithBacklog() {
+    return forgottenThrough > 0
+        && horizon.filter(it -> it.firstSeen().isBefore(it.stored())).isPresent();
+  }
+
   public LogMemory withDisplaced(long count) {
     return new LogMemory(end, recentFrom, horizon, forgottenThrough, capacity, count);
   }

@@ -607,7 +607,7 @@ public final class Cursors {
     isDirty |= Duration.between(saved.completeUntil(), time).abs().compareTo(TIME_RESOLUTION) >= 0;
   }
 
-  LogMemory memory() {
+  public LogMemory memory() {
     return memory;
   }
 

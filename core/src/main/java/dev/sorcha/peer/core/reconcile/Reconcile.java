@@ -46,6 +46,9 @@ public final class Reconcile {
 
     boolean isReading();
 
+    /** Whether what a peer names in a round is left to the read of its log that follows. */
+    boolean mayHaveForgottenClaimsOf(PeerId peer, Instant now);
+
     /** Reads a peer's log, and ends in {@link #onLogRead}. */
     void read(PeerId peer, Instant now);
 

@@ -299,7 +299,7 @@ final class Rounds {
     if (mine.isPresent()) {
       Round round = mine.get();
       round.progress = now;
-      List<Announcement> lacking = claimed(partner, found, round.claimed, round.wanted);
+      List<Announcement> lacking = claimed(partner, found, round.claimed, round.wanted, now);
       if (found.last()) {
         finish(round, RoundResult.DECODED, now, out);
       }
@@ -316,7 +316,8 @@ final class Rounds {
       readLog(partner, now);
       return List.of();
     }
-    List<Announcement> lacking = claimed(partner, found, serving.claimed(), config.maxSymbols());
+    List<Announcement> lacking =
+        claimed(partner, found, serving.claimed(), config.maxSymbols(), now);
     if (!found.wanted().isEmpty()) {
       long[] wanted = found.wanted().stream().mapToLong(Long::longValue).sorted().toArray();
       sendFound(partner, found.round(), offered(partner, serving.set(), wanted), List.of(), out);
@@ -329,12 +330,15 @@ final class Rounds {
   }
 
   private List<Announcement> claimed(
-      Partner partner, Recon.Found found, SequencedSet<TxId> claimed, int max) {
+      Partner partner, Recon.Found found, SequencedSet<TxId> claimed, int max, Instant now) {
     List<Announcement> lacking = new ArrayList<>();
     for (Announcement entry : found.entries()) {
       if (claimed.size() < max && claimed.add(entry.id()) && !held.holds(entry.id())) {
         lacking.add(entry);
       }
+    }
+    if (logs.mayHaveForgottenClaimsOf(partner.id, now)) {
+      return List.of();
     }
     partner.claims(lacking.stream().map(Announcement::id).toList());
     return lacking;

@@ -501,6 +501,13 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   }
 
   @Override
+  public boolean mayHaveForgottenClaimsOf(PeerId peer, Instant now) {
+    return cursors.memory().beginsWithBacklog()
+        && reader.priority().canReadLater(peer)
+        && (peers.isMember(peer) || !peers.isLargeNetwork(now));
+  }
+
+  @Override
   public boolean isReading() {
     return reader.isReading();
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that remembers 240 IDs fetches a much longer backlog while new transactions arrive. */
 @Tag("system")
-@ExtendWith({QuietNodes.class, WaitingTests.class})
+@ExtendWith(QuietNodes.class)
 final class BusyReturnTest {
 
   private static final int IDS = 240;

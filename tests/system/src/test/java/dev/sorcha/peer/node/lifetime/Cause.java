@@ -23,7 +23,5 @@ enum Cause {
   /** An application, an import or an outbox offered it after the node had forgotten it. */
   REPEATED_ON_REQUEST,
   REPEATED_BY_A_WRONG_CLOCK,
-  REPEATED_BY_A_LATE_RELAY,
-  /** A known fault: reconciliation offered it after a long backlog had displaced its ID. */
-  REPEATED_AFTER_A_BACKLOG
+  REPEATED_BY_A_LATE_RELAY
 }

@@ -252,9 +252,6 @@ final class Ledger {
           .forEach(it -> transcript.note("%s: %s", node, it));
     }
     OpenStore.eachAnswer(answer -> onAnswerOfStore(node, answer)).accept(input);
-    if (input instanceof Input.FrameArrived(_, Frame.Recon.Found found, _)) {
-      found.entries().forEach(it -> node.history.reconciledAt.put(it.id(), simulation.nanos()));
-    }
     if (input instanceof Input.Started started
         && (node.history.rollbacks > 0 || node.history.wasKilled)) {
       // After a crash, or with an old or rebuilt database, entries that had left the outbox return.

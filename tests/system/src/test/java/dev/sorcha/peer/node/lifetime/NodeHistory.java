@@ -32,9 +32,6 @@ final class NodeHistory {
   /** When an import last brought back each transaction that this node had pruned. */
   final Map<TxId, Long> reimportedAt = new HashMap<>();
 
-  /** When a round of reconciliation last named each transaction to this node. */
-  final Map<TxId, Long> reconciledAt = new HashMap<>();
-
   /** Why each repeated transaction was last delivered again. */
   final Map<Tracked, Cause> repeats = new HashMap<>();
 

@@ -38,12 +38,6 @@ final class RepeatCauses {
     if (sender.filter(it -> wasFarBehind(it, node, earlier)).isPresent()) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
     }
-    if (isSince(node.history.reconciledAt, earlier)
-        && isDisplacedByABacklog(node, earlier)
-        && WaitingTests.tolerates(
-            "BusyReturnTest#reconciliationDoesNotBringBackWhatABacklogHasDisplaced")) {
-      return Optional.of(Cause.REPEATED_AFTER_A_BACKLOG);
-    }
     return Stream.concat(Stream.of(node), sender.stream())
         .filter(it -> it.clock.wasEverWrong())
         .findFirst()
@@ -58,13 +52,6 @@ final class RepeatCauses {
     return node.history.bySequence.size() - earlier.position > scenario.idsOf(node) * 0.9
         && holdings.copies(node, earlier.tracked).stream()
             .anyMatch(it -> it.position == earlier.sequence && it.forgottenAt != Holdings.NEVER);
-  }
-
-  private boolean isDisplacedByABacklog(Node node, NodeHistory.Entry earlier) {
-    return node.history.bySequence.tailMap(earlier.sequence).values().stream()
-            .filter(it -> it.tracked.number < earlier.ledgerSize)
-            .count()
-        > scenario.idsOf(node);
   }
 
   private boolean isInsistedOn(Node node, NodeHistory.Entry earlier) {
