@@ -98,6 +98,27 @@ final class HoleCausesTest {
         });
   }
 
+  @Test
+  void gapCoversAMessageInItsRangeThatIsPrunedAfterwards() {
+    check(
+        MESH,
+        script -> {
+          Messaging messaging = script.lifetime.world.messaging;
+          Node mill = script.start();
+          Node shop = script.start();
+          messaging.publish(shop.running().orElseThrow(), "stock");
+          script.submit(mill, 10);
+          messaging.publish(mill.running().orElseThrow(), "stock");
+          script.submit(mill, 150);
+          messaging.read();
+          assertThat(shop.holds(script.envelopes().getFirst().id())).isTrue();
+          script.submit(shop, 150);
+          messaging.read();
+
+          assertThat(deliveries(script, shop)).isEmpty();
+        });
+  }
+
   private static List<String> deliveries(Script script, Node node) {
     return List.copyOf(
         script.lifetime.world.messaging.readersOf(node).getFirst().deliveries.values());

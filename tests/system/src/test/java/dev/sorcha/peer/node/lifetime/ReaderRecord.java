@@ -216,6 +216,10 @@ final class ReaderRecord {
                 || (node.isOwed(it.tracked) && it.tracked.acceptedAt >= node.history.joinedAt));
   }
 
+  private boolean isInAGap(IndexRecord.Slot slot) {
+    return gaps.stream().anyMatch(it -> it.after() < slot.last && slot.last <= it.through());
+  }
+
   private boolean hasAll(SignedEnvelope envelope) {
     return received.containsAll(envelope.messages);
   }
@@ -231,7 +235,8 @@ final class ReaderRecord {
           : index.holes.lossHere(envelope).or(() -> Optional.of(MessageExcuse.NEVER_STORED_HERE));
     }
     boolean isTold =
-        world.holdings.copies(node, tracked).stream().anyMatch(it -> it.endedAt <= toldAt);
+        world.holdings.copies(node, tracked).stream().anyMatch(it -> it.endedAt <= toldAt)
+            || index.slotOf(envelope).filter(this::isInAGap).isPresent();
     return index.holes.lossHere(envelope).filter(_ -> isTold);
   }
 }
