@@ -57,14 +57,16 @@ public record IdHolds(List<Search> searches, Map<PeerId, Backlog> backlogs, long
    *
    * @param after the position of this node's log after which it keeps the IDs
    * @param since the rest of that log lists nothing older
+   * @param keptSince the same with a margin, because other logs date the same transactions
+   *     differently
    * @param overtakers the number of new transactions that this node has stored meanwhile
    */
-  public record Backlog(long after, Instant since, long overtakers) {}
+  public record Backlog(long after, Instant since, Instant keptSince, long overtakers) {}
 
   /** The store keeps the IDs of own transactions and of those after this time; empty for none. */
   public Optional<Instant> keepsSince() {
     return searches.isEmpty()
-        ? backlogs.values().stream().map(Backlog::since).min(Comparator.naturalOrder())
+        ? backlogs.values().stream().map(Backlog::keptSince).min(Comparator.naturalOrder())
         : Optional.of(Instant.MIN);
   }
 

@@ -24,13 +24,14 @@ final class Backlogs {
 
   /**
    * Logs differ in order, so the time of a backlog trails its read by one to two windows of this
-   * fraction of the capacity.
+   * fraction of the capacity. During the first one, every ID is kept.
    */
   private static final int WINDOW_PART = 4;
 
   private static final class Backlog {
     final long after;
     Instant since;
+    Instant keptSince;
     long overtakers;
     Instant oldestInWindow = Instant.MAX;
     long recordsInWindow;
@@ -38,6 +39,7 @@ final class Backlogs {
     Backlog(IdHolds.Backlog state) {
       after = state.after();
       since = state.since();
+      keptSince = state.keptSince();
       overtakers = state.overtakers();
     }
   }
@@ -55,8 +57,8 @@ final class Backlogs {
 
   Map<PeerId, IdHolds.Backlog> state() {
     Map<PeerId, IdHolds.Backlog> state = new LinkedHashMap<>();
-    backlogs.forEach(
-        (log, it) -> state.put(log, new IdHolds.Backlog(it.after, it.since, it.overtakers)));
+    backlogs.forEach((log, it) ->
+        state.put(log, new IdHolds.Backlog(it.after, it.since, it.keptSince, it.overtakers)));
     return state;
   }
 
@@ -64,7 +66,9 @@ final class Backlogs {
   void onPage(PeerId log, ReadPage page, LogMemory memory) {
     if (page.lackedOld() && !backlogs.containsKey(log) && backlogs.size() < Cursors.MAX_ROWS) {
       backlogs.put(
-          log, new Backlog(new IdHolds.Backlog(memory.forgottenThrough(), page.oldAt(), 0)));
+          log,
+          new Backlog(
+              new IdHolds.Backlog(memory.forgottenThrough(), page.oldAt(), Instant.EPOCH, 0)));
       onChanged.run();
     }
     Backlog backlog = backlogs.get(log);
@@ -72,10 +76,12 @@ final class Backlogs {
       return;
     }
     backlog.since = Ages.earlier(backlog.since, page.oldAt());
+    backlog.keptSince = Ages.earlier(backlog.keptSince, page.oldAt());
     backlog.oldestInWindow = Ages.earlier(backlog.oldestInWindow, page.oldAt());
     backlog.recordsInWindow += page.records();
     if (backlog.recordsInWindow > memory.capacity() / WINDOW_PART) {
       backlog.since = backlog.oldestInWindow;
+      backlog.keptSince = backlog.since;
       backlog.oldestInWindow = Instant.MAX;
       backlog.recordsInWindow = 0;
     }

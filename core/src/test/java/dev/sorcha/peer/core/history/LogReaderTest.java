@@ -583,6 +583,13 @@ final class LogReaderTest implements LogReader.Local {
     assertThat(cursors.kept().state().releasedThrough()).isEqualTo(isMember ? 0 : 8_000);
   }
 
+  @Test
+  void backlogThatHasJustBegunKeepsIdsThatAnotherLogDatesSlightlyEarlier() {
+    beginEndlessBacklog(true, 0);
+
+    assertThat(cursors.kept().state().keepsSince().orElseThrow()).isBefore(now.minusSeconds(1));
+  }
+
   /** This node's log remembers 1,000 IDs. */
   private void beginEndlessBacklog(boolean isMember, long displaced) {
     isPrivate = isMember;

@@ -61,6 +61,7 @@ final class CatchUpJson {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("after", backlog.after());
     json.put("since", backlog.since().toEpochMilli());
+    json.put("keptSince", backlog.keptSince().toEpochMilli());
     json.put("overtakers", backlog.overtakers());
     return json;
   }
@@ -158,7 +159,11 @@ final class CatchUpJson {
   }
 
   private static IdHolds.Backlog backlog(JsonNode row) {
-    return new IdHolds.Backlog(number(row, "after"), time(row, "since"), number(row, "overtakers"));
+    return new IdHolds.Backlog(
+        number(row, "after"),
+        time(row, "since"),
+        time(row, "keptSince"),
+        number(row, "overtakers"));
   }
 
   /** Reads the positions in the logs of archive nodes that version 0.1.0 kept. */

@@ -37,7 +37,7 @@ final class CatchUpJsonTest {
             new IdHolds(
                 List.of(
                     new IdHolds.Search(at(6), 11, at(7), at(8), 12, List.of(-13L), List.of(HUB))),
-                Map.of(HUB, new IdHolds.Backlog(14, at(9), 15)),
+                Map.of(HUB, new IdHolds.Backlog(14, at(9), at(10), 15)),
                 16));
 
     assertThat(CatchUpJson.read(JsonMapper.shared().valueToTree(CatchUpJson.write(state))))
