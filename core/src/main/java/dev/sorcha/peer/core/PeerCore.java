@@ -239,6 +239,7 @@ public final class PeerCore {
             members,
             membership,
             new LeafIntake(envelopes, members::keysOfLeaf, config.gossip().maxTransactionBytes()),
+            catchUp.recovery().comparisons(),
             gossip,
             incoming,
             senders);
@@ -299,7 +300,7 @@ public final class PeerCore {
           traces.onAsked(id, askable(), replyTo, now, out);
       case Input.SummariesAsked(var replyTo) -> out.tell(replyTo, summaries.report(now));
       case Input.NeighboursAsked(var replyTo) -> out.tell(replyTo, catchUp.neighbours(now));
-      case Input.InquiryAsked asked -> catchUp.inquiries().onAsked(asked, now, out);
+      case Input.InquiryAsked asked -> catchUp.recovery().onInquiryAsked(asked, now, out);
       case Input.SummaryMade made -> summaries.onMade(made, now, out);
       case Input.RefillAsked(var id, var replyTo) -> {
         Optional<Transaction> arrived = gossip.holdings().beingSaved(id);
@@ -562,6 +563,7 @@ public final class PeerCore {
       case Frame.NotFound(var ids) -> {
         for (TxId id : ids) {
           refills.onNotFound(from, id, now, out);
+          catchUp.recovery().comparisons().onUnobtainable(from, id);
           incoming.onNotServed(from, id, false, now, out);
         }
       }

@@ -174,8 +174,10 @@ final class RandomWorld {
                           var alone,
                           var servesLog,
                           var answersStreams,
-                          var waits)
-                  ? new Frame.Hello(claim(number), agent, alone, servesLog, answersStreams, waits)
+                          var waits,
+                          var compares)
+                  ? new Frame.Hello(
+                      claim(number), agent, alone, servesLog, answersStreams, waits, compares)
                   : frame;
           happens(new Input.FrameArrived(link, sent, true));
         });

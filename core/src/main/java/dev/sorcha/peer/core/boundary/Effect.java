@@ -132,6 +132,18 @@ public sealed interface Effect {
     }
   }
 
+  /**
+   * Takes a step in the comparison of a leaf's streams. Ends in {@link Input.StreamsCompared}.
+   *
+   * @param peer the other end of the link, which is the leaf unless this node is
+   */
+  record CompareStreams(PeerId leaf, PeerId peer, Comparison.Task task) implements OfLeafIndex {
+    @Override
+    public Input refusal() {
+      return new Input.StreamsCompared(peer, Optional.empty());
+    }
+  }
+
   /** Reads a page of this node's log for a peer. Ends in {@link Input.LogListed}. */
   record ListLog(PeerId reader, Frame.History.Ask ask) implements OfHistory {}
 

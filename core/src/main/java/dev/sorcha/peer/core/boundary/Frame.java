@@ -57,6 +57,7 @@ public sealed interface Frame {
    * @param servesLog whether the sender serves its log from a cursor, as version 0.1.0 does not
    * @param answersStreams whether the sender answers {@link History.AskStreams}
    * @param waitsForBacklog whether the sender understands {@link DeclineReason#BEHIND}
+   * @param comparesStreams whether the sender understands {@link History.Compare} and its answer
    */
   record Hello(
       PeerInfo self,
@@ -64,8 +65,19 @@ public sealed interface Frame {
       boolean alone,
       boolean servesLog,
       boolean answersStreams,
-      boolean waitsForBacklog)
+      boolean waitsForBacklog,
+      boolean comparesStreams)
       implements Frame {
+    /** A hello from a node that does not compare a leaf's streams. */
+    public Hello(
+        PeerInfo self,
+        String agent,
+        boolean alone,
+        boolean servesLog,
+        boolean answersStreams,
+        boolean waitsForBacklog) {
+      this(self, agent, alone, servesLog, answersStreams, waitsForBacklog, false);
+    }
 
     /** A hello from a node of version 0.3.0. */
     public Hello(
@@ -414,6 +426,12 @@ public sealed interface Frame {
         passed = List.copyOf(passed);
       }
     }
+
+    /** A hub asks a leaf about the leaf's own streams. */
+    record Compare(long number, Comparison.Question question) implements History {}
+
+    /** Answers the {@link Compare} with this number. */
+    record Compared(long number, Comparison.Answer answer) implements History {}
   }
 
   /** Finds out when a transaction reached other peers (see {@code core.trace}). */

@@ -614,6 +614,9 @@ public sealed interface Input {
   /** The index has something new for a leaf. It says so once after each last page. */
   record IndexedForLeaf(PeerId leaf) implements OfLeafIndex {}
 
+  /** The result of {@link Effect.CompareStreams}; empty if the index is not ready. */
+  record StreamsCompared(PeerId peer, Optional<Comparison.Result> result) implements OfHistory {}
+
   /** A page of this node's log was read for a peer; empty if that has failed. */
   record LogListed(PeerId reader, Frame.History.Ask ask, Optional<HistoryPage> page)
       implements OfHistory {}

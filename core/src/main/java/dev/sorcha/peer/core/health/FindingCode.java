@@ -563,6 +563,17 @@ public enum FindingCode {
       "run 'sorcha-peer topics waiting', and connect this node to the origin or an archive node. To"
           + " go on without the missing messages, run 'sorcha-peer topics release TOPIC'",
       List.of("net.offline")),
+  LEAF_MESSAGES_UNRECOVERED(
+      "topics.unrecovered",
+      Severity.WARNING,
+      Duration.ZERO,
+      "Messages of a leaf could not be recovered",
+      "A leaf has published messages that neither this node nor a linked member has. The leaf has"
+          + " pruned them, has given them up as dead letters, or may no longer publish in their"
+          + " topic. The finding ends when they arrive, or after a day.",
+      "connect a member that has them, or import its export. Otherwise, check the leaf's rights and"
+          + " its dead letters",
+      List.of()),
   STREAMS_NEARLY_FULL(
       "topics.streams-nearly-full",
       Severity.WARNING,

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param waitingStreams the pairs of origin and topic that wait, with or without progress
  * @param streamShare how much of the limit for such pairs is used, from 0 to 1
  * @param retryKeyShare the same for idempotency keys
+ * @param unrecovered the streams that their leaves could not complete
  */
 public record TopicFacts(
     String indexProblem,
@@ -22,9 +23,18 @@ public record TopicFacts(
     int waitingStreams,
     double streamShare,
     double retryKeyShare,
-    OriginFacts origins) {
+OriginFacts origins,
+    List<Unrecovered> unrecovered) {
   static final TopicFacts NONE =
-      new TopicFacts("", false, "", Optional.empty(), 0, 0, 0, OriginFacts.NONE);
+      new TopicFacts("", false, "", Optional.empty(), 0, 0, 0, OriginFacts.NONE, List.of());
+
+  /**
+   * A stream of which a hub lacks messages.
+   *
+   * @param leaf the name of its origin
+   * @param isGranted whether the leaf may still publish in the topic
+   */
+  public record Unrecovered(String leaf, String topic, boolean isGranted) {}
 
   /**
    * Messages that wait for earlier ones.

@@ -15,6 +15,9 @@ public final class TopicRules {
 
   private static final int MAX_NAMED = 3;
 
+  /** More than one leaf can have, so that it cannot hide the others. */
+  private static final int MAX_NAMED_STREAMS = 6;
+
   private TopicRules() {}
 
   static List<Finding> of(TopicFacts facts) {
@@ -27,6 +30,9 @@ public final class TopicRules {
               "topics.db was damaged: " + Text.plain(facts.damage())));
     }
     facts.stall().ifPresent(stall -> found.add(stalled(stall, facts.waitingStreams())));
+    if (!facts.unrecovered().isEmpty()) {
+      found.add(unrecovered(facts.unrecovered()));
+    }
     nearlyFull(FindingCode.STREAMS_NEARLY_FULL, "pairs of origin and topic", facts.streamShare())
         .map(full ->
             new Finding(
@@ -117,6 +123,25 @@ public final class TopicRules {
                     : stall.origin() + " or to a member that has its messages",
                 stall.topic());
     return new Finding(FindingCode.MESSAGES_STALLED, cause, remedy);
+  }
+
+  private static Finding unrecovered(List<TopicFacts.Unrecovered> streams) {
+    List<String> named =
+        streams.stream()
+            .limit(MAX_NAMED_STREAMS)
+            .map(it ->
+                "of %s in %s (%s)"
+                    .formatted(
+                        it.leaf(),
+                        it.topic(),
+                        it.isGranted() ? "the leaf cannot supply them" : "its right has ended"))
+            .toList();
+    int others = streams.size() - named.size();
+    return new Finding(
+        FindingCode.LEAF_MESSAGES_UNRECOVERED,
+        "the node lacks messages "
+            + String.join(", ", named)
+            + (others > 0 ? ", and in at least " + Text.count(others, "other stream") : ""));
   }
 
   private static Optional<Finding> nearlyFull(FindingCode code, String subject, double share) {

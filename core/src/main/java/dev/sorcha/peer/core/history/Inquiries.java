@@ -15,6 +15,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -37,8 +39,25 @@ public final class Inquiries {
   /** A question that a neighbour has not answered. It may outlive its inquiry. */
   private record OpenQuestion(long number, Instant dueAt, boolean isToLeaf) {}
 
+  /**
+   * Who has asked. Each has at most one inquiry, so neither can keep the other waiting for long.
+   */
+  private enum Asker {
+    TOPICS,
+    LEAF_COMPARISON
+  }
+
+  /** See {@link Input.InquiryAsked} and {@link Report.Inquired}. */
+  private record Request(
+      Asker asker,
+      List<StreamMark> marks,
+      boolean alwaysReads,
+      boolean needsLog,
+      Predicate<StreamMark> mayStillArrive,
+      BiConsumer<Optional<List<Long>>, Effects> onEnded) {}
+
   private static final class Inquiry {
-    final Input.InquiryAsked request;
+    final Request request;
     final LinkedHashSet<PeerId> awaited = new LinkedHashSet<>();
     final LinkedHashMap<PeerId, List<Long>> answers = new LinkedHashMap<>();
     final LinkedHashMap<PeerId, FullRead> reads = new LinkedHashMap<>();
@@ -48,7 +67,7 @@ public final class Inquiries {
 
     boolean isReading;
 
-    Inquiry(Input.InquiryAsked request) {
+    Inquiry(Request request) {
       this.request = request;
     }
 
@@ -81,7 +100,7 @@ public final class Inquiries {
 
     Optional<List<Long>> result() {
       List<PeerId> read = logsWith(FullRead.Status.DONE);
-      boolean lacksLog = read.isEmpty() && !request.isOnlyLog();
+      boolean lacksLog = read.isEmpty() && request.needsLog();
       if (isReading && (lacksLog || !logsWith(FullRead.Status.NOT_SAVED).isEmpty())) {
         return Optional.empty();
       }
@@ -92,7 +111,10 @@ public final class Inquiries {
               .toList();
       return Optional.of(
           IntStream.range(0, request.marks().size())
-              .mapToObj(i -> counted.stream().mapToLong(it -> it.get(i)).max().orElse(0))
+              .mapToObj(i ->
+                  request.mayStillArrive().test(request.marks().get(i))
+                      ? 0
+                      : counted.stream().mapToLong(it -> it.get(i)).max().orElse(0))
               .toList());
     }
   }
@@ -104,6 +126,9 @@ public final class Inquiries {
   private final Function<PeerId, Optional<PeerId>> linkedLeaves;
   private final LinkedHashMap<PeerId, OpenQuestion> open = new LinkedHashMap<>();
   private Optional<Inquiry> current = Optional.empty();
+
+  /** The running request, followed by that of the other asker. */
+  private final LinkedHashMap<Asker, Request> requests = new LinkedHashMap<>();
 
   /** The number of the latest inquiry, which its questions carry. */
   private long number;
@@ -130,9 +155,53 @@ public final class Inquiries {
     return reader.memberLogs().stream().filter(answersStreams).toList();
   }
 
-  /** Begins an inquiry. One that is still running ends without a result. */
-  public void onAsked(Input.InquiryAsked request, Instant now, Effects out) {
-    current.ifPresent(it -> out.tell(it.request.replyTo(), new Report.Inquired(Optional.empty())));
+  /**
+   * Takes an inquiry of the topics. An earlier one of theirs ends without a result.
+   *
+   * @param mayStillArrive whether a mark's messages may yet come from a leaf, whatever the answers
+   *     are
+   */
+  public void onAsked(
+      Input.InquiryAsked asked, Predicate<StreamMark> mayStillArrive, Instant now, Effects out) {
+    end(Asker.TOPICS, Optional.empty(), out);
+    requests.put(
+        Asker.TOPICS,
+        new Request(
+            Asker.TOPICS,
+            asked.marks(),
+            asked.alwaysReads(),
+            !asked.isOnlyLog(),
+            mayStillArrive,
+            (passed, next) -> next.tell(asked.replyTo(), new Report.Inquired(passed))));
+    advance(now, out);
+  }
+
+  /** Whether the last call of {@link #askMembers} has its result. */
+  public boolean mayAskMembers() {
+    return !requests.containsKey(Asker.LEAF_COMPARISON);
+  }
+
+  /** Asks the linked members, if there are any, and reads their logs whatever they answer. */
+  public void askMembers(
+      List<StreamMark> marks, Consumer<Optional<List<Long>>> onEnded, Instant now, Effects out) {
+    requests.put(
+        Asker.LEAF_COMPARISON,
+        new Request(
+            Asker.LEAF_COMPARISON,
+            marks,
+            /* alwaysReads= */ true,
+            /* needsLog= */ false,
+            _ -> false,
+            (passed, _) -> onEnded.accept(passed)));
+    advance(now, out);
+  }
+
+  private void end(Asker asker, Optional<List<Long>> result, Effects out) {
+    current = current.filter(it -> it.request.asker() != asker);
+    Optional.ofNullable(requests.remove(asker)).ifPresent(it -> it.onEnded().accept(result, out));
+  }
+
+  private void begin(Request request) {
     Inquiry inquiry = new Inquiry(request);
     current = Optional.of(inquiry);
     number++;
@@ -141,12 +210,11 @@ public final class Inquiries {
     }
     for (int i = 0; i < request.marks().size(); i++) {
       Optional<PeerId> leaf = linkedLeaves.apply(request.marks().get(i).origin());
-      if (leaf.isPresent()) {
+      if (leaf.isPresent() && request.asker() == Asker.TOPICS) {
         inquiry.ofLeaves.computeIfAbsent(leaf.get(), _ -> new ArrayList<>()).add(i);
         inquiry.awaited.add(leaf.get());
       }
     }
-    advance(now, out);
   }
 
   public void onAnswer(PeerId from, Frame.History.StreamsPassed answer) {
@@ -200,10 +268,13 @@ public final class Inquiries {
 
   /** Sends the questions and requests the reads that are due, and reports the result. */
   public void advance(Instant now, Effects out) {
-    if (current.isEmpty()) {
+    if (requests.isEmpty()) {
       return;
     }
-    Inquiry inquiry = current.get();
+    if (current.isEmpty()) {
+      begin(requests.firstEntry().getValue());
+    }
+    Inquiry inquiry = current.orElseThrow();
     for (PeerId peer : inquiry.awaited) {
       if (!open.containsKey(peer)) {
         ask(peer, inquiry, now, out);
@@ -218,8 +289,7 @@ public final class Inquiries {
     if (inquiry.isReading
         ? inquiry.reads.values().stream().noneMatch(FullRead::isPending)
         : inquiry.awaited.isEmpty()) {
-      current = Optional.empty();
-      out.tell(inquiry.request.replyTo(), new Report.Inquired(inquiry.result()));
+      end(inquiry.request.asker(), inquiry.result(), out);
     }
   }
 

@@ -31,8 +31,12 @@ public final class LeafIntake {
       Envelopes envelopes, Function<PeerId, List<PeerId>> keys, int maxTransactionBytes) {
     this.envelopes = envelopes;
     this.keys = keys;
-    // A larger body would be stored in chunks before it could be verified.
-    this.maxBytes = Math.min(Frame.MAX_WHOLE, maxTransactionBytes);
+    this.maxBytes = maxBytes(maxTransactionBytes);
+  }
+
+  /** A larger body would be stored in chunks before it could be verified. */
+  public static int maxBytes(int maxTransactionBytes) {
+    return Math.min(Frame.MAX_WHOLE, maxTransactionBytes);
   }
 
   public boolean isTooLarge(long sizeBytes) {

@@ -65,6 +65,8 @@ public final class LeafFrames {
       // A leaf offers its own envelopes, which LeafIntake checks.
       case Frame.Announce announce -> leafIf(announce.wantsCustody());
       case Frame.Stored _, Frame.Declined _ -> Sender.HUB;
+      case Frame.History.Compare _ -> Sender.HUB;
+      case Frame.History.Compared _ -> Sender.LEAF;
       case Frame.Get _, Frame.Body _, Frame.NotFound _ -> Sender.BOTH;
 
       // A leaf reads its topics, as LeafReads permits. Nobody reads the log of a leaf.

@@ -35,6 +35,9 @@ final class Link {
   /** Whether the peer lets its submissions wait while this node catches up, by its hello. */
   boolean waitsForBacklog;
 
+  /** Whether the peer takes part in comparing a leaf's streams, by its hello. */
+  boolean comparesStreams;
+
   /** Whether the peer has sent a goodbye. */
   boolean heardGoodbye;
 

@@ -87,7 +87,9 @@ public final class Streams {
         links.values().stream()
             .noneMatch(other -> other != link && !other.closing && !isToLeaf(other));
     out.sendOn(
-        link.id, Dialect.OURS, new Frame.Hello(selfInfo, config.agent(), alone, true, true, true));
+        link.id,
+        Dialect.OURS,
+        new Frame.Hello(selfInfo, config.agent(), alone, true, true, true, true));
     out.schedule(config.helloTimeout(), new Timer.HelloExpired(link.id));
   }
 
@@ -251,7 +253,9 @@ public final class Streams {
         && link.hellosSaid < HELLOS_AT_ONCE + minutesUp(link, now)) {
       link.hellosSaid++;
       out.sendOn(
-          id, Dialect.OURS, new Frame.Hello(selfInfo, config.agent(), false, true, true, true));
+          id,
+          Dialect.OURS,
+          new Frame.Hello(selfInfo, config.agent(), false, true, true, true, true));
     }
   }
 
@@ -411,6 +415,7 @@ public final class Streams {
       link.servesLog = servesLog;
       link.answersStreams = hello.answersStreams();
       link.waitsForBacklog = hello.waitsForBacklog();
+      link.comparesStreams = hello.comparesStreams();
     }
   }
 
@@ -424,6 +429,12 @@ public final class Streams {
   public boolean waitsForBacklog(PeerId peer) {
     Link link = primary.get(peer);
     return link != null && link.waitsForBacklog;
+  }
+
+  /** Whether the peer of a primary link takes part in comparing a leaf's streams. */
+  public boolean comparesStreams(PeerId peer) {
+    Link link = primary.get(peer);
+    return link != null && link.comparesStreams;
   }
 
   /** Whether the peer of a primary link serves its log from a cursor. */

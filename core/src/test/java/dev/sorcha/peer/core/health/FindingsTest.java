@@ -288,6 +288,11 @@ final class FindingsTest {
               "wrong checksum",
               world -> world.indexDamage = "wrong checksum"),
           on(
+              FindingCode.LEAF_MESSAGES_UNRECOVERED,
+              "messages of shop in sales (its right has ended)",
+              world ->
+                  world.unrecovered = List.of(new TopicFacts.Unrecovered("shop", "sales", false))),
+          on(
               FindingCode.MESSAGES_STALLED,
               "4 messages of mill in stock, and has waited 2 min for number 7-9",
               world -> world.stall = stall(false)),

@@ -71,6 +71,7 @@ final class World {
   String indexDamage = "";
   Optional<TopicFacts.Stall> stall = Optional.empty();
   int waitingStreams;
+  List<TopicFacts.Unrecovered> unrecovered = List.of();
   String indexProblem = "";
   Map<String, Integer> rejected = Map.of();
   int unkept;
@@ -340,7 +341,8 @@ final class World {
                 waitingStreams,
                 streamShare,
                 retryKeyShare,
-                origins),
+                origins,
+                unrecovered),
             new TreeMap<>(rejected),
             unkept));
   }

@@ -87,7 +87,8 @@ final class InquiriesTest implements LogReader.Local {
   void leafHearsOnlyOfItsOwnStreamsAndSettlesThemUnlessAllOtherHubsAreAway(boolean isOnlyLog) {
     StreamMark own = new StreamMark(LEAF, "sales", 1, 0, 0, 3);
     List<StreamMark> marks = List.of(MARKS.getFirst(), own);
-    inquiries.onAsked(new Input.InquiryAsked(marks, false, isOnlyLog, new ReplyTo<>(1)), now, out);
+    inquiries.onAsked(
+        new Input.InquiryAsked(marks, false, isOnlyLog, new ReplyTo<>(1)), _ -> false, now, out);
     answer(LEAF, 9);
 
     assertThat(sent(LEAF, Frame.History.AskStreams.class).getFirst().marks()).containsExactly(own);
@@ -98,7 +99,8 @@ final class InquiriesTest implements LogReader.Local {
   void leafThatSendsOtherBytesGetsNoMoreTime() {
     List<StreamMark> marks = List.of(new StreamMark(LEAF, "sales", 1, 0, 0, 3));
     isSending = true;
-    inquiries.onAsked(new Input.InquiryAsked(marks, false, true, new ReplyTo<>(1)), now, out);
+    inquiries.onAsked(
+        new Input.InquiryAsked(marks, false, true, new ReplyTo<>(1)), _ -> false, now, out);
     pass(60);
 
     assertResult(0);
@@ -282,7 +284,7 @@ final class InquiriesTest implements LogReader.Local {
 
   private void inquire(boolean alwaysReads) {
     inquiries.onAsked(
-        new Input.InquiryAsked(MARKS, alwaysReads, false, new ReplyTo<>(1)), now, out);
+        new Input.InquiryAsked(MARKS, alwaysReads, false, new ReplyTo<>(1)), _ -> false, now, out);
     endBatch();
   }
 

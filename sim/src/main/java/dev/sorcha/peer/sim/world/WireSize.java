@@ -1,5 +1,6 @@
 package dev.sorcha.peer.sim.world;
 
+import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Request;
@@ -65,14 +66,16 @@ public final class WireSize {
                   var alone,
                   var servesLog,
                   var answersStreams,
-                  var waits) ->
+                  var waits,
+                  var compares) ->
               peer(self)
                   + agent.length()
                   + 2
                   + (alone ? 2 : 0)
                   + (servesLog ? 2 : 0)
                   + (answersStreams ? 2 : 0)
-                  + (waits ? 2 : 0);
+                  + (waits ? 2 : 0)
+                  + (compares ? 2 : 0);
           case Frame.Announce(var entries, var custody, _) -> LISTS + entries.size() * ENTRY;
           case Frame.Get(var ids) -> ids.size() * ID;
           case Frame.Body(var claimed, var transaction) -> ID + 3 + transaction.size();
@@ -109,6 +112,14 @@ public final class WireSize {
           case Frame.History.AskStreams(_, var marks) ->
               NUMBER + marks.stream().mapToInt(StreamMark::sizeBytes).sum();
           case Frame.History.StreamsPassed(_, var passed) -> NUMBER * (1 + passed.size());
+          case Frame.History.Compare(_, Comparison.AskEnds ask) ->
+              2 * NUMBER + ask.afterTopic().length();
+          case Frame.History.Compare(_, Comparison.AskOffer(var lack, _)) ->
+              end(lack.end()) + 3 * NUMBER * (1 + lack.unwanted().size());
+          case Frame.History.Compared(_, Comparison.Ends(var ends, var next)) ->
+              NUMBER + next.length() + ends.stream().mapToInt(WireSize::end).sum();
+          case Frame.History.Compared(_, Comparison.Offer offer) ->
+              2 * NUMBER + LISTS + ENTRY * offer.envelopes().size();
           case Frame.History.Refused _, Frame.History.More _ -> 0;
           case Frame.Large.AskContents ask -> ID;
           case Frame.Large.Contents(var id, var manifest) -> ID * (1 + manifest.digests().size());
@@ -191,6 +202,10 @@ public final class WireSize {
       case Response.Removals(var request, var removals) ->
           ENVELOPE + removals.stream().mapToInt(one -> one.signed().length()).sum();
     };
+  }
+
+  private static int end(Comparison.End end) {
+    return 3 * NUMBER + end.topic().length();
   }
 
   private static int peer(PeerInfo info) {

@@ -75,7 +75,10 @@ record EveryFrame(PeerId sender, TxId id, Transaction body) {
         .filter(boxed::isInstance)
         .findFirst()
         .map(Object.class::cast)
-        .orElseGet(() -> kind.isEnum() ? kind.getEnumConstants()[0] : recordOf(kind));
+        .orElseGet(() ->
+            kind.isEnum()
+                ? kind.getEnumConstants()[0]
+                : recordOf(kindsOf(kind).findFirst().orElseThrow()));
   }
 
   private Object recordOf(Class<?> kind) {

@@ -171,7 +171,7 @@ public final class Topics implements AutoCloseable {
     return leaves;
   }
 
-  /** Lists or looks up envelopes for a leaf. Does not block, and never fails. */
+  /** Lists, looks up or compares envelopes for a leaf. Does not block, and never fails. */
   public CompletableFuture<Input> answer(Effect.OfLeafIndex request) {
     return indexer
         .request(run -> run.hasCaughtUp() ? run.leaves.answer(request) : request.refusal())
@@ -308,7 +308,8 @@ public final class Topics implements AutoCloseable {
         status.waitingStreams(),
         (double) status.streams() / maxStreams,
         (double) publisher.windowSize() / RetryWindow.MAX_KEYS,
-        indexer.origins());
+        indexer.origins(),
+        leaves.unrecovered().reported());
   }
 
   public MessageCounts counts() {

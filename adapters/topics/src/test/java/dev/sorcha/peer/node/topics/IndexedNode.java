@@ -229,6 +229,11 @@ final class IndexedNode implements AutoCloseable, Neighbours {
     }
   }
 
+  /** Lets time pass in which the indexer has no turn. */
+  void skip(Duration time) {
+    nanos += time.toNanos();
+  }
+
   <T> T resultOf(CompletableFuture<T> request) {
     work();
     return request.resultNow();

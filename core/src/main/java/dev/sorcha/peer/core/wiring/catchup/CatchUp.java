@@ -46,7 +46,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   private static final int ENTRY_BYTES = 64;
 
   /** What this class asks about peers. */
-  public interface Peers {
+  public interface Peers extends LeafRecovery.Peers {
     boolean isMember(PeerId peer);
 
     boolean isRemoved(PeerId peer);
@@ -64,9 +64,6 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
     /** False for a leaf that is not known to have the right to a topic. */
     boolean mayReceive(PeerId peer, String topic);
-
-    /** The linked leaf whose messages have this origin. */
-    Optional<PeerId> linkedLeafOf(PeerId origin);
 
     boolean answersStreams(PeerId peer);
 
@@ -102,6 +99,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   private final LeafReads leaves;
   private final Inquiries inquiries;
   private final StreamQuestions questions;
+  private final LeafRecovery recovery;
   private final Reconcile reconcile;
 
   /** Since when each member with a hold has been up to date elsewhere. */
@@ -148,6 +146,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     this.leaves = new LeafReads(gossip, large, cursors);
     this.inquiries =
         new Inquiries(config.history(), reader, line, peers::answersStreams, peers::linkedLeafOf);
+    this.recovery = new LeafRecovery(config, peers, gossip, inquiries);
     this.questions = new StreamQuestions(peers::isMember, peers::mayReceive);
     this.reconcile = new Reconcile(config.reconcile(), config.self().id(), held, this, random);
   }
@@ -160,8 +159,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     return reader;
   }
 
-  public Inquiries inquiries() {
-    return inquiries;
+  public LeafRecovery recovery() {
+    return recovery;
   }
 
   public LogServer server() {
@@ -179,6 +178,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   /** A hello showed that the peer understands our frames. May be called repeatedly. */
   public void onOurs(PeerId peer, boolean servesLog, Instant now, Effects out) {
     if (peers.isLeaf(peer)) {
+      recovery.onLeafUp(peer);
       reconcile.onPeerDown(peer);
       reader.onPeerDown(peer, now, out);
       startTicking(out);
@@ -222,6 +222,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     leaves.onLinkGone(peer, out);
     inquiries.onPeerDown(peer);
     questions.onPeerDown(peer);
+    recovery.onPeerDown(peer);
     reader.onPeerDown(peer, now, out);
   }
 
@@ -253,6 +254,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       case Frame.History.Cursors shared -> reader.onCursors(from, shared, now);
       case Frame.History.AskStreams ask -> questions.onAsk(from, ask, now, out);
       case Frame.History.StreamsPassed answer -> inquiries.onAnswer(from, answer);
+      case Frame.History.Compare question -> recovery.onQuestion(from, question, out);
+      case Frame.History.Compared answer -> recovery.comparisons().onAnswer(from, answer, now, out);
       case Frame.History.More() -> reader.plan(from, now);
       case Frame.History.Refused() -> reader.onRefused(from, now, out);
     }
@@ -273,6 +276,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
         leaves.bodies().onLeft(peer, out);
       }
       case Input.MissingFound found -> reader.onChecked(found, now, out);
+      case Input.StreamsCompared compared -> recovery.onCompared(compared, now, out);
       case Input.StreamQuestionAwaited(var replyTo) -> questions.onAwaited(replyTo, out);
       case Input.StreamQuestionAnswered(var peer, var passed) ->
           questions.onAnswered(peer, passed, out);
@@ -336,6 +340,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     reader.onTick(now, out);
     inquiries.onTick(now);
     questions.onTick(now, out);
+    recovery.onTick(now, out);
     if (!peers.reachable().isEmpty() && !peers.isPartitionSuspected()) {
       reader.completeAt(now).ifPresent(cursors::onComplete);
     }

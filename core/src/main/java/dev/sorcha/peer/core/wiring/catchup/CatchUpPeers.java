@@ -70,6 +70,16 @@ public record CatchUpPeers(
   }
 
   @Override
+  public boolean comparesStreams(PeerId peer) {
+    return links.streams().comparesStreams(peer);
+  }
+
+  @Override
+  public boolean mayPublish(PeerId leaf, String topic) {
+    return knownPeers.rightsOf(leaf).orElse(LeafRights.NONE).mayPublish(topic);
+  }
+
+  @Override
   public List<PeerId> reachable() {
     return links.reachable();
   }

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.leaves.LeafComparisons;
 import dev.sorcha.peer.core.leaves.LeafIntake;
 import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.members.MembershipControl;
@@ -27,6 +28,7 @@ public final class LeafSubmissions {
   private final Members members;
   private final MembershipControl membership;
   private final LeafIntake intake;
+  private final LeafComparisons comparisons;
   private final Gossip gossip;
   private final IncomingTransactions incoming;
   private final Senders senders;
@@ -35,12 +37,14 @@ public final class LeafSubmissions {
       Members members,
       MembershipControl membership,
       LeafIntake intake,
+      LeafComparisons comparisons,
       Gossip gossip,
       IncomingTransactions incoming,
       Senders senders) {
     this.members = members;
     this.membership = membership;
     this.intake = intake;
+    this.comparisons = comparisons;
     this.gossip = gossip;
     this.incoming = incoming;
     this.senders = senders;
@@ -91,6 +95,7 @@ public final class LeafSubmissions {
       return;
     }
     gossip.pulls().onDeclined(leaf, id);
+    comparisons.onUnobtainable(leaf, id);
     if (refusal.get().reason() == DeclineReason.TOPIC_NOT_GRANTED) {
       // The leaf believes this refusal only from a hub that has the same statements.
       membership.sendDigest(leaf, out);

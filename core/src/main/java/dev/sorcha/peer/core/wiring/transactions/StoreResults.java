@@ -68,6 +68,7 @@ public final class StoreResults {
       gossip.seen().gone(id);
     }
     catchUp.onKept(id, now, out);
+    catchUp.recovery().comparisons().onStored();
     imports.onKept(id, kept.flushed(), kept.already(), out);
   }
 
@@ -85,6 +86,7 @@ public final class StoreResults {
           submissions.onNotSaved(transaction.id(), code, detail, now, out);
       case Change.Keep(var transaction, var from, _, _, _) -> {
         gossip.onSaveFailed(transaction.id(), detail, out);
+        catchUp.recovery().comparisons().onSaveFailed();
         catchUp.reader().onSaveFailed(transaction.id(), detail, now, out);
       }
       case Change.Large.Accept(var id, var size, var stage) ->

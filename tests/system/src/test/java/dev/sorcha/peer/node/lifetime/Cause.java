@@ -19,8 +19,6 @@ enum Cause {
   /** The clock of the node, or of the neighbour that had it, made it look too old. */
   MISDATED,
   DEAD_LETTER,
-  /** A known fault: a hub does not fetch it from the leaf that published it. */
-  ONLY_AT_ITS_LEAF,
   REPEATED_AFTER_DESTRUCTION,
   /** An application, an import or an outbox offered it after the node had forgotten it. */
   REPEATED_ON_REQUEST,

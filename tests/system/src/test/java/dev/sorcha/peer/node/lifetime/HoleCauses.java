@@ -14,8 +14,6 @@ import java.util.Optional;
  * from the {@link Holdings}, links and faults of the life, and never from what a node reports.
  */
 final class HoleCauses {
-  private static final String LEAF_IS_NOT_ASKED =
-      "LeafFaultsTest#saleIsNotMissingWhileItsShopIsLinked";
 
   /** The waits in an open network, less a tick: for any message, and for one before its time. */
   private static final Duration TIMEOUT = Duration.ofSeconds(28);
@@ -160,13 +158,7 @@ final class HoleCauses {
             .anyMatch(it -> world.messaging.indexOf(it).holes.hasPassedWithout(lacking))) {
       return Optional.of(MessageExcuse.LOST_AT_THE_NEIGHBOURS);
     }
-    boolean isLeftAtLeaf =
-        origin.isLeaf
-            && witnesses.contains(origin)
-            && suppliers.stream().allMatch(origin::equals)
-            && !lacking.tracked.pending.containsKey(origin);
-    return Optional.of(MessageExcuse.KNOWN_FAULT_LEAF_IS_NOT_ASKED)
-        .filter(_ -> isLeftAtLeaf && WaitingTests.tolerates(LEAF_IS_NOT_ASKED));
+    return Optional.empty();
   }
 
   /** Whether a neighbour has been linked, and has had an envelope for this node, since a time. */

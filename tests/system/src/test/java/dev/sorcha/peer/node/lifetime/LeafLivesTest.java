@@ -227,7 +227,7 @@ final class LeafLivesTest {
   }
 
   @Test
-  void leafSettlesAHoleThatBothHubsHaveInItsStream() {
+  void leafFillsAHoleThatBothHubsHaveInItsStream() {
     live((script, hub, other) -> {
       Node shop = script.startLeaf(null);
       script.publish(shop, 1);
@@ -242,7 +242,7 @@ final class LeafLivesTest {
       script.publish(shop, 1);
       script.pass(Script.EXCHANGE);
 
-      expect(script, hub, "0", "2 after 1 missing");
+      expect(script, hub, "0", "1", "2");
     });
   }
 

@@ -89,10 +89,7 @@ final class LossCauses {
     if (isMisdated(node, copy)) {
       return Optional.of(Cause.MISDATED);
     }
-    return Optional.of(Cause.ONLY_AT_ITS_LEAF)
-        .filter(_ ->
-            copy.node.isLeaf
-                && WaitingTests.tolerates("LeafFaultsTest#salesOfALostHubComeBackFromTheirShop"));
+    return Optional.empty();
   }
 
   /** Whether a node could not tell at some time if it has ever had a transaction. */

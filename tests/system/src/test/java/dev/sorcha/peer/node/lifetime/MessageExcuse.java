@@ -25,8 +25,6 @@ enum MessageExcuse {
   BEFORE_A_NEW_INDEX,
   /** After a fault at the origin, the stream continued on a branch without the envelope. */
   FORKED,
-  /** The leaf that published the envelope still had it, but no hub asks a leaf again. */
-  KNOWN_FAULT_LEAF_IS_NOT_ASKED,
 
   /** The node's index was deleted, damaged or set back, and so began again. */
   REPEATED_BY_A_NEW_INDEX,

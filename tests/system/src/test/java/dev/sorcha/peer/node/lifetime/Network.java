@@ -28,6 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Links and calls between the cores, in memory. A link is ordered, and a partition stalls it. */
@@ -48,6 +49,9 @@ final class Network {
   private final ThinLine uplink;
   private final ThinLine downlink;
   private long numbers;
+
+  /** Lets a script watch or change the frames between leaves and their hubs. */
+  UnaryOperator<Frame> onLinksOfLeaves = frame -> frame;
 
   /** When the thin line last carried bulk data. */
   private long bulkAt;
@@ -372,7 +376,11 @@ final class Network {
       End other = ends.get(end.other);
       Frame frame =
           world.bug.change(
-              world.messaging.sabotage.change(intended, end.peer.node),
+              world.messaging.sabotage.change(
+                  run.node.isLeaf || end.peer.node.isLeaf
+                      ? onLinksOfLeaves.apply(intended)
+                      : intended,
+                  end.peer.node),
               other != null && other.isRoundAgreed);
       world.cursorCheck.onSent(run.node, end.peer.node, frame);
       if (frame instanceof Frame.Stored stored) {

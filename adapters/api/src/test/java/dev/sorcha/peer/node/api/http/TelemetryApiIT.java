@@ -191,7 +191,7 @@ final class TelemetryApiIT {
     assertThat(get("/readyz?topics=true")).startsWith("HTTP/1.1 200 ");
     health.topicsUnready =
         TopicRules.unready(
-            new TopicFacts("", true, "", Optional.empty(), 0, 0, 0, OriginFacts.NONE));
+            new TopicFacts("", true, "", Optional.empty(), 0, 0, 0, OriginFacts.NONE, List.of()));
 
     assertThat(get("/readyz")).startsWith("HTTP/1.1 200 ");
     assertThat(get("/readyz?topics=true"))

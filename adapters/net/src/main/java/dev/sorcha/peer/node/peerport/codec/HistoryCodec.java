@@ -53,6 +53,8 @@ final class HistoryCodec {
           out.setHistoryAck(
               HistoryAck.newBuilder().setRun(cursor.run()).setPosition(cursor.position()));
       case History.AskStreams ask -> out.setAskStreams(StreamCodec.encode(ask));
+      case History.Compare ask -> out.setCompareStreams(ComparisonCodec.encode(ask));
+      case History.Compared answer -> out.setStreamsCompared(ComparisonCodec.encode(answer));
       case History.StreamsPassed answer -> out.setStreamsPassed(StreamCodec.encode(answer));
       case History.More() -> out.setHistoryMore(HistoryMore.getDefaultInstance());
       case History.Cursors cursors -> out.setHistoryCursors(LogCodec.encode(cursors));
@@ -67,11 +69,11 @@ final class HistoryCodec {
     }
   }
 
-  private static ByteString hashes(List<Announcement> entries) {
+  static ByteString hashes(List<Announcement> entries) {
     return LinkCodec.digests(entries.stream().map(Announcement::id).toList());
   }
 
-  private static List<Long> sizes(List<Announcement> entries) {
+  static List<Long> sizes(List<Announcement> entries) {
     return entries.stream().map(Announcement::sizeBytes).toList();
   }
 
@@ -96,6 +98,8 @@ final class HistoryCodec {
                   sequence("position", message.getHistoryAck().getPosition())));
       case ASK_STREAMS -> StreamCodec.decode(message.getAskStreams());
       case STREAMS_PASSED -> StreamCodec.decode(message.getStreamsPassed());
+      case COMPARE_STREAMS -> ComparisonCodec.decode(message.getCompareStreams());
+      case STREAMS_COMPARED -> ComparisonCodec.decode(message.getStreamsCompared());
       case HISTORY_MORE -> new History.More();
       case HISTORY_CURSORS -> LogCodec.decode(message.getHistoryCursors());
       case HISTORY_PAGE -> page(message.getHistoryPage());

@@ -125,7 +125,8 @@ public final class LinkCodec {
               var alone,
               var servesLog,
               var answersStreams,
-              var waits) ->
+              var waits,
+              var compares) ->
           out.setHello(
               Hello.newBuilder()
                   .setSelf(original.info(self))
@@ -134,6 +135,7 @@ public final class LinkCodec {
                   .setServesLog(servesLog)
                   .setAnswersStreams(answersStreams)
                   .setWaitsForBacklog(waits)
+                  .setComparesStreams(compares)
                   .setArchive(self.capabilities().archive()));
       case Frame.Announce(var entries, var wantsCustody, var urgent) -> {
         Announce.Builder announce =
@@ -417,7 +419,8 @@ public final class LinkCodec {
                 message.getHello().getAlone(),
                 message.getHello().getServesLog(),
                 message.getHello().getAnswersStreams(),
-                message.getHello().getWaitsForBacklog()));
+                message.getHello().getWaitsForBacklog(),
+                message.getHello().getComparesStreams()));
       }
       case ANNOUNCE -> Optional.of(announce(message.getAnnounce()));
       case GET ->
@@ -494,6 +497,8 @@ public final class LinkCodec {
           HISTORY_MORE,
           ASK_STREAMS,
           STREAMS_PASSED,
+          COMPARE_STREAMS,
+          STREAMS_COMPARED,
           HISTORY_CURSORS ->
           Optional.of(HistoryCodec.decode(message));
       case LINKED_MEMBERS -> Optional.of(TunnelCodec.decode(message.getLinkedMembers()));

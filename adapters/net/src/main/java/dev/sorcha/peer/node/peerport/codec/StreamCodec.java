@@ -61,8 +61,7 @@ final class StreamCodec {
     return new History.StreamsPassed(message.getQuestion(), passed);
   }
 
-  private static void requireAtMost(String field, int count, int max)
-      throws MalformedMessageException {
+  static void requireAtMost(String field, int count, int max) throws MalformedMessageException {
     if (count > max) {
       throw new MalformedMessageException(field + ": " + count + " (expected: <= " + max + ")");
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CloseReason;
+import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -68,6 +69,20 @@ final class LinkCodecTest {
           new Frame.History.AskStreams(
               1, List.of(new StreamMark(INFO.id(), "orders", -2, 1, 3, 4))),
           new Frame.History.StreamsPassed(1, List.of(0L, Long.MAX_VALUE)),
+          new Frame.Hello(INFO, "test/1", false, true, true, false, true),
+          new Frame.History.Compare(1, new Comparison.AskEnds("sales", -1)),
+          new Frame.History.Compare(
+              2,
+              new Comparison.AskOffer(
+                  new Comparison.Lack(
+                      new Comparison.End("sales", -2, 9, 1, 4),
+                      List.of(new Comparison.Range(-2, 1, 3)),
+                      true,
+                      5),
+                  6)),
+          new Frame.History.Compared(
+              1, new Comparison.Ends(List.of(new Comparison.End("sales", -2, 9, 1, 4)), "sales")),
+          new Frame.History.Compared(2, new Comparison.Offer(List.of(new Announcement(ID, 3)), 7)),
           new Frame.Announce(List.of(new Announcement(ID, 3)), true),
           new Frame.Get(List.of(ID)),
           new Frame.Body(ID, BODY),
@@ -165,6 +180,20 @@ final class LinkCodecTest {
   void refusesAnInvalidTargetId(String target) {
     refuses(LinkFrame.newBuilder().setAskReach(AskReach.newBuilder().setPeerId(target)).build());
     refuses(LinkFrame.newBuilder().setReach(Reach.newBuilder().setPeerId(target)).build());
+  }
+
+  @Test
+  void refusesALeafsAnswerWithAnInvalidTopicOrTooManyEntries() {
+    var end = new Comparison.End("sales", 1, 1, 0, 0);
+    for (Comparison.Answer answer :
+        List.of(
+            new Comparison.Ends(List.of(new Comparison.End("s".repeat(129), 1, 1, 0, 0)), ""),
+            new Comparison.Ends(Collections.nCopies(Comparison.MAX_STREAMS + 1, end), ""),
+            new Comparison.Offer(
+                Collections.nCopies(Comparison.MAX_OFFERED + 1, new Announcement(ID, 3)), 0))) {
+      var message = ComparisonCodec.encode(new Frame.History.Compared(1, answer));
+assertThatThrownBy(() -> ComparisonCodec.decode(message)).isInstanceOf(MalformedMessageException.class);
+    }
   }
 
   private static void refuses(LinkFrame frame) {

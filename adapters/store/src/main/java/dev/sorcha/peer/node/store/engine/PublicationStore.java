@@ -1,7 +1,9 @@
 package dev.sorcha.peer.node.store.engine;
 
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.PublicationRows;
+import dev.sorcha.peer.node.store.outbox.OutboxRows;
 import dev.sorcha.peer.node.worker.Turns;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +65,11 @@ public final class PublicationStore {
 
   public void deleteBlock(long number) {
     rows.putBlock(number, new byte[0]);
+  }
+
+  /** Whether an envelope is a dead letter, or was one until an operator discarded it. */
+  public boolean isDeadOrDiscarded(TxId id) throws StoreException {
+    return reader.query(on -> OutboxRows.isDeadOrDiscarded(on, id));
   }
 
   public Optional<byte[]> head(String topic) throws StoreException {

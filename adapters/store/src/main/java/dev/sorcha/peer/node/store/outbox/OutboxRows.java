@@ -117,6 +117,13 @@ public final class OutboxRows {
         on, "DELETE FROM custody WHERE sequence = ?", entries, it -> List.of(it.sequence()));
   }
 
+  /** Whether a transaction is a dead letter or was discarded. */
+  public static boolean isDeadOrDiscarded(Connection on, TxId id) throws SQLException {
+    String query =
+        "SELECT ?1 IN (SELECT hash FROM dead_letters) OR ?1 IN (SELECT hash FROM discarded)";
+    return Sql.number(on, query, id.toBytes()) > 0;
+  }
+
   /** Queues known transactions again, and returns those that had been discarded. */
   public static List<TxId> requeue(Connection on, List<Delivery> known) throws SQLException {
     List<TxId> discarded = new ArrayList<>();

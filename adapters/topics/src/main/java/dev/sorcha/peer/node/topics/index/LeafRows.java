@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.topics.order.StreamKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,9 @@ public final class LeafRows {
 
   /** A leaf that was away for more starts compares the index from its beginning. */
   private static final int MAX_RUNS = 256;
+
+  private static final String OF_STREAM =
+      "INDEXED BY entries_by_listing WHERE listing = ? AND origin = unhex(?)";
 
   /** Something at a position that concerns a leaf. Times are Unix milliseconds. */
   public sealed interface Item {
@@ -126,6 +130,23 @@ public final class LeafRows {
             + " ORDER BY sequence LIMIT 1";
     return file.query(on -> IndexRows.select(on, clauses, sequence, origin.hex(), topic)).stream()
         .findFirst();
+  }
+
+  /** The first entries of a member's stream after a position. */
+  public List<IndexEntry> ofStream(StreamKey stream, long after, int max) throws StoreException {
+    String clauses = OF_STREAM + " AND last > ? ORDER BY last LIMIT ?";
+    return file.query(
+        on -> IndexRows.select(on, clauses, stream.topic(), stream.origin().hex(), after, max));
+  }
+
+  /** The position before a stream's first entry in any of these epochs; 0 if it has none. */
+  public long beforeEpochs(StreamKey stream, List<Long> epochs) throws StoreException {
+    String query =
+        "SELECT last - 1 FROM entries "
+            + OF_STREAM
+            + " AND epoch IN (SELECT value FROM json_each(?)) ORDER BY last LIMIT 1";
+    return file.query(
+        on -> on.number(query, stream.topic(), stream.origin().hex(), epochs.toString()));
   }
 
   /** The entry of an envelope, if the index has a copy of that. */

@@ -72,14 +72,21 @@ public final class StreamTable {
     });
   }
 
-  /** Records an envelope in its stream. */
-  public Placement deliver(VerifiedEnvelope envelope) throws StoreException {
+  /**
+   * Records an envelope in its stream.
+   *
+   * @param beganEarlier whether it is the first, and those before it predate this node
+   */
+  public Placement deliver(VerifiedEnvelope envelope, boolean beganEarlier) throws StoreException {
     StreamKey key = envelope.stream();
     return file.change(on -> {
       OriginStream cached = cache.get(key);
       OriginStream stream = cached == null ? load(on, key) : cached;
       boolean isNew = stream.isEmpty();
       Placement placement = stream.deliver(envelope);
+      if (beganEarlier) {
+        stream.noteBegunEarlier();
+      }
       cache.putLast(key, stream);
       if (isNew) {
         add(on, key, stream, envelope.sequence());
@@ -149,9 +156,24 @@ public final class StreamTable {
 
   /** Whether a message that was signed at a time may have been in a stream that is forgotten. */
   public boolean mayBeForgotten(StreamKey key, long time) throws StoreException {
-    String query = "SELECT forgotten_until FROM origins WHERE is_trusted = ? AND origin = ?";
-    long until = file.query(on -> on.number(query, key.isTrusted(), key.origin().hex()));
+    long until = forgottenUntil(key);
     return until != 0 && time <= until;
+  }
+
+  /** The newest signed time in a forgotten stream of the same origin; 0 if there is none. */
+  public long forgottenUntil(StreamKey key) throws StoreException {
+    String query = "SELECT forgotten_until FROM origins WHERE is_trusted = ? AND origin = ?";
+    return file.query(on -> on.number(query, key.isTrusted(), key.origin().hex()));
+  }
+
+  /** The first streams of a member after a topic, in the order of their topics. */
+  public List<StreamKey> ofMember(PeerId origin, String afterTopic, int max) throws StoreException {
+    String query =
+        "SELECT listing FROM streams WHERE origin = ? AND listing > ? AND listing NOT LIKE '?%'"
+            + " ORDER BY listing LIMIT ?";
+    return file.query(on -> on.rows(query, origin.hex(), afterTopic, max)).stream()
+        .map(row -> MessageSelection.streamOf(origin, row.text(0)))
+        .toList();
   }
 
   /** Notes an envelope of a stranger, whose admission may still arrive. */

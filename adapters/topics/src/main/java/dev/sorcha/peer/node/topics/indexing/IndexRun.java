@@ -23,6 +23,7 @@ import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
 import dev.sorcha.peer.node.topics.leaves.LeafAnswers;
 import dev.sorcha.peer.node.topics.leaves.LeafReaders;
+import dev.sorcha.peer.node.topics.leaves.StreamComparison;
 import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.node.topics.order.StreamKey;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
@@ -107,7 +108,12 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     }
     pruner = new IndexPruner(store, shared.index(), tables);
     leafRows = new LeafRows(file);
-    leaves = new LeafAnswers(context, shared.index(), tables.entries(), leafRows, shared.leaves());
+    var comparison =
+        new StreamComparison(
+            context, tables.streams(), leafRows, shared.leaves(), progress.knownSince());
+    leaves =
+        new LeafAnswers(
+            context, shared.index(), tables.entries(), leafRows, shared.leaves(), comparison);
     notices = new GapNotices(store, progress);
     if (start.mayLackMessages()) {
       notices.add(Gap.Cause.PRUNED);
@@ -148,6 +154,12 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     if (isTick) {
       pruner.reviewSubscribers(
           Math.min(saver.savedThrough(), shared.leaves().review(shared.index())));
+    }
+    if (isTick && !order.mayHaveReady()) {
+      shared
+          .leaves()
+          .unrecovered()
+          .review(tables.streams(), scanner.cursor(), context.nanos().getAsLong());
     }
     return hasMore || isPruning;
   }

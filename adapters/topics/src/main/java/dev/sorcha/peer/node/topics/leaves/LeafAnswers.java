@@ -31,19 +31,22 @@ public final class LeafAnswers {
   private final LeafRows rows;
   private final LeafReaders readers;
   private final LeafListing listing;
+  private final StreamComparison comparison;
 
   public LeafAnswers(
       TopicContext context,
       TopicIndex index,
       IndexWriter entries,
       LeafRows rows,
-      LeafReaders readers)
+      LeafReaders readers,
+      StreamComparison comparison)
       throws StoreException {
     this.context = context;
     this.index = index;
     this.entries = entries;
     this.rows = rows;
     this.readers = readers;
+    this.comparison = comparison;
     this.listing = new LeafListing(context, index, rows);
   }
 
@@ -60,6 +63,9 @@ public final class LeafAnswers {
         }
         yield new Input.ListedForLeaf(list, Optional.of(page));
       }
+      case Effect.CompareStreams(var leaf, var peer, var task) ->
+          new Input.StreamsCompared(
+              peer, Optional.of(comparison.perform(task, leaf, rights.get())));
       case Effect.LookUpForLeaf lookUp ->
           new Input.LookedUpForLeaf(lookUp, Optional.of(permitted(lookUp, rights.get())));
     };

@@ -30,6 +30,7 @@ public final class LeafReaders {
   /** The leaves that have read to the end and were not told of news since; at most all members. */
   private final Set<PeerId> waiting = new LinkedHashSet<>();
 
+  private final UnrecoveredStreams unrecovered = new UnrecoveredStreams();
   private long checkedThrough;
 
   public LeafReaders() {}
@@ -58,6 +59,11 @@ public final class LeafReaders {
   /** Whether a leaf has a cursor here, and has not read as far as a position. Does not block. */
   public boolean isBefore(PeerId leaf, long position) {
     return cursors.getOrDefault(leaf, Long.MAX_VALUE) < position;
+  }
+
+  /** What these leaves have published and could not supply again. */
+  public UnrecoveredStreams unrecovered() {
+    return unrecovered;
   }
 
   Map<PeerId, Long> cursors() {

@@ -1,5 +1,6 @@
 /**
- * Presents each leaf's part of the index to it as a log. {@code LeafAnswers} is the entry point.
+ * Presents each leaf's part of the index to it as a log, and compares a leaf's own streams. {@code
+ * LeafAnswers} is the entry point.
  */
 @NullMarked
 package dev.sorcha.peer.node.topics.leaves;

@@ -1,6 +1,8 @@
 package dev.sorcha.peer.node.topics.order;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -62,6 +64,20 @@ final class Epoch {
       long lowest = holes.pollFirstEntry().getKey();
       holes.put(lowest, holes.pollFirstEntry().getValue());
     }
+  }
+
+  /** The ranges between the holes. If a hole ends the epoch, an empty range follows it. */
+  List<NumberRange> delivered(long id) {
+    List<NumberRange> ranges = new ArrayList<>();
+    long next = 1;
+    for (Map.Entry<Long, Long> hole : holes.entrySet()) {
+      if (next < hole.getKey()) {
+        ranges.add(new NumberRange(id, next, hole.getKey() - 1));
+      }
+      next = hole.getValue() + 1;
+    }
+    ranges.add(new NumberRange(id, next, highest));
+    return ranges;
   }
 
   int encodedBytes() {

@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,6 +60,18 @@ public final class OriginStream {
   /** See {@link Placement#branch}. */
   private long branch;
 
+  /** Whether the first envelope followed missing ones, and no epoch was forgotten since. */
+  private boolean beganWithLoss;
+
+  boolean beganWithLoss() {
+    return beganWithLoss;
+  }
+
+  /** What preceded the first envelope predates this node, and so is no loss. */
+  public void noteBegunEarlier() {
+    beganWithLoss = false;
+  }
+
   public Head head() {
     return head;
   }
@@ -72,6 +85,25 @@ public final class OriginStream {
     return epochs.containsKey(epoch)
         ? OptionalLong.of(isHead(epoch) ? head.number() : Long.MAX_VALUE)
         : OptionalLong.empty();
+  }
+
+  /**
+   * The remembered numbers that were delivered, or that precede all those and may predate this
+   * node. A range that begins above 1 follows numbers that were given up, and may be empty.
+   */
+  List<NumberRange> settled() {
+    List<NumberRange> ranges = new ArrayList<>();
+    epochs.entrySet().stream()
+        .sorted(Comparator.comparingLong(it -> it.getValue().lastTime()))
+        .forEach(it -> ranges.addAll(it.getValue().delivered(it.getKey())));
+    for (int i = 0; i < ranges.size() && !beganWithLoss; i++) {
+      NumberRange range = ranges.get(i);
+      ranges.set(i, new NumberRange(range.epoch(), 1, range.last()));
+      if (range.first() <= range.last()) {
+        break;
+      }
+    }
+    return ranges;
   }
 
   /** Whether an unknown epoch that signed at this time belongs to the stream's past. */
@@ -118,6 +150,7 @@ public final class OriginStream {
     Epoch own = Objects.requireNonNullElseGet(epochOf(envelope), Epoch::new);
     boolean isNext = header.firstNumber() > own.highest() && isNewest(envelope);
     List<NumberRange> missing = isNext ? lacking(envelope) : List.of();
+    beganWithLoss |= isEmpty() && !missing.isEmpty();
     if (isNext) {
       advance(envelope, missing);
     }
@@ -125,6 +158,7 @@ public final class OriginStream {
     epochs.putLast(header.epoch(), own);
     epochs.putLast(head.epoch(), Objects.requireNonNull(epochs.get(head.epoch())));
     while (epochs.size() > MAX_EPOCHS) {
+      beganWithLoss = false;
       passedUntil = Math.max(passedUntil, epochs.pollFirstEntry().getValue().lastTime());
     }
     // A time from a clock that has been corrected since must not outlast the correction.
@@ -228,13 +262,13 @@ public final class OriginStream {
 
   public byte[] encode() {
     int epochBytes = epochs.values().stream().mapToInt(it -> Long.BYTES + it.encodedBytes()).sum();
-    ByteBuffer out = ByteBuffer.allocate(8 * Long.BYTES + 2 * Integer.BYTES + 1 + epochBytes);
+    ByteBuffer out = ByteBuffer.allocate(8 * Long.BYTES + 2 * Integer.BYTES + 2 + epochBytes);
     out.putLong(passedUntil).putLong(head.epoch()).putLong(head.number()).putLong(head.time());
     out.put((byte) epochs.size());
     epochs.forEach((id, epoch) -> epoch.writeTo(out.putLong(id)));
     out.putInt(head.clockSetbacks());
     out.putLong(startedAt).putLong(arrivedAt).putLong(signer).putInt(generation);
-    return out.putLong(branch).array();
+    return out.putLong(branch).put((byte) (beganWithLoss ? 1 : 0)).array();
   }
 
   public static OriginStream decode(byte[] state) {
@@ -257,6 +291,8 @@ public final class OriginStream {
       stream.generation = in.getInt();
       stream.branch = in.getLong();
     }
+    // The state that 0.3.0 wrote ends here.
+    stream.beganWithLoss = in.hasRemaining() && in.get() != 0;
     return stream;
   }
 }

@@ -107,7 +107,7 @@ public final class MessageOrder {
             && (hasLostPast
                 || followsEarlierHistory(envelope)
                 || streams.mayBeForgotten(envelope.stream(), envelope.header().previousTime()));
-    Placement inStream = streams.deliver(envelope);
+    Placement inStream = streams.deliver(envelope, beganEarlier);
     Placement placement = beganEarlier ? inStream.asBegunEarlier() : inStream;
     counter.onIndexed(envelope.count(), placement);
     entries.add(envelope, placement, Math.min(envelope.sequence(), waiting.firstSequence()));

@@ -1,0 +1,129 @@
+package dev.sorcha.peer.node.peerport.codec;
+
+import static dev.sorcha.peer.node.peerport.codec.HistoryCodec.sequence;
+import static dev.sorcha.peer.node.peerport.codec.StreamCodec.requireAtMost;
+
+import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.core.boundary.Frame.History;
+import dev.sorcha.peer.core.model.TopicPatterns;
+import dev.sorcha.peer.wire.link.CompareStreams;
+import dev.sorcha.peer.wire.link.StreamEnd;
+import dev.sorcha.peer.wire.link.StreamRange;
+import dev.sorcha.peer.wire.link.StreamsCompared;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Converts the frames with which a hub and a leaf compare the leaf's streams. */
+final class ComparisonCodec {
+
+  private ComparisonCodec() {}
+
+  static CompareStreams encode(History.Compare frame) {
+    CompareStreams.Builder message = CompareStreams.newBuilder().setQuestion(frame.number());
+    switch (frame.question()) {
+      case Comparison.AskEnds(var afterTopic, var digest) ->
+          message.setAfterTopic(afterTopic).setDigest(digest);
+      case Comparison.AskOffer(var lack, var after) -> {
+        message
+            .setLacking(encode(lack.end()))
+            .setFromStart(lack.fromStart())
+            .setNotBefore(lack.notBefore())
+            .setAfterPosition(after);
+        for (Comparison.Range range : lack.unwanted()) {
+          message.addUnwanted(
+              StreamRange.newBuilder()
+                  .setEpoch(range.epoch())
+                  .setFirst(range.first())
+                  .setLast(range.last()));
+        }
+      }
+    }
+    return message.build();
+  }
+
+  static StreamsCompared encode(History.Compared frame) {
+    StreamsCompared.Builder message = StreamsCompared.newBuilder().setQuestion(frame.number());
+    switch (frame.answer()) {
+      case Comparison.Ends(var ends, var nextAfter) ->
+          message
+              .addAllEnds(ends.stream().map(ComparisonCodec::encode).toList())
+              .setNextTopic(nextAfter);
+      case Comparison.Offer(var envelopes, var nextAfter) ->
+          message
+              .setIsOffer(true)
+              .setHashes(HistoryCodec.hashes(envelopes))
+              .addAllSizes(HistoryCodec.sizes(envelopes))
+              .setNextPosition(nextAfter);
+    }
+    return message.build();
+  }
+
+  private static StreamEnd encode(Comparison.End end) {
+    return StreamEnd.newBuilder()
+        .setTopic(end.topic())
+        .setEpoch(end.epoch())
+        .setNumber(end.number())
+        .setClockSetbacks(end.clockSetbacks())
+        .setTime(end.time())
+        .build();
+  }
+
+  static History decode(CompareStreams message) throws MalformedMessageException {
+    if (!message.hasLacking()) {
+      return new History.Compare(
+          message.getQuestion(),
+          new Comparison.AskEnds(topicOrEmpty(message.getAfterTopic()), message.getDigest()));
+    }
+    requireAtMost("unwanted", message.getUnwantedCount(), Comparison.MAX_RANGES);
+    List<Comparison.Range> unwanted =
+        message.getUnwantedList().stream()
+            .map(it -> new Comparison.Range(it.getEpoch(), it.getFirst(), it.getLast()))
+            .toList();
+    var lack =
+        new Comparison.Lack(
+            decode(message.getLacking()), unwanted, message.getFromStart(), message.getNotBefore());
+    return new History.Compare(
+        message.getQuestion(),
+        new Comparison.AskOffer(lack, sequence("after_position", message.getAfterPosition())));
+  }
+
+  static History decode(StreamsCompared message) throws MalformedMessageException {
+    if (message.getIsOffer()) {
+      requireAtMost("sizes", message.getSizesCount(), Comparison.MAX_OFFERED);
+      return new History.Compared(
+          message.getQuestion(),
+          new Comparison.Offer(
+              LinkCodec.entries(message.getHashes(), message.getSizesList()),
+              sequence("next_position", message.getNextPosition())));
+    }
+    requireAtMost("ends", message.getEndsCount(), Comparison.MAX_STREAMS);
+    List<Comparison.End> ends = new ArrayList<>();
+    for (StreamEnd end : message.getEndsList()) {
+      ends.add(decode(end));
+    }
+    return new History.Compared(
+        message.getQuestion(), new Comparison.Ends(ends, topicOrEmpty(message.getNextTopic())));
+  }
+
+  private static Comparison.End decode(StreamEnd end) throws MalformedMessageException {
+    return new Comparison.End(
+        topic(end.getTopic()),
+        end.getEpoch(),
+        sequence("number", end.getNumber()),
+        end.getClockSetbacks(),
+        end.getTime());
+  }
+
+  private static String topicOrEmpty(String text) throws MalformedMessageException {
+    return text.isEmpty() ? text : topic(text);
+  }
+
+  /** A hub passes a leaf's topics on to other members, which would blame it for an invalid one. */
+  private static String topic(String text) throws MalformedMessageException {
+    try {
+      return TopicPatterns.requireTopic(text);
+    } catch (IllegalArgumentException invalid) {
+      throw new MalformedMessageException("topic: invalid (expected: the name of a topic)");
+    }
+  }
+}

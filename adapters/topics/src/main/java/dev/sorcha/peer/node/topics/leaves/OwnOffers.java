@@ -1,0 +1,69 @@
+package dev.sorcha.peer.node.topics.leaves;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
+import dev.sorcha.peer.node.topics.index.LeafRows;
+import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.order.RecoveryRule;
+import dev.sorcha.peer.node.topics.order.StreamKey;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Answers a hub's questions about this leaf's own streams, on the indexer's thread. */
+final class OwnOffers {
+
+  /** The entries that one answer examines, which takes some tens of milliseconds. */
+  private static final int MAX_EXAMINED = 8_192;
+
+  private final TopicContext context;
+  private final StreamTable streams;
+  private final LeafRows rows;
+
+  OwnOffers(TopicContext context, StreamTable streams, LeafRows rows) {
+    this.context = context;
+    this.streams = streams;
+    this.rows = rows;
+  }
+
+  Comparison.Ends ends(Comparison.AskEnds question) throws StoreException {
+    List<Comparison.End> ends = new ArrayList<>();
+    for (StreamKey key :
+        streams.ofMember(context.ownId(), question.afterTopic(), Comparison.MAX_STREAMS)) {
+      ends.add(streams.read(key, stream -> RecoveryRule.endOf(key.topic(), stream)));
+    }
+    return new Comparison.Ends(
+        RecoveryRule.digestOf(ends) == question.digest() ? List.of() : ends,
+        ends.size() < Comparison.MAX_STREAMS ? "" : ends.getLast().topic());
+  }
+
+  Comparison.Offer offer(Comparison.AskOffer question) throws StoreException {
+    Comparison.Lack lack = question.lack();
+    StreamKey stream = new StreamKey(context.ownId(), lack.end().topic(), true);
+    long after = question.after();
+    if (after == 0 && !lack.fromStart()) {
+      after =
+          rows.beforeEpochs(stream, lack.unwanted().stream().map(Comparison.Range::epoch).toList());
+    }
+    List<Announcement> offered = new ArrayList<>();
+    for (int examined = 0; examined < MAX_EXAMINED; examined += Comparison.MAX_OFFERED) {
+      List<IndexEntry> entries = rows.ofStream(stream, after, Comparison.MAX_OFFERED);
+      for (IndexEntry entry : entries) {
+        if (offered.size() == Comparison.MAX_OFFERED) {
+          return new Comparison.Offer(offered, after);
+        }
+        after = entry.last();
+        if (RecoveryRule.isWanted(lack, entry.epoch(), entry.firstNumber(), entry.receivedAt())
+            && !context.store().publications().isDeadOrDiscarded(entry.hash())) {
+          offered.add(new Announcement(entry.hash(), entry.sizeBytes()));
+        }
+      }
+      if (entries.size() < Comparison.MAX_OFFERED) {
+        return new Comparison.Offer(offered, 0);
+      }
+    }
+    return new Comparison.Offer(offered, after);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.sorcha.peer.node.topics.leaves;
+
+import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.core.health.TopicFacts;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.index.LeafRows;
+import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.topics.order.OriginStream;
+import dev.sorcha.peer.node.topics.order.RecoveryRule;
+import dev.sorcha.peer.node.topics.order.StreamKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Gathers the facts about a leaf's own streams, and lets {@link RecoveryRule} decide. It runs on
+ * the indexer's thread, and a hub reads at most one page of streams for a task.
+ */
+public final class StreamComparison {
+  private final TopicContext context;
+  private final StreamTable streams;
+  private final LeafReaders readers;
+  private final OwnOffers offers;
+  private final long knownSince;
+
+  /**
+   * @param knownSince messages from before this time, in Unix milliseconds, predate this index
+   */
+  public StreamComparison(
+      TopicContext context,
+      StreamTable streams,
+      LeafRows rows,
+      LeafReaders readers,
+      long knownSince) {
+    this.context = context;
+    this.streams = streams;
+    this.readers = readers;
+    this.offers = new OwnOffers(context, streams, rows);
+    this.knownSince = knownSince;
+  }
+
+  Comparison.Result perform(Comparison.Task task, PeerId leaf, LeafRights rights)
+      throws StoreException {
+    Origin origin = context.origins().apply(leaf);
+    return switch (task) {
+      case Comparison.Summarise(var afterTopic) -> summarise(origin.id(), afterTopic);
+      case Comparison.FindLacks find -> findLacks(find, origin, rights);
+      case Comparison.AskEnds question -> offers.ends(question);
+      case Comparison.AskOffer question -> offers.offer(question);
+    };
+  }
+
+  /** A stream with holes is left out, so that the digests differ. */
+  private Comparison.AskEnds summarise(PeerId origin, String afterTopic) throws StoreException {
+    List<Comparison.End> ends = new ArrayList<>();
+    for (StreamKey key : streams.ofMember(origin, afterTopic, Comparison.MAX_STREAMS)) {
+      if (!streams.read(key, RecoveryRule::hasGivenUp)) {
+        ends.add(streams.read(key, stream -> RecoveryRule.endOf(key.topic(), stream)));
+      }
+    }
+    return new Comparison.AskEnds(afterTopic, RecoveryRule.digestOf(ends));
+  }
+
+  private Comparison.Lacks findLacks(Comparison.FindLacks task, Origin origin, LeafRights rights)
+      throws StoreException {
+    long idsSince =
+        context.store().oldestRemembered().map(it -> it.receivedAt().toEpochMilli()).orElse(0L);
+    List<Comparison.Lack> lacks = new ArrayList<>();
+    for (Comparison.Target target : task.targets()) {
+      Comparison.End end = target.end();
+      if (!rights.mayHavePublished(end.topic())) {
+        continue;
+      }
+      StreamKey key = new StreamKey(origin.id(), end.topic(), true);
+      long indexedSince = Math.max(knownSince, streams.forgottenUntil(key) + 1);
+      Optional<Comparison.Lack> lack =
+          streams.read(
+              key,
+              it ->
+                  RecoveryRule.lackOf(it, target, new RecoveryRule.Memory(indexedSince, idsSince)));
+      lack.ifPresent(lacks::add);
+      boolean predatesIndex = end.time() < indexedSince && streams.read(key, OriginStream::isEmpty);
+      if (task.isFinal() && lack.isPresent() && !predatesIndex) {
+        var facts =
+            new TopicFacts.Unrecovered(origin.name(), end.topic(), rights.mayPublish(end.topic()));
+        readers
+            .unrecovered()
+            .add(
+                new UnrecoveredStreams.Shortfall(
+                    key,
+                    target,
+                    RecoveryRule.lastMessagesOf(lack.get()),
+                    facts,
+                    context.store().lastSequence(),
+                    context.nanos().getAsLong()));
+      }
+    }
+    return new Comparison.Lacks(origin.id(), lacks);
+  }
+}

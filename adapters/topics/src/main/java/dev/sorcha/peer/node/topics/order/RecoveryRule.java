@@ -1,0 +1,120 @@
+package dev.sorcha.peer.node.topics.order;
+
+import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.core.model.Transaction;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides what a hub wants back from a leaf, and which envelopes the leaf offers for that. */
+public final class RecoveryRule {
+
+  /**
+   * How far back a hub knows what it has had, in Unix milliseconds.
+   *
+   * @param streamsSince its index has recorded all of the leaf's messages that it got since then
+   * @param idsSince its log has all IDs since then
+   */
+  public record Memory(long streamsSince, long idsSince) {
+    public static final Memory COMPLETE = new Memory(0, 0);
+  }
+
+  private RecoveryRule() {}
+
+  public static Comparison.End endOf(String topic, OriginStream stream) {
+    OriginStream.Head head = stream.head();
+    return new Comparison.End(
+        topic, head.epoch(), head.number(), head.clockSetbacks(), head.time());
+  }
+
+  /** The first eight bytes of the SHA-256 of a line for each end. */
+  public static long digestOf(List<Comparison.End> ends) {
+    StringBuilder lines = new StringBuilder();
+    ends.forEach(end -> lines.append(end.topic() + " " + end.epoch() + " " + end.number() + "\n"));
+    return Transaction.owning(lines.toString().getBytes(StandardCharsets.UTF_8)).id().a();
+  }
+
+  /** Whether a hub has given up messages that do not predate it. */
+  public static boolean hasGivenUp(OriginStream stream) {
+    return stream.settled().stream().anyMatch(it -> it.first() > 1);
+  }
+
+  /** Compares a hub's stream with the leaf's end. */
+  public static Optional<Comparison.Lack> lackOf(
+      OriginStream stream, Comparison.Target target, Memory memory) {
+    Comparison.End end = target.end();
+    if (stream.isEmpty()) {
+      return lackOfUnknown(end, target.passedByMembers(), memory);
+    }
+    // A restored leaf may end in an epoch that the hub has had and forgotten.
+    if (stream.passedThrough(end.epoch()).isEmpty()
+        && stream.hasPassed(end.clockSetbacks(), end.time())) {
+      return Optional.empty();
+    }
+    // Newer messages must not change the result, because the hub waits until it stays the same.
+    List<Comparison.Range> unwanted = new ArrayList<>();
+    for (NumberRange range : stream.settled()) {
+      long limit = range.epoch() == end.epoch() ? end.number() : Long.MAX_VALUE;
+      if (range.first() <= limit) {
+        unwanted.add(
+            new Comparison.Range(range.epoch(), range.first(), Math.min(range.last(), limit)));
+      }
+    }
+    boolean isComplete =
+        covers(unwanted, end.epoch(), end.number())
+            && unwanted.stream().allMatch(it -> it.first() == 1);
+    if (isComplete) {
+      return Optional.empty();
+    }
+    boolean fromStart = stream.beganWithLoss();
+    return Optional.of(
+        new Comparison.Lack(end, unwanted, fromStart, fromStart ? memory.streamsSince() : 0));
+  }
+
+  /**
+   * What predates the index is wanted only if no member has passed it, and the hub would recognise
+   * it.
+   */
+  private static Optional<Comparison.Lack> lackOfUnknown(
+      Comparison.End end, long passedByMembers, Memory memory) {
+    long notBefore =
+        passedByMembers >= end.number()
+            ? memory.streamsSince()
+            : Math.min(memory.streamsSince(), memory.idsSince());
+    if (end.time() < notBefore) {
+      return Optional.empty();
+    }
+    boolean isPartlyPassed = 0 < passedByMembers && passedByMembers < end.number();
+    List<Comparison.Range> unwanted =
+        isPartlyPassed ? List.of(new Comparison.Range(end.epoch(), 1, passedByMembers)) : List.of();
+    return Optional.of(new Comparison.Lack(end, unwanted, !isPartlyPassed, notBefore));
+  }
+
+  /** Whether the leaf offers an envelope that lies at or after the beginning of the offer. */
+  public static boolean isWanted(
+      Comparison.Lack lack, long epoch, long firstNumber, long publishedAt) {
+    boolean isAfterEnd = epoch == lack.end().epoch() && firstNumber > lack.end().number();
+    return !isAfterEnd
+        && publishedAt >= lack.notBefore()
+        && !covers(lack.unwanted(), epoch, firstNumber);
+  }
+
+  /** The last message of each lacking range, which stays the same while the stream goes on. */
+  public static List<NumberRange> lastMessagesOf(Comparison.Lack lack) {
+    List<NumberRange> messages = new ArrayList<>();
+    lack.unwanted().stream()
+        .filter(it -> it.first() > 1)
+        .forEach(it -> messages.add(new NumberRange(it.epoch(), it.first() - 1, it.first() - 1)));
+    Comparison.End end = lack.end();
+    if (!covers(lack.unwanted(), end.epoch(), end.number())) {
+      messages.add(new NumberRange(end.epoch(), end.number(), end.number()));
+    }
+    return messages;
+  }
+
+  private static boolean covers(List<Comparison.Range> ranges, long epoch, long number) {
+    return ranges.stream()
+        .anyMatch(it -> it.epoch() == epoch && it.first() <= number && number <= it.last());
+  }
+}

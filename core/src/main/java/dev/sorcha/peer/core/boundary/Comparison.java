@@ -1,0 +1,106 @@
+package dev.sorcha.peer.core.boundary;
+
+import dev.sorcha.peer.core.model.PeerId;
+import java.util.List;
+
+/**
+ * The steps in which a hub and a leaf compare the leaf's own streams. No question or answer names
+ * an origin, because the link does.
+ */
+public final class Comparison {
+
+  /** The streams of one page, which are in the order of their topics. */
+  public static final int MAX_STREAMS = 64;
+
+  /** A stream remembers eight epochs, each with up to 16 holes. */
+  public static final int MAX_RANGES = 8 * 17;
+
+  /** As many announcements as a hub reserves for each leaf. */
+  public static final int MAX_OFFERED = 128;
+
+  private Comparison() {}
+
+  /** The last message of the leaf in a topic, with its signed time. */
+  public record End(String topic, long epoch, long number, int clockSetbacks, long time) {}
+
+  /** Message numbers, including both limits. */
+  public record Range(long epoch, long first, long last) {}
+
+  /**
+   * What a hub wants of a stream: everything up to the end, apart from the unwanted numbers.
+   *
+   * @param fromStart whether that includes the epochs before all those that have unwanted numbers
+   * @param notBefore the hub does not want what was published before this time, in Unix
+   *     milliseconds
+   */
+  public record Lack(End end, List<Range> unwanted, boolean fromStart, long notBefore) {
+    public Lack {
+      unwanted = List.copyOf(unwanted);
+    }
+  }
+
+  /** What the core asks of its own topic index. */
+  public sealed interface Task {}
+
+  /** The index's reply to a task. */
+  public sealed interface Result {}
+
+  /** What a hub asks of a leaf, which passes it to its index. */
+  public sealed interface Question extends Task {}
+
+  /** The leaf's reply to a question. */
+  public sealed interface Answer extends Result {}
+
+  /** Summarises the hub's page after a topic as an {@link AskEnds}. */
+  public record Summarise(String afterTopic) implements Task {}
+
+  /** Asks for the {@link Ends} of the page after a topic, which is empty for the first page. */
+  public record AskEnds(String afterTopic, long digest) implements Question, Result {}
+
+  /**
+   * One page of the leaf's streams.
+   *
+   * @param ends empty if they have the hub's digest
+   * @param nextAfter the topic after which the next page begins; empty on the last page
+   */
+  public record Ends(List<End> ends, String nextAfter) implements Answer {
+    public Ends {
+      ends = List.copyOf(ends);
+    }
+  }
+
+  /** A leaf's end, and the highest number of its epoch that a linked member has passed, or 0. */
+  public record Target(End end, long passedByMembers) {}
+
+  /**
+   * Finds the hub's {@link Lacks}.
+   *
+   * @param isFinal whether the leaf has supplied what it can, so that the rest is reported
+   */
+  public record FindLacks(List<Target> targets, boolean isFinal) implements Task {
+    public FindLacks {
+      targets = List.copyOf(targets);
+    }
+  }
+
+  /** The incomplete streams, and the ID under which the leaf's messages are delivered. */
+  public record Lacks(PeerId origin, List<Lack> lacks) implements Result {
+    public Lacks {
+      lacks = List.copyOf(lacks);
+    }
+  }
+
+  /** Asks for an {@link Offer} after a position of the leaf's index, which is 0 at first. */
+  public record AskOffer(Lack lack, long after) implements Question {}
+
+  /**
+   * Envelopes that the hub lacks, oldest first.
+   *
+   * @param nextAfter the position after which the next offer begins; 0 if there is none
+   */
+  public record Offer(List<Announcement> envelopes, long nextAfter) implements Answer {
+    public Offer {
+      envelopes = List.copyOf(envelopes);
+    }
+  }
+}

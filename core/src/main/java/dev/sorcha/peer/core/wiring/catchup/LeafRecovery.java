@@ -1,0 +1,146 @@
+package dev.sorcha.peer.core.wiring.catchup;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.config.NodeConfig;
+import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.history.Inquiries;
+import dev.sorcha.peer.core.leaves.HubQuestions;
+import dev.sorcha.peer.core.leaves.LeafComparisons;
+import dev.sorcha.peer.core.leaves.LeafIntake;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Connects the comparison of a leaf's streams to gossip, which fetches what the leaf offers, and to
+ * the inquiries among members.
+ */
+public final class LeafRecovery implements LeafComparisons.Hub {
+
+  /** A busy leaf always has younger bodies on their way. */
+  private static final Duration BACKLOG_AGE = Duration.ofSeconds(1);
+
+  /** What this class asks about peers. */
+  public interface Peers {
+    /** Whether a peer's hello offers the comparison. */
+    boolean comparesStreams(PeerId peer);
+
+    /** False unless the peer is a leaf that is known to have the right to a topic. */
+    boolean mayPublish(PeerId leaf, String topic);
+
+    /** The linked leaf whose messages have this origin. */
+    Optional<PeerId> linkedLeafOf(PeerId origin);
+  }
+
+  private final NodeConfig config;
+  private final Peers peers;
+  private final Gossip gossip;
+  private final Inquiries inquiries;
+  private final LeafComparisons comparisons = new LeafComparisons(this);
+  private final HubQuestions questions;
+
+  LeafRecovery(NodeConfig config, Peers peers, Gossip gossip, Inquiries inquiries) {
+    this.config = config;
+    this.peers = peers;
+    this.gossip = gossip;
+    this.inquiries = inquiries;
+    this.questions = new HubQuestions(config.self().id());
+  }
+
+  public LeafComparisons comparisons() {
+    return comparisons;
+  }
+
+  void onLeafUp(PeerId leaf) {
+    if (peers.comparesStreams(leaf)) {
+      comparisons.onLeafUp(leaf);
+    }
+  }
+
+  void onPeerDown(PeerId peer) {
+    comparisons.onPeerDown(peer);
+    questions.onPeerDown(peer);
+  }
+
+  /** No answer settles a hole in a linked leaf's stream until the leaf has offered what it has. */
+  public void onInquiryAsked(Input.InquiryAsked asked, Instant now, Effects out) {
+    for (StreamMark mark : asked.marks()) {
+      peers.linkedLeafOf(mark.origin()).ifPresent(leaf -> comparisons.onHole(leaf, mark));
+    }
+    inquiries.onAsked(asked, this::mayComeFromLeaf, now, out);
+  }
+
+  private boolean mayComeFromLeaf(StreamMark mark) {
+    return peers
+        .linkedLeafOf(mark.origin())
+        .filter(it -> comparisons.maySupply(it, mark))
+        .isPresent();
+  }
+
+  void onQuestion(PeerId hub, Frame.History.Compare frame, Effects out) {
+    if (config.membership().isLeaf() && peers.comparesStreams(hub)) {
+      questions.onQuestion(hub, frame, out);
+    }
+  }
+
+  void onCompared(Input.StreamsCompared compared, Instant now, Effects out) {
+    if (config.membership().isLeaf()) {
+      questions.onResult(compared.peer(), compared.result(), out);
+    } else {
+      comparisons.onResult(compared.peer(), compared.result(), now, out);
+    }
+  }
+
+  void onTick(Instant now, Effects out) {
+    questions.onTick(out);
+    comparisons.onTick(now, out);
+    if (inquiries.mayAskMembers()) {
+      comparisons
+          .nextMemberQuestion()
+          .ifPresent(it -> inquiries.askMembers(it.marks(), it.onEnded(), now, out));
+    }
+  }
+
+  @Override
+  public boolean mayPublish(PeerId leaf, String topic) {
+    return peers.mayPublish(leaf, topic);
+  }
+
+  @Override
+  public boolean awaitsBodiesOf(PeerId leaf, Instant now) {
+    return gossip.pulls().isFetchingFrom(leaf::equals, now.minus(BACKLOG_AGE));
+  }
+
+  /** Gossip never hears of an oversized envelope, because it would report a gap to all readers. */
+  @Override
+  public List<TxId> fetch(PeerId leaf, List<Announcement> envelopes, Instant now, Effects out) {
+    int maxBytes = LeafIntake.maxBytes(config.gossip().maxTransactionBytes());
+    List<Announcement> taken = envelopes.stream().filter(it -> it.sizeBytes() <= maxBytes).toList();
+    List<TxId> ids = taken.stream().map(Announcement::id).toList();
+    for (TxId id : ids) {
+      // Gossip asks a peer only once, so it must forget a request that has failed.
+      if (!gossip.isFetching(id) && gossip.pulls().wasAsked(leaf, id)) {
+        gossip.pulls().onDeclined(leaf, id);
+      }
+    }
+    gossip.onAnnounce(leaf, taken, /* wantsCustody= */ false, now, out);
+    return ids;
+  }
+
+  @Override
+  public boolean isFetching(TxId id) {
+    return gossip.isFetching(id);
+  }
+
+  @Override
+  public boolean isStored(TxId id) {
+    return gossip.holdings().isSeen(id);
+  }
+}

@@ -1,0 +1,305 @@
+package dev.sorcha.peer.core;
+
+import static dev.sorcha.peer.core.Samples.events;
+import static dev.sorcha.peer.core.Samples.info;
+import static dev.sorcha.peer.core.Samples.only;
+import static dev.sorcha.peer.core.Samples.peer;
+import static dev.sorcha.peer.core.Samples.tx;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.ReplyTo;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.config.NodeConfig;
+import dev.sorcha.peer.core.leaves.Envelopes;
+import dev.sorcha.peer.core.members.SampleStatements;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A hub's core compares streams with honest and lying leaves. Its index lacks whatever they name.
+ */
+final class LeafComparisonTest {
+  private static final Duration YEAR = Duration.ofDays(365);
+  private static final PeerId SHOP = peer(2);
+  private static final PeerId OTHER = peer(3);
+
+  private final Map<TxId, Envelopes.Parsed> signed = new HashMap<>();
+  private final Map<TxId, Transaction> bodies = new HashMap<>();
+  private final TestNode hub =
+      new TestNode(
+          NodeConfig.defaults(info(500)), body -> Optional.ofNullable(signed.get(body.id())));
+  private final Map<PeerId, Behaviour> leaves = new LinkedHashMap<>();
+  private final List<Effect> effects = new ArrayList<>();
+  private final List<Transaction> kept = new ArrayList<>();
+  private boolean canStore = true;
+  private boolean isIndexStuck;
+
+  /** How a leaf answers a question, if it does. */
+  private interface Behaviour extends Function<Comparison.Question, Optional<Comparison.Answer>> {}
+
+  @BeforeEach
+  void start() {
+    hub.starts(StoredState.EMPTY);
+  }
+
+  /** The first row is the control, which shows that an offer does lead to the store. */
+  @ParameterizedTest
+  @CsvSource({
+    "2, sales, true, true",
+    "3, sales, true, false",
+    "2, prices, true, false",
+    "2, sales, false, false"
+  })
+  void offerInjectsNothingButOwnSignedEnvelopesInGrantedTopics(
+      int signer, String topic, boolean isSigned, boolean isKept) {
+    Transaction body = envelope(peer(signer), topic, isSigned);
+    link(2, offering("sales", Samples.has(body), 0));
+
+    pass(10);
+
+    assertThat(sent(SHOP, Frame.Get.class)).hasSize(1);
+    assertThat(kept.contains(body)).isEqualTo(isKept);
+  }
+
+  @Test
+  void oversizedOfferGivesReadersNoGapAlthoughAMembersAnnouncementDoes() {
+    Announcement huge = new Announcement(tx("huge").id(), 1L << 30);
+    link(2, offering("sales", huge, 0));
+    pass(1);
+    effects.clear();
+
+    pass(10);
+
+    assertThat(hasReported()).isTrue();
+    assertThat(only(Effect.Publish.class, effects)).isEmpty();
+
+    hub.happens(new Input.Vouched(peer(1), Roles.DEFAULT, YEAR));
+    hub.sends(hub.peerUp(1), new Frame.Announce(List.of(huge), false));
+    assertThat(events(NodeEvent.TransactionTooLarge.class, hub.written())).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"silence", "endless pages", "endless offers", "withheld body"})
+  void liarHoldsBackOnlyItsOwnStreamAndCostsOneStepASecond(String lie) {
+    link(
+        2,
+        switch (lie) {
+          case "silence" -> _ -> Optional.empty();
+          case "endless pages" -> _ -> Optional.of(new Comparison.Ends(List.of(), "again"));
+          case "endless offers" -> offering("sales", Samples.has(envelope(SHOP, "sales", true)), 1);
+          default -> offering("sales", Samples.has(tx("invented")), 0);
+        });
+    Transaction sale = envelope(OTHER, "sales", true);
+    link(3, offering("sales", Samples.has(sale), 0));
+    assertThat(inquire(SHOP, OTHER)).containsExactly(0L, 0L);
+
+    pass(20);
+
+    assertThat(kept).contains(sale);
+    assertThat(inquire(SHOP, OTHER)).containsExactly(0L, 9L);
+    assertThat(sent(SHOP, Frame.History.Compare.class)).hasSizeBetween(1, 20);
+  }
+
+  @Test
+  void leafThatKeepsLinkingHasOneTaskAtTheIndex() {
+    isIndexStuck = true;
+    for (int i = 0; i < 3; i++) {
+      link(2, _ -> Optional.empty());
+      pass(2);
+      hub.peerDown(SHOP);
+    }
+
+    assertThat(only(Effect.CompareStreams.class, effects)).hasSize(1);
+  }
+
+  @Test
+  void newHoleCausesOneComparisonHoweverOftenTheHubAsksAboutIt() {
+    link(2, _ -> Optional.of(new Comparison.Ends(List.of(), "")));
+    pass(60);
+    assertThat(inquire(SHOP)).containsExactly(0L);
+
+    for (int i = 0; i < 3; i++) {
+      pass(20);
+      assertThat(inquire(SHOP)).containsExactly(9L);
+    }
+
+    assertThat(sent(SHOP, Frame.History.Compare.class)).hasSize(2);
+  }
+
+  @Test
+  void failedSaveSettlesNothingAndAllLeavesAreComparedWhenTheHubStoresAgain() {
+    Transaction sale = envelope(SHOP, "sales", true);
+    link(2, offering("sales", Samples.has(sale), 0));
+    link(3, _ -> Optional.of(new Comparison.Ends(List.of(), "")));
+    canStore = false;
+    var _ = inquire(SHOP);
+    pass(30);
+    assertThat(inquire(SHOP)).containsExactly(0L);
+    assertThat(hasReported()).isFalse();
+
+    canStore = true;
+    pass(60);
+
+    assertThat(kept).containsExactly(sale);
+    assertThat(sent(OTHER, Frame.History.Compare.class)).hasSize(2);
+  }
+
+  @Test
+  void bodyWhoseRequestHasExpiredIsRequestedAgain() {
+    Transaction sale = envelope(SHOP, "sales", true);
+    bodies.clear();
+    link(2, offering("sales", Samples.has(sale), 0));
+    pass(600);
+    hub.fired(new Timer.PullExpired(sale.id(), SHOP));
+    bodies.put(sale.id(), sale);
+
+    pass(30);
+
+    assertThat(kept).containsExactly(sale);
+  }
+
+  @Test
+  void topicWithoutARightIsReportedAndNotDownloaded() {
+    link(2, offering("former", Samples.has(envelope(SHOP, "former", true)), 0));
+
+    pass(10);
+
+    assertThat(hasReported()).isTrue();
+    assertThat(sent(SHOP, Frame.Get.class)).isEmpty();
+  }
+
+  @Test
+  void leafOfAnEarlierVersionIsNotComparedAndItsAnswerCountsAtOnce() {
+    link(2, _ -> Optional.empty(), new Frame.Hello(info(2), "0.3.0", false, true, true));
+
+    pass(10);
+
+    assertThat(inquire(SHOP)).containsExactly(9L);
+    assertThat(sent(SHOP, Frame.History.Compare.class)).isEmpty();
+  }
+
+  private static Behaviour offering(String topic, Announcement what, long nextAfter) {
+    return question ->
+        Optional.of(
+            question instanceof Comparison.AskEnds
+                ? new Comparison.Ends(List.of(new Comparison.End(topic, 1, 9, 0, 0)), "")
+                : new Comparison.Offer(List.of(what), nextAfter));
+  }
+
+  private Transaction envelope(PeerId key, String topic, boolean isSigned) {
+    Transaction body = tx(key + topic);
+    signed.put(body.id(), new Envelopes.Parsed(key, topic, () -> isSigned));
+    bodies.put(body.id(), body);
+    return body;
+  }
+
+  private void link(int number, Behaviour behaviour) {
+    link(number, behaviour, new Frame.Hello(info(number), "test", false, true, true, true, true));
+  }
+
+  private void link(int number, Behaviour behaviour, Frame.Hello hello) {
+    PeerId leaf = peer(number);
+    hub.happens(
+        new Input.StatementsKnown(
+            List.of(SampleStatements.leaf(number, leaf, LeafRights.parse("prices", "sales")))));
+    hub.happens(new Input.Vouched(leaf, Roles.LEAF, YEAR, true));
+    hub.dialledBy(number);
+    hub.sends(leaf, hello);
+    leaves.put(leaf, behaviour);
+  }
+
+  /** Asks about a hole of each origin. Every leaf says that it has passed number 9. */
+  private List<Long> inquire(PeerId... origins) {
+    List<StreamMark> marks =
+        Stream.of(origins).map(it -> new StreamMark(it, "sales", 1, 0, 0, 9)).toList();
+    effects.removeIf(Effect.Tell.class::isInstance);
+    hub.happens(new Input.InquiryAsked(marks, false, true, new ReplyTo<>(1)));
+    respond();
+    return ((Report.Inquired) only(Effect.Tell.class, effects).getLast().report())
+        .passed()
+        .orElseThrow();
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      hub.passes(Duration.ofSeconds(1));
+      hub.fired(new Timer.HistoryDue());
+      respond();
+    }
+  }
+
+  /** Plays the index, the store and the leaves until the hub is quiet. */
+  private void respond() {
+    for (List<Effect> batch = hub.written(); !batch.isEmpty(); batch = hub.written()) {
+      effects.addAll(batch);
+      for (Effect effect : batch) {
+        if (effect instanceof Effect.CompareStreams(var leaf, _, var task) && !isIndexStuck) {
+          hub.happens(new Input.StreamsCompared(leaf, Optional.of(resultOf(task, leaf))));
+        } else if (effect instanceof Effect.Save(Change.Keep keep) && canStore) {
+          kept.add(keep.transaction());
+          hub.happens(new Input.Kept(keep.transaction().id()));
+        } else if (effect instanceof Effect.Save(Change.Keep keep)) {
+          hub.happens(new Input.SaveFailed(keep, "the disk is full"));
+        }
+        leaves.forEach((leaf, behaviour) ->
+            hub.framesTo(leaf, List.of(effect)).forEach(frame -> answer(leaf, behaviour, frame)));
+      }
+    }
+  }
+
+  private static Comparison.Result resultOf(Comparison.Task task, PeerId leaf) {
+    return task instanceof Comparison.FindLacks(var targets, _)
+        ? new Comparison.Lacks(
+            leaf,
+            targets.stream().map(it -> new Comparison.Lack(it.end(), List.of(), true, 0)).toList())
+        : new Comparison.AskEnds("", 0);
+  }
+
+  private void answer(PeerId leaf, Behaviour behaviour, Frame frame) {
+    if (frame instanceof Frame.History.Compare(var number, var question)) {
+      behaviour
+          .apply(question)
+          .ifPresent(it -> hub.sends(leaf, new Frame.History.Compared(number, it)));
+    } else if (frame instanceof Frame.History.AskStreams(var number, _)) {
+      hub.sends(leaf, new Frame.History.StreamsPassed(number, List.of(9L)));
+    } else if (frame instanceof Frame.Get(var ids)) {
+      ids.stream().filter(bodies::containsKey).map(bodies::get).forEach(it -> hub.serves(leaf, it));
+    }
+  }
+
+  private boolean hasReported() {
+    return only(Effect.CompareStreams.class, effects).stream()
+        .anyMatch(it -> it.task() instanceof Comparison.FindLacks find && find.isFinal());
+  }
+
+  private List<Frame> sent(PeerId leaf, Class<? extends Frame> kind) {
+    return hub.framesTo(leaf, effects).stream().filter(kind::isInstance).toList();
+  }
+}

@@ -1,0 +1,214 @@
+package dev.sorcha.peer.node.lifetime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.boundary.DeadLetterMatch;
+import dev.sorcha.peer.core.boundary.DeclineReason;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.health.TopicFacts;
+import dev.sorcha.peer.sim.world.WireSize;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Lives in which only a shop still has its sales. Each ends with the audit of all promises. */
+@Tag("system")
+@ExtendWith(QuietNodes.class)
+final class LeafRecoveryTest {
+
+  @Test
+  void survivorOfALostHubGetsTheSalesOfMoreEpochsThanAStreamRemembers() {
+    live((script, survivor, lost, shop) -> {
+      script.stop(survivor);
+      for (int day = 0; day < 10; day++) {
+        script.restart(shop);
+        script.publish(shop, 1);
+      }
+      script.pass(Script.EVICTION);
+      script.expectEmptyOutbox(shop);
+      script.stop(lost);
+      script.lifetime.world.remove(lost);
+
+      script.restart(survivor);
+      script.pass(Duration.ofMinutes(1));
+
+      assertThat(deliveries(script, survivor))
+          .containsExactlyElementsOf(
+              IntStream.rangeClosed(0, 10).mapToObj(Integer::toString).toList());
+      assertThat(unrecovered(survivor)).isEmpty();
+      // The audit needs a second member that takes the hub's transactions into custody.
+      script.start();
+    });
+  }
+
+  @Test
+  void restoredHubsGetTheSalesSinceTheirBackupAlsoInANewTopic() {
+    live((script, hub, other, shop) -> {
+      script.takeSnapshot(hub);
+      script.takeSnapshot(other);
+      script.publish(shop, "orders", 0);
+      script.publish(shop, 2);
+      script.pass(Script.EXCHANGE);
+      script.connectOnly(shop);
+      script.lifetime.faults.restore(hub);
+      script.lifetime.faults.restore(other);
+
+      script.connectAll();
+      script.pass(Script.EXCHANGE);
+
+      assertThat(deliveries(script, hub)).endsWith("1", "2", "3");
+      assertThat(script.envelopes()).allMatch(it -> hub.holds(it.id()) && other.holds(it.id()));
+    });
+  }
+
+  @Test
+  void shopThatChangesSidesInAPartitionHasNoSaleMissingOrLate() {
+    live((script, hub, other, shop) -> {
+      Node third = script.start();
+      script.cutOff(hub, third);
+      script.publish(shop, 3);
+      script.pass(Script.EVICTION);
+      script.expectEmptyOutbox(shop);
+      script.connectOnly(hub, third);
+      script.publish(shop, 1);
+
+      script.reconnect(shop);
+
+      assertThat(deliveries(script, hub)).containsExactly("0", "1", "2", "3", "4");
+      assertThat(deliveries(script, third)).containsExactly("0", "1", "2", "3", "4");
+      script.reconnect(other);
+    });
+  }
+
+  @Test
+  void saleThatTheShopHasPrunedRaisesAFindingUntilAnotherHubBringsIt() {
+    live((script, hub, other, shop) -> {
+      script.stop(hub);
+      script.publish(shop, 1);
+      script.pass(Script.EVICTION);
+      script.skip(Duration.ofHours(1));
+      assertThat(shop.holds(script.envelopes().getLast().id())).isFalse();
+      script.stop(other);
+
+      script.restart(hub);
+      script.pass(Duration.ofMinutes(1));
+
+      assertThat(unrecovered(hub))
+          .containsExactly(new TopicFacts.Unrecovered(shop.name, "stock", true));
+      assertThat(readerOf(script, hub).record.gaps).isEmpty();
+
+      script.restart(other);
+      script.pass(Script.EXCHANGE);
+
+      assertThat(deliveries(script, hub)).containsExactly("0", "1");
+      assertThat(unrecovered(hub)).isEmpty();
+    });
+  }
+
+  @Test
+  void declinedSaleRaisesAFindingAndStaysADeadLetterUntilItIsRetried() {
+    live((script, hub, _, shop) -> {
+      Network network = script.lifetime.world.network;
+      network.onLinksOfLeaves =
+          frame ->
+              frame instanceof Frame.Get(var ids)
+                  ? new Frame.Declined(ids, DeclineReason.OTHER)
+                  : frame;
+      script.connectOnly();
+      script.publish(shop, 1);
+      script.connectAll();
+      // A hub requests an announced body once on each link.
+      for (int attempt = 0;
+          attempt < 10 && !shop.running().orElseThrow().outbox(1).isEmpty();
+          attempt++) {
+        script.skip(Duration.ofMinutes(10));
+        script.restart(shop);
+      }
+      script.expectEmptyOutbox(shop);
+      network.onLinksOfLeaves = frame -> frame;
+
+      script.restart(shop);
+      script.pass(Script.EXCHANGE);
+
+      assertThat(deliveries(script, hub)).containsExactly("0");
+      assertThat(unrecovered(hub)).hasSize(1);
+
+      CompletableFuture<Report.Changed> _ =
+          shop.running()
+              .orElseThrow()
+              .mailbox
+              .ask(replyTo -> new Input.RetryAsked(DeadLetterMatch.ALL, replyTo));
+      script.pass(Script.EXCHANGE);
+
+      assertThat(deliveries(script, hub)).containsExactly("0", "1");
+      assertThat(unrecovered(hub)).isEmpty();
+    });
+  }
+
+  @Test
+  void goodDayCostsAShopOneQuestionForEachLinkAndUnderATenthMoreBytes() {
+    live((script, _, _, shop) -> {
+      List<Frame> comparing = new ArrayList<>();
+      LongAdder otherBytes = new LongAdder();
+      script.connectOnly();
+      script.publish(shop, 5);
+      script.lifetime.world.network.onLinksOfLeaves =
+          frame -> {
+            if (frame instanceof Frame.History.Compare || frame instanceof Frame.History.Compared) {
+              comparing.add(frame);
+            } else if (!(frame instanceof Frame.Members)) {
+              otherBytes.add(WireSize.of(frame, true));
+            }
+            return frame;
+          };
+
+      script.connectAll();
+      script.publish(shop, 5);
+      script.pass(Duration.ofMinutes(5));
+
+      assertThat(comparing).filteredOn(Frame.History.Compare.class::isInstance).hasSize(2);
+      assertThat(comparing.stream().mapToLong(it -> WireSize.of(it, true)).sum())
+          .isLessThan(otherBytes.sum() / 10);
+    });
+  }
+
+  private interface Steps {
+    void play(Script script, Node hub, Node otherHub, Node shop);
+  }
+
+  /** Both hubs have the shop's first sale when the steps begin. */
+  private static void live(Steps steps) {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node hub = script.start();
+              Node other = script.start();
+              Node shop = script.startLeaf(null);
+              script.publish(shop, 1);
+              steps.play(script, hub, other, shop);
+            });
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  private static TopicApplication readerOf(Script script, Node node) {
+    return script.lifetime.world.messaging.readersOf(node).getFirst();
+  }
+
+  private static List<String> deliveries(Script script, Node node) {
+    return List.copyOf(readerOf(script, node).deliveries.values());
+  }
+
+  private static List<TopicFacts.Unrecovered> unrecovered(Node hub) {
+    return hub.running().orElseThrow().topics.facts().unrecovered();
+  }
+}
