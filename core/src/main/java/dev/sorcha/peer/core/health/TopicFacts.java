@@ -23,7 +23,7 @@ public record TopicFacts(
     int waitingStreams,
     double streamShare,
     double retryKeyShare,
-OriginFacts origins,
+    OriginFacts origins,
     List<Unrecovered> unrecovered) {
   static final TopicFacts NONE =
       new TopicFacts("", false, "", Optional.empty(), 0, 0, 0, OriginFacts.NONE, List.of());

@@ -9,8 +9,10 @@ import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.context.Neighbours;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -78,8 +80,7 @@ public final class CoreNeighbours implements Neighbours {
   }
 
   @Override
-  public CompletableFuture<Optional<List<Long>>> inquire(
-      List<StreamMark> marks, boolean alwaysReads) {
+  public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
     if (marks.size() > StreamMark.MAX_PER_QUESTION) {
       throw new IllegalArgumentException("too many marks for one question: " + marks.size());
     }
@@ -87,7 +88,25 @@ public final class CoreNeighbours implements Neighbours {
     CompletableFuture<Report.Inquired> asked =
         mailbox.askInternally(
             replyTo -> new Input.InquiryAsked(marks, alwaysReads, isOnlyLog, replyTo));
-    return asked.thenApply(Report.Inquired::passed).exceptionally(_ -> Optional.empty());
+    return asked
+        .thenApply(report -> checked(marks, report.passed().orElse(List.of()), alwaysReads))
+        .exceptionally(_ -> List.of());
+  }
+
+  /**
+   * Pairs the marks with the core's answers, in which 0 stands for none, as it does on the wire.
+   */
+  static List<Checked> checked(List<StreamMark> marks, List<Long> answers, boolean alwaysReads) {
+    List<Checked> checked = new ArrayList<>();
+    for (int i = 0; i < answers.size(); i++) {
+      long passed = answers.get(i);
+      if (alwaysReads || passed >= marks.get(i).needed()) {
+        checked.add(
+            new Checked(
+                marks.get(i), passed == 0 ? OptionalLong.empty() : OptionalLong.of(passed)));
+      }
+    }
+    return checked;
   }
 
   private boolean hasNoOtherLog(Roster members) {

@@ -135,11 +135,13 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   }
 
   @Override
-  public CompletableFuture<Optional<List<Long>>> inquire(
-      List<StreamMark> marks, boolean alwaysReads) {
+  public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
     askedMarks += marks.size();
     return CompletableFuture.completedFuture(
-        Optional.of(Collections.nCopies(marks.size(), hubHasPassed)).filter(_ -> around.hasLink()));
+        around.hasLink()
+            ? CoreNeighbours.checked(
+                marks, Collections.nCopies(marks.size(), hubHasPassed), alwaysReads)
+            : List.of());
   }
 
   /** Epoch n is published at the times from 1,000 n after the node's first start. */

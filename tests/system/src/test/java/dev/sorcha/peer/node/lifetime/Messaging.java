@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -243,11 +244,10 @@ final class Messaging {
       }
 
       @Override
-      public CompletableFuture<Optional<List<Long>>> inquire(
-          List<StreamMark> marks, boolean alwaysReads) {
+      public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
         return bug == Bug.GIVES_UP_WITHOUT_ASKING
             ? CompletableFuture.completedFuture(
-                Optional.of(marks.stream().map(StreamMark::needed).toList()))
+                marks.stream().map(it -> new Checked(it, OptionalLong.of(it.needed()))).toList())
             : run.neighbours.inquire(marks, alwaysReads);
       }
     };

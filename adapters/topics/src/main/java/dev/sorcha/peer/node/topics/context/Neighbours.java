@@ -2,11 +2,19 @@ package dev.sorcha.peer.node.topics.context;
 
 import dev.sorcha.peer.core.model.StreamMark;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** The nodes from which a missing message could still arrive. */
 public interface Neighbours {
+
+  /**
+   * A mark for which the linked logs were read after the question.
+   *
+   * @param passed the highest number of its epoch that a neighbour has delivered or given up; empty
+   *     if no answer counts
+   */
+  record Checked(StreamMark mark, OptionalLong passed) {}
 
   /** Describes them as they are now. It may block briefly. */
   Neighbourhood now();
@@ -19,8 +27,7 @@ public interface Neighbours {
    *
    * @param marks at most {@link StreamMark#MAX_PER_QUESTION}
    * @param alwaysReads whether the logs are read whatever the answers are
-   * @return for each mark, the highest answer of a neighbour whose log was read, or else 0; empty
-   *     if logs had to be read, and none was or a transaction could not be saved
+   * @return the marks for which the logs were read; none if that has failed
    */
-  CompletableFuture<Optional<List<Long>>> inquire(List<StreamMark> marks, boolean alwaysReads);
+  CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads);
 }

@@ -3,7 +3,15 @@ package dev.sorcha.peer.node.topics.index;
 import dev.sorcha.peer.node.store.sql.Schema;
 import java.util.List;
 
-/** The tables of {@code topics.db}. */
+/**
+ * The tables of {@code topics.db}.
+ *
+ * <p>A <em>listing</em> is a topic together with the trust in its publishers. The members' messages
+ * in the topic {@code stock} have the listing {@code stock}, and those of strangers have {@code
+ * ?stock}, so that each kind is read, counted and pruned apart. No topic contains a question mark,
+ * and the next character in ASCII is the at sign, so the range between those two selects all
+ * strangers. {@link MessageSelection#listing} makes these names.
+ */
 final class IndexSchema {
   static final Schema SCHEMA =
       new Schema(

@@ -59,31 +59,48 @@ final class WaitingRows {
   }
 
   private static VerifiedEnvelope envelopeOf(Row row) {
-    byte[] details = row.bytes(7);
-    ByteBuffer in = ByteBuffer.wrap(details);
-    String from = new String(details, DETAIL_BYTES, details.length - DETAIL_BYTES, UTF_8);
+    long sequence = row.number(0);
+    long epoch = row.number(2);
+    long firstNumber = row.number(3);
+    long followsEpoch = row.number(4);
+    long time = row.number(5);
+    String listing = row.text(6);
+    ByteBuffer details = ByteBuffer.wrap(row.bytes(7));
+    int clockSetbacks = (int) row.number(8);
+
+    // These follow the order in which insert has written them.
+    TxId hash = hashAt(details);
+    int sizeBytes = details.getInt();
+    Instant receivedAt = Instant.ofEpochMilli(details.getLong());
+    TxId identity = hashAt(details);
+    PeerId origin = new PeerId(hashAt(details).hex());
+    PeerId key = new PeerId(hashAt(details).hex());
+    int generation = details.getInt();
+    long followsNumber = details.getLong();
+    long previousTime = details.getLong();
+    int count = details.getInt();
+    long runningMillis = details.getLong();
+    long upToDateMillis = details.getLong();
+    Optional<PeerId> from =
+        Optional.of(UTF_8.decode(details).toString()).filter(it -> !it.isEmpty()).map(PeerId::new);
+
     return new VerifiedEnvelope(
-        new Delivery(
-            row.number(0),
-            hashAt(in),
-            in.getInt(),
-            Instant.ofEpochMilli(in.getLong()),
-            Optional.of(from).filter(it -> !it.isEmpty()).map(PeerId::new)),
-        hashAt(in),
-        MessageSelection.streamOf(new PeerId(hashAt(in).hex()), row.text(6)),
-        new PeerId(hashAt(in).hex()),
-        in.getInt(),
+        new Delivery(sequence, hash, sizeBytes, receivedAt, from),
+        identity,
+        MessageSelection.streamOf(origin, listing),
+        key,
+        generation,
         new EnvelopeHeader(
-            MessageSelection.topicOf(row.text(6)),
-            row.number(2),
-            row.number(3),
-            row.number(4),
-            in.getLong(),
-            row.number(5),
-            in.getLong(),
-            (int) row.number(8)),
-        in.getInt(),
-        new Uptime(in.getLong(), in.getLong()));
+            MessageSelection.topicOf(listing),
+            epoch,
+            firstNumber,
+            followsEpoch,
+            followsNumber,
+            time,
+            previousTime,
+            clockSetbacks),
+        count,
+        new Uptime(runningMillis, upToDateMillis));
   }
 
   private static TxId hashAt(ByteBuffer in) {

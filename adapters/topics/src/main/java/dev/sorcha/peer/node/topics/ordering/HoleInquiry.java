@@ -13,8 +13,8 @@ import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /** Asks the neighbours about the holes that last, one batch at a time. */
 final class HoleInquiry {
@@ -29,13 +29,15 @@ final class HoleInquiry {
    * @param askedAt the end of the log at the question. It says nothing about later envelopes
    * @param passed the highest number of the epoch that a neighbour has delivered or given up
    */
-  record Evidence(StreamMark mark, long askedAt, long passed) {
+  record Evidence(StreamMark mark, long askedAt, OptionalLong passed) {
     StreamKey stream() {
       return new StreamKey(mark.origin(), mark.topic(), true);
     }
 
     boolean showsPassed(VerifiedEnvelope envelope) {
-      return envelope.header().epoch() == mark.epoch() && envelope.header().firstNumber() <= passed;
+      return envelope.header().epoch() == mark.epoch()
+          && passed.isPresent()
+          && envelope.header().firstNumber() <= passed.getAsLong();
     }
   }
 
@@ -99,14 +101,9 @@ final class HoleInquiry {
     return context
         .neighbours()
         .inquire(marks, alwaysReads)
-        .exceptionally(_ -> Optional.empty())
-        .thenApply(answers -> {
-          List<Long> passed = answers.orElse(List.of());
-          return IntStream.range(0, passed.size())
-              .filter(i -> alwaysReads || passed.get(i) >= marks.get(i).needed())
-              .mapToObj(i -> new Evidence(marks.get(i), askedAt, passed.get(i)))
-              .toList();
-        });
+        .exceptionally(_ -> List.of())
+        .thenApply(
+            all -> all.stream().map(it -> new Evidence(it.mark(), askedAt, it.passed())).toList());
   }
 
   /** Ends the open question if it has its result. */

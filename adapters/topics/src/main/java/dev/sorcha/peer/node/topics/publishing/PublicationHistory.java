@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.topics.publishing;
 
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.delivery.PublicationRows;
 import dev.sorcha.peer.node.store.engine.PublicationStore;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.retry.KeyJournal;
@@ -53,7 +54,8 @@ final class PublicationHistory {
     }
     if (recovery == null) {
       boolean hasAllBlocks = window.load();
-      report(window.isDamaged() ? -1 : through);
+      // After damage, nothing counts as recorded, so the recovery searches the log from its start.
+      report(window.isDamaged() ? PublicationRows.Progress.UNKNOWN.through() : through);
       if (hasAllBlocks) {
         var begun = new PublicationRecovery(context, window, heads, through);
         begun.replay(journal.load());
