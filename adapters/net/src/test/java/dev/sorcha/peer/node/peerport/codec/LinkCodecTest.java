@@ -192,7 +192,8 @@ final class LinkCodecTest {
             new Comparison.Offer(
                 Collections.nCopies(Comparison.MAX_OFFERED + 1, new Announcement(ID, 3)), 0))) {
       var message = ComparisonCodec.encode(new Frame.History.Compared(1, answer));
-assertThatThrownBy(() -> ComparisonCodec.decode(message)).isInstanceOf(MalformedMessageException.class);
+      assertThatThrownBy(() -> ComparisonCodec.decode(message))
+          .isInstanceOf(MalformedMessageException.class);
     }
   }
 
