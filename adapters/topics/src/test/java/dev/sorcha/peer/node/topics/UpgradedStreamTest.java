@@ -37,14 +37,14 @@ final class UpgradedStreamTest {
     node.members.put(NEW_KEY.id(), new Origin(MILL.id(), "mill", standing, true, 1));
   }
 
-  /** Restarts without the fields that version 2 appends to the state of a stream. */
+  /** Restarts without the fields that versions after 0.2.0 append to the state of a stream. */
   private void upgrade() throws SQLException {
     node.stop();
     try (var connection =
             DriverManager.getConnection("jdbc:sqlite:" + node.folder.resolve(FileNames.TOPICS));
         var statement = connection.createStatement()) {
       statement.executeUpdate(
-          "UPDATE streams SET state = substr(state, 1, length(state) - 40), checksum = NULL");
+          "UPDATE streams SET state = substr(state, 1, length(state) - 41), checksum = NULL");
     }
     node.start();
   }

@@ -424,9 +424,10 @@ public final class TransactionStore implements AutoCloseable {
     return writes.retention.displacedIds();
   }
 
-  /** Keeps more IDs than usual until a position is forgotten. */
+  /** Keeps more IDs than usual until a position is forgotten. A starting store waits for this call. */
   public void holdIdsThrough(long position) {
     writes.retention.holdIdsThrough(position);
+    writes.turns.wake();
   }
 
   /** Keeps the bodies after a sequence beyond their age, because topics still need them. */

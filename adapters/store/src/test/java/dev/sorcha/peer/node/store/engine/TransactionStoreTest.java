@@ -461,6 +461,7 @@ final class TransactionStoreTest {
       }
     }
     try (OpenStore open = OpenStore.in(folder, OpenStore.bounded(1 << 20, 100))) {
+      open.store.holdIdsThrough(0);
       await().atMost(SOON).until(() -> open.store.status().rows() <= 100);
       assertThat(open.store.firstSequence()).isGreaterThan(2_900);
     }

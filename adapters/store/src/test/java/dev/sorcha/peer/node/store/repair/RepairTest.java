@@ -357,7 +357,8 @@ final class RepairTest {
   @Test
   void segmentsThatPruningDeletedAreNoGap() throws Exception {
     fill(25);
-    try (OpenStore _ = OpenStore.in(folder, NO_SCRUB.withHeldIds(4).withMaxRows(4))) {
+    try (OpenStore open = OpenStore.in(folder, NO_SCRUB.withHeldIds(4).withMaxRows(4))) {
+      open.store.holdIdsThrough(0);
       soon(() -> Files.notExists(segment(1)) && Files.notExists(segment(11)));
     }
 
