@@ -27,12 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a real index lists and permits for a leaf. */
+@Tag("system")
 final class LeafAnswersTest {
   private static final PeerId SHOP = IndexedNode.NEW_KEY.id();
   private static final EnvelopeSigner STRANGER = new EnvelopeSigner(TestKeys.pair("stranger"));

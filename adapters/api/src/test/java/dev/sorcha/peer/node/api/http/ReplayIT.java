@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests how an operator looks at transactions, moves a subscriber and retries what it rejected. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class ReplayIT {
 
   private static final String BILLING = "/subscribers/billing";

@@ -424,7 +424,9 @@ public final class TransactionStore implements AutoCloseable {
     return writes.retention.displacedIds();
   }
 
-  /** Keeps more IDs than usual until a position is forgotten. A starting store waits for this call. */
+  /**
+   * Keeps more IDs than usual until a position is forgotten. A starting store waits for this call.
+   */
   public void holdIdsThrough(long position) {
     writes.retention.holdIdsThrough(position);
     writes.turns.wake();
