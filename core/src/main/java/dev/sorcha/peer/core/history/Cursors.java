@@ -355,7 +355,7 @@ public final class Cursors {
     // The neighbour may have begun after the history that this node wants. And only a read without
     // a cursor learns the join position, which matters if the cursor may lie before it.
     boolean mustRead =
-        config.wantsFullHistory()
+        (config.wantsFullHistory() || lacksWantedHistory())
             ? own.filter(it -> it.position().position() >= joinPosition).isEmpty()
             : own.isEmpty() && offered.asOf().isBefore(firstStartTime);
     if (mustRead || kept.searches().hasLoss()) {
@@ -378,6 +378,12 @@ public final class Cursors {
       kept.backlogs().end(log);
     }
     return true;
+  }
+
+  /** Whether this node has passed over earlier transactions that it would still take from a log. */
+  private boolean lacksWantedHistory() {
+    Instant wantedSince = Ages.later(Instant.EPOCH, firstStartTime.minus(config.recent()));
+    return memory.horizon().isEmpty() && completeSince.isAfter(wantedSince);
   }
 
   private long ownEndAt(Instant time) {

@@ -369,7 +369,8 @@ final class LogSource {
   }
 
   private Shortfall shortfall(Instant now) {
-    if (relation != Relation.TRANSIENT) {
+    // In a large open network, new neighbours raise doubts all the time. Only an absence counts.
+    if (relation != Relation.TRANSIENT || !wasUpToDate) {
       cursors.kept().searches().onShortfall(cursors.memory(), cursors.completeUntil(), now);
     }
     shortfall = shortfall.or(() -> Optional.of(new Shortfall(peer, now)));

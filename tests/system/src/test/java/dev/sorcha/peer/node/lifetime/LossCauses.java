@@ -117,16 +117,9 @@ final class LossCauses {
                 it -> it.storedAt <= copy.storedAt && it.node.clock.wasAdvancedSince(it.storedAt));
   }
 
-  /**
-   * Two known faults: the first log that a member read lacked a transaction from before its start.
-   */
+  /** A known fault: a record from before a member's start was damaged when the member read it. */
   boolean isMissedByANewMember(Node node, Copy copy) {
     long joinedAt = node.history.joinedAt;
-    boolean adoptsCursors =
-        world.scenario.isPrivate()
-            && !node.isArchive
-            && !node.wantsHistory
-            && WaitingTests.tolerates("NewMemberTest#getsWhatOnlyItsSecondNeighbourHasKept");
     return !node.isLeaf
         && world.holdings.copies(copy.tracked).stream()
             .filter(it ->
@@ -135,11 +128,10 @@ final class LossCauses {
                     && it.endedAt < joinedAt + Contacts.EXCHANGE_NANOS)
             .anyMatch(it ->
                 it.node == copy.node
-                    ? it.isDestroyed()
-                        && copy.storedAt > joinedAt
-                        && WaitingTests.tolerates(
-                            "NewMemberTest#getsWhatItsHubRepairsAfterTheFirstRead")
-                    : adoptsCursors && it.isPruned());
+                    && it.isDestroyed()
+                    && copy.storedAt > joinedAt
+                    && WaitingTests.tolerates(
+                        "NewMemberTest#getsWhatItsHubRepairsAfterTheFirstRead"));
   }
 
   /** What the record says about a transaction that a node lacks. */

@@ -39,6 +39,25 @@ final class RecoveredLossTest {
   }
 
   @Test
+  void nodeThatReturnsToALargeOpenNetworkFetchesItsLossToo() {
+    Script.check(
+        Scenario.small(false, 2).with(Mode.ABOVE_MESH_LIMIT),
+        script -> {
+          Node hub = script.start();
+          Node archive = script.startArchive();
+          Node shop = script.start();
+          script.submit(hub, 100);
+          List<Tracked> missed = loseWhileArchiveIsDown(script, archive, 400, shop);
+          script.submit(hub, 110);
+
+          script.restart(archive);
+          script.awaitAll(shop, missed);
+
+          script.expectNoRepeat(shop);
+        });
+  }
+
+  @Test
   void lossIsNoLongerReportedOnceItIsFetched() {
     Script.check(script -> {
       script.start();
