@@ -52,7 +52,7 @@ final class RecommendedCommandsIT {
 
   /** These need a private network and are only parsed here. */
   private static final Pattern OF_MEMBERS =
-      Pattern.compile("network (change-key|invite|join|remove|renew-root|take-over)\\b.*");
+      Pattern.compile("network (change-key|invite|join|remove|renew-root|take-over|withdraw)\\b.*");
 
   @TempDir private static Path root = Path.of("");
   private static LocalNodes nodes = new LocalNodes(root);
