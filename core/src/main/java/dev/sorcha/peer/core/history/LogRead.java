@@ -334,6 +334,8 @@ final class LogRead {
     if (Ages.later(progressAt, retriedAt).plus(pause).isAfter(now)) {
       return;
     }
+    // A large transfer rests between its attempts, so one check does not show that it has stalled.
+    boolean isRecheck = retriedAt.isAfter(progressAt);
     retries++;
     retriedAt = now;
     for (ReadPage page : pages) {
@@ -350,7 +352,7 @@ final class LogRead {
           page.move(what.id(), ReadPage.State.WANTED);
         } else if (local.isArriving(peer, what)) {
           progressAt = what.sizeBytes() > Frame.MAX_WHOLE ? now : progressAt;
-        } else if (progressAt.plus(timeout).isBefore(now)) {
+        } else if (isRecheck && progressAt.plus(timeout).isBefore(now)) {
           page.giveUp(what.id());
         } else {
           again.add(what);

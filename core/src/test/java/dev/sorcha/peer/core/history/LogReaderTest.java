@@ -57,6 +57,7 @@ final class LogReaderTest implements LogReader.Local {
   private final Effects out = effects();
   private final List<Transaction> saved = new ArrayList<>();
   private final List<TxId> withGossip = new ArrayList<>();
+  private long maxBytes = 1_000_000;
   private int handled;
   private boolean isLargeNetwork;
   private boolean isPrivate = true;
@@ -132,6 +133,21 @@ final class LogReaderTest implements LogReader.Local {
     withGossip.clear();
     pass(60);
     assertThat(sent(Frame.History.Get.class)).isEqualTo(1);
+  }
+
+  @Test
+  void largeBodyIsNotGivenUpAtTheFirstCheckThatFindsItsTransferResting() {
+    maxBytes = 2L * Frame.MAX_WHOLE;
+    link(HUB);
+    page(HUB, List.of(new Announcement(BODY.id(), Frame.MAX_WHOLE + 1)), List.of());
+    pass(60);
+
+    now = now.plus(HistoryConfig.DEFAULT.stallTimeout());
+    withGossip.clear();
+    pass(60);
+
+    assertThat(losses()).isEmpty();
+    assertThat(withGossip).containsExactly(BODY.id());
   }
 
   @Test
@@ -764,7 +780,7 @@ final class LogReaderTest implements LogReader.Local {
 
   @Override
   public long maxTransactionBytes() {
-    return 1_000_000;
+    return maxBytes;
   }
 
   @Override
