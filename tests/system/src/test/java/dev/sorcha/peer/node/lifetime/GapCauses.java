@@ -69,7 +69,7 @@ final class GapCauses {
 
   private Optional<String> causeOf(Node node, Node log, NodeEvent.TransactionsLost lost) {
     long knownUntil = node == log ? -1 : world.contacts.knownUntil(node, log);
-    Predicate<Copy> isNews = it -> it.storedAt > knownUntil;
+    Predicate<Copy> isNews = it -> it.storedAt > knownUntil || isUnannounced(it);
     return find(log, "it cannot get", it -> isOutOfReach(node, it))
         .or(() ->
             find(
@@ -95,6 +95,17 @@ final class GapCauses {
                 .filter(it -> it.at() > world.contacts.knownUntil(node, it.node()))
                 .findFirst()
                 .map(it -> it.node() + " has passed it on"));
+  }
+
+  /**
+   * In a large open network, nobody is told of a record that a node has stored long after it
+   * spread. A neighbour first sees it after their next round, however long their link has lasted.
+   */
+  private boolean isUnannounced(Copy copy) {
+    return !world.scenario.isPrivate()
+        && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
+        && copy.storedAt - world.holdings.copies(copy.tracked).getFirst().storedAt
+            > Contacts.EXCHANGE_NANOS;
   }
 
   /** A loss keeps the name of its log, and is also a possible gap in the log of its own node. */
