@@ -9,16 +9,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
+import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.leaves.Envelopes;
 import dev.sorcha.peer.core.members.SampleStatements;
 import dev.sorcha.peer.core.model.LeafRights;
@@ -35,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,21 +47,29 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A hub's core compares streams with honest and lying leaves. Its index lacks whatever they name.
+ * A hub's core compares streams with honest and lying leaves. Its index lacks whatever they name,
+ * and it takes 1 KiB a second from each.
  */
 final class LeafComparisonTest {
   private static final Duration YEAR = Duration.ofDays(365);
   private static final PeerId SHOP = peer(2);
   private static final PeerId OTHER = peer(3);
+  private static final PeerId MEMBER = peer(1);
 
   private final Map<TxId, Envelopes.Parsed> signed = new HashMap<>();
   private final Map<TxId, Transaction> bodies = new HashMap<>();
   private final TestNode hub =
       new TestNode(
-          NodeConfig.defaults(info(500)), body -> Optional.ofNullable(signed.get(body.id())));
+          NodeConfig.defaults(info(500))
+              .withGossip(GossipConfig.DEFAULT.withLeafBytesPerSecond(1_024)),
+          body -> Optional.ofNullable(signed.get(body.id())));
   private final Map<PeerId, Behaviour> leaves = new LinkedHashMap<>();
   private final List<Effect> effects = new ArrayList<>();
   private final List<Transaction> kept = new ArrayList<>();
+
+  /** The log of the full member, which has none of its bodies; empty while it is silent. */
+  private Optional<List<Announcement>> memberLog = Optional.empty();
+
   private boolean canStore = true;
   private boolean isIndexStuck;
 
@@ -69,23 +81,114 @@ final class LeafComparisonTest {
     hub.starts(StoredState.EMPTY);
   }
 
-  /** The first row is the control, which shows that an offer does lead to the store. */
+  /** In the controls, the hub takes every envelope for a signed sale of the leaf that offers it. */
   @ParameterizedTest
   @CsvSource({
-    "2, sales, true, true",
-    "3, sales, true, false",
-    "2, prices, true, false",
-    "2, sales, false, false"
+    "3, sales, true, true", "3, sales, true, false",
+    "2, prices, true, true", "2, prices, true, false",
+    "2, sales, false, true", "2, sales, false, false"
   })
-  void offerInjectsNothingButOwnSignedEnvelopesInGrantedTopics(
-      int signer, String topic, boolean isSigned, boolean isKept) {
+  void offerInjectsAForgeryOnlyIfTheHubDoesNotVerifyIt(
+      int signer, String topic, boolean isSigned, boolean verifies) {
     Transaction body = envelope(peer(signer), topic, isSigned);
+    if (!verifies) {
+      signed.replaceAll((_, _) -> new Envelopes.Parsed(SHOP, "sales", () -> true));
+    }
     link(2, offering("sales", Samples.has(body), 0));
 
     pass(10);
 
     assertThat(sent(SHOP, Frame.Get.class)).hasSize(1);
-    assertThat(kept.contains(body)).isEqualTo(isKept);
+    assertThat(kept.contains(body)).isEqualTo(!verifies);
+  }
+
+  @Test
+  void inventedLossGivesReadersNoGapAlthoughItDoesInAMembersLog() {
+    Announcement invented = Samples.has(tx("invented"));
+    link(2, offering("sales", invented, 0));
+    pass(10);
+    hub.sends(SHOP, new Frame.NotFound(List.of(invented.id())));
+    hub.sends(SHOP, new Frame.History.Unavailable(List.of(invented.id()), List.of()));
+    pass(120);
+
+    assertThat(hasReported()).isTrue();
+    assertThat(hub.status().catchingUp().losses()).isEmpty();
+
+    memberLog = Optional.of(List.of(invented));
+    linkMember();
+    pass(120);
+    assertThat(hub.status().catchingUp().losses()).isNotEmpty();
+  }
+
+  /** The control has the standing of a full member, for whose answers a hub does wait. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void silenceDelaysTheRecoveryFromAnotherLeafOnlyIfItIsAMembers(boolean isLeaf) {
+    if (isLeaf) {
+      link(2, _ -> Optional.empty());
+    } else {
+      linkMember();
+    }
+    Transaction sale = envelope(OTHER, "sales", true);
+    link(3, offering("sales", Samples.has(sale), 0));
+
+    pass(20);
+
+    assertThat(kept.contains(sale)).isEqualTo(isLeaf);
+  }
+
+  /** The rate lets the hub request the first body at once, and the second after minutes. */
+  @ParameterizedTest
+  @CsvSource({"true, 0", "true, 1", "false, 0", "false, 1"})
+  void withheldLongBodyHoldsUpTheReadOfALogOnlyIfAMemberAnnouncedIt(boolean isLeaf, int listed) {
+    List<Announcement> withheld =
+        Stream.of("first", "second").map(it -> new Announcement(tx(it).id(), 400_000)).toList();
+    if (isLeaf) {
+      link(2, offering("sales", withheld, 0));
+    } else {
+      hub.happens(new Input.Vouched(peer(4), Roles.DEFAULT, YEAR));
+      hub.sends(hub.peerUp(4), new Frame.Announce(withheld, true));
+    }
+    pass(10);
+
+    memberLog = Optional.of(List.of(withheld.get(listed)));
+    linkMember();
+    pass(20);
+
+    assertThat(sent(MEMBER, Frame.History.Get.class).isEmpty()).isEqualTo(!isLeaf);
+  }
+
+  @Test
+  void lowRateKeepsAHoleOpenUntilTheLastSaleIsBack() {
+    List<Transaction> sales =
+        IntStream.range(0, 20).mapToObj(i -> tx(i + "x".repeat(50_000))).toList();
+    sales.forEach(it -> sign(it, SHOP, "sales", true));
+    link(2, offering("sales", sales.stream().map(Samples::has).toList(), 0));
+
+    for (int minute = 0; minute < 16; minute++) {
+      assertThat(inquire(SHOP)).containsExactly(0L);
+      assertThat(hasReported()).isFalse();
+      hub.fired(new Timer.PullsSwept());
+      pass(60);
+    }
+
+    assertThat(kept).isEqualTo(sales);
+    assertThat(inquire(SHOP)).containsExactly(9L);
+  }
+
+  /** A restored hub may learn of a grant long after the leaf has linked. */
+  @Test
+  void rightThatBecomesKnownOnAnOpenLinkBringsItsSalesBack() {
+    Transaction refund = envelope(SHOP, "refunds", true);
+    link(2, offering("refunds", Samples.has(refund), 0));
+    pass(60);
+    assertThat(kept).isEmpty();
+
+    var grant = new Claim.Rights(SHOP, LeafRights.parse("prices", "sales,refunds"));
+    hub.happens(new Input.StatementsKnown(List.of(SampleStatements.statement(9, grant))));
+    pass(20);
+
+    assertThat(kept).containsExactly(refund);
   }
 
   @Test
@@ -206,15 +309,22 @@ final class LeafComparisonTest {
   }
 
   private static Behaviour offering(String topic, Announcement what, long nextAfter) {
+    return offering(topic, List.of(what), nextAfter);
+  }
+
+  private static Behaviour offering(String topic, List<Announcement> what, long nextAfter) {
     return question ->
         Optional.of(
             question instanceof Comparison.AskEnds
                 ? new Comparison.Ends(List.of(new Comparison.End(topic, 1, 9, 0, 0)), "")
-                : new Comparison.Offer(List.of(what), nextAfter));
+                : new Comparison.Offer(what, nextAfter));
   }
 
   private Transaction envelope(PeerId key, String topic, boolean isSigned) {
-    Transaction body = tx(key + topic);
+    return sign(tx(key + topic), key, topic, isSigned);
+  }
+
+  private Transaction sign(Transaction body, PeerId key, String topic, boolean isSigned) {
     signed.put(body.id(), new Envelopes.Parsed(key, topic, () -> isSigned));
     bodies.put(body.id(), body);
     return body;
@@ -233,6 +343,12 @@ final class LeafComparisonTest {
     hub.dialledBy(number);
     hub.sends(leaf, hello);
     leaves.put(leaf, behaviour);
+  }
+
+  private void linkMember() {
+    hub.happens(new Input.Vouched(MEMBER, Roles.DEFAULT, YEAR));
+    hub.dialledBy(1);
+    hub.sends(MEMBER, new Frame.Hello(info(1), "test", false, true, true));
   }
 
   /** Asks about a hole of each origin. Every leaf says that it has passed number 9. */
@@ -267,7 +383,11 @@ final class LeafComparisonTest {
           hub.happens(new Input.Kept(keep.transaction().id()));
         } else if (effect instanceof Effect.Save(Change.Keep keep)) {
           hub.happens(new Input.SaveFailed(keep, "the disk is full"));
+        } else if (effect instanceof Effect.FindMissing(var peer, var through, var ids)) {
+          hub.happens(new Input.MissingFound(peer, through, ids));
         }
+        memberLog.ifPresent(
+            log -> hub.framesTo(MEMBER, List.of(effect)).forEach(frame -> serve(log, frame)));
         leaves.forEach((leaf, behaviour) ->
             hub.framesTo(leaf, List.of(effect)).forEach(frame -> answer(leaf, behaviour, frame)));
       }
@@ -291,6 +411,21 @@ final class LeafComparisonTest {
       hub.sends(leaf, new Frame.History.StreamsPassed(number, List.of(9L)));
     } else if (frame instanceof Frame.Get(var ids)) {
       ids.stream().filter(bodies::containsKey).map(bodies::get).forEach(it -> hub.serves(leaf, it));
+    }
+  }
+
+  private void serve(List<Announcement> log, Frame frame) {
+    if (frame instanceof Frame.History.Ask(var after, _)) {
+      var contact = Optional.of(new PageDetails.FirstContact(0, 0, YEAR)).filter(_ -> after == 0);
+      var details =
+          new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), contact);
+      List<Announcement> rest = log.subList((int) after, log.size());
+      hub.sends(
+          MEMBER,
+          new Frame.History.Page(
+              after, rest, List.of(), log.size(), log.size(), Optional.of(details)));
+    } else if (frame instanceof Frame.History.Get(_, var ids)) {
+      hub.sends(MEMBER, new Frame.History.Unavailable(ids, List.of()));
     }
   }
 

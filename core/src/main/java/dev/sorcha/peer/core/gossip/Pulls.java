@@ -43,7 +43,8 @@ import java.util.function.Predicate;
  *       transactions. At that limit, rule 6 applies to every transaction. Rationale: peers that
  *       announce the same invented IDs must not multiply the memory of each.
  *   <li>Peers that recently failed to serve are asked last. Rationale: nine of ten announcers that
- *       never serve would cost their silence for every transaction.
+ *       never serve would cost their silence for every transaction. So are leaves, whose rate may
+ *       delay a request for hours.
  * </ol>
  *
  * <p>An entry is CANDIDATE (a peer can be asked, and none is), REQUESTED, ARRIVED (verified, being
@@ -469,7 +470,7 @@ public final class Pulls {
         continue;
       }
       long rank = KeyedRank.rank(secret, entry.id, peer) >>> 1;
-      rank |= side.unserved >= DOUBTFUL ? LATER : 0;
+      rank |= side.isLeaf || side.unserved >= DOUBTFUL ? LATER : 0;
       if (rank <= best) {
         best = rank;
         next = Optional.of(peer);
@@ -500,7 +501,8 @@ public final class Pulls {
   /**
    * Whether a request that has timed out should stay with its peer, because the line is slow rather
    * than the peer silent. Bytes need not be the answer, so a stranger cannot keep a request from
-   * another announcer in this way, nor take the last slots.
+   * another announcer in this way, nor take the last slots. A leaf can keep only what no other peer
+   * offers.
    */
   public boolean isOnItsWay(
       PeerId peer, TxId id, boolean isMember, LineActivity line, Instant now) {
@@ -513,7 +515,7 @@ public final class Pulls {
     }
     boolean isLarge = entry.sizeBytes > config.push().pushBytes();
     boolean isOnlySource = !hasCandidate(entry);
-    if (!isOnlySource && !(isMember && isLarge)) {
+    if (!isOnlySource && !(isMember && isLarge && !side(peer).isLeaf)) {
       return false;
     }
     Duration pause = isOnlySource ? LineActivity.LONG_PAUSE : LineActivity.SHORT_PAUSE;
@@ -551,6 +553,12 @@ public final class Pulls {
   boolean isPending(TxId id) {
     Entry entry = entries.get(id);
     return entry != null && (entry.requested.isPresent() || hasCandidate(entry));
+  }
+
+  /** Like {@link #isPending}, but without leaves, for which no other source should wait. */
+  public boolean isPendingAtNonLeaf(TxId id) {
+    return announcersOf(id).stream()
+        .anyMatch(peer -> !side(peer).isLeaf && (isAsked(peer, id) || !wasAsked(peer, id)));
   }
 
   /** Whether such a peer is being asked for a transaction that was announced before a time. */

@@ -120,7 +120,7 @@ final class LeafComparison {
       step = hasReadLogs ? Step.FETCH : Step.READ_LOGS;
       unasked.clear();
       found.lacks().stream()
-          .filter(lack -> hub.mayPublish(leaf, lack.end().topic()))
+          .filter(lack -> hub.rightsOf(leaf).mayPublish(lack.end().topic()))
           .forEach(lack -> unasked.add(new Comparison.AskOffer(lack, 0)));
     }
   }

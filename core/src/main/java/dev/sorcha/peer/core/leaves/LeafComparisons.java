@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.TxId;
@@ -18,7 +19,7 @@ import java.util.function.Consumer;
 
 /**
  * Decides when a hub compares streams with its leaves: when a link opens, when it can store again,
- * and when it asks about a hole.
+ * when it asks about a hole, and when it learns of a further right to publish.
  *
  * <p>Invariants: no leaf waits for another one's answer. Each has at most one task at the index,
  * however often it links again.
@@ -32,7 +33,7 @@ public final class LeafComparisons {
 
   /** What a comparison needs from the rest of the hub. */
   public interface Hub {
-    boolean mayPublish(PeerId leaf, String topic);
+    LeafRights rightsOf(PeerId leaf);
 
     /** Whether bodies that a leaf announced a while ago are still on their way. */
     boolean awaitsBodiesOf(PeerId leaf, Instant now);
@@ -51,6 +52,7 @@ public final class LeafComparisons {
   private static final class Leaf {
     Optional<LeafComparison> running = Optional.empty();
     boolean isDue = true;
+    List<String> granted = List.of();
     Instant notBefore = Instant.MIN;
     Duration pause = MIN_PAUSE;
 
@@ -62,6 +64,13 @@ public final class LeafComparisons {
 
     /** The same for the last comparison that was completed. */
     long comparedThrough = Long.MIN_VALUE;
+
+    /** The comparisons so far may have missed something, so they settle no hole. */
+    void compareAgain() {
+      isDue = true;
+      comparingThrough = Long.MIN_VALUE;
+      comparedThrough = Long.MIN_VALUE;
+    }
   }
 
   private final Hub hub;
@@ -91,9 +100,7 @@ public final class LeafComparisons {
     if (hasFailedToStore) {
       hasFailedToStore = false;
       for (Leaf leaf : leaves.values()) {
-        leaf.isDue = true;
-        leaf.comparingThrough = Long.MIN_VALUE;
-        leaf.comparedThrough = Long.MIN_VALUE;
+        leaf.compareAgain();
       }
     }
   }
@@ -115,6 +122,11 @@ public final class LeafComparisons {
 
   public void onTick(Instant now, Effects out) {
     leaves.forEach((key, leaf) -> {
+      List<String> granted = hub.rightsOf(key).publish();
+      if (!leaf.granted.containsAll(granted)) {
+        leaf.compareAgain();
+      }
+      leaf.granted = granted;
       if (leaf.running.isEmpty() && leaf.isDue && !leaf.notBefore.isAfter(now)) {
         leaf.isDue = false;
         leaf.comparingThrough = leaf.askedThrough;

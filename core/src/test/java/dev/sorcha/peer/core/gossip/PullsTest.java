@@ -71,6 +71,39 @@ final class PullsTest {
   }
 
   @Test
+  void talkingLeafCannotKeepALongBodyFromAMemberAlthoughAMemberCan() {
+    pulls.onLeafUp(A);
+    for (PeerId slow : List.of(A, B)) {
+      Announcement what = new Announcement(id(slow.equals(A) ? 1 : 2), 400_000);
+      pulls.onAnnounced(slow, what, false, START);
+      assertThat(asked(pulls)).containsExactly(slow);
+      Instant later = START.plusSeconds(60);
+      assertThat(pulls.isOnItsWay(slow, what.id(), true, (_, _) -> true, later)).isTrue();
+
+      pulls.onAnnounced(C, what, false, START);
+
+      assertThat(pulls.isOnItsWay(slow, what.id(), true, (_, _) -> true, later))
+          .isEqualTo(slow.equals(B));
+    }
+  }
+
+  @Test
+  void leafIsAskedLastAfterAFailureBecauseItsRateMayHoldARequestForHours() {
+    pulls.onLeafUp(C);
+    for (int i = 0; i < 20; i++) {
+      announces(A, id(i));
+      assertThat(asked(pulls)).containsExactly(A);
+      announces(B, id(i));
+      announces(C, id(i));
+
+      pulls.onFailed(A, id(i));
+
+      assertThat(asked(pulls)).containsExactly(B);
+      pulls.onDone(id(i));
+    }
+  }
+
+  @Test
   void asksTheAnnouncer() {
     announces(A, id(1));
     assertThat(pulls.toAsk(START)).containsExactly(new Pulls.Ask(A, announcement(id(1)), false));

@@ -422,7 +422,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   @Override
   public boolean isArriving(PeerId from, Announcement what) {
-    return gossip.isFetching(what.id())
+    return gossip.holdings().isSaving(what.id())
+        || gossip.pulls().isPendingAtNonLeaf(what.id())
         || (what.sizeBytes() > Frame.MAX_WHOLE && large.isExpected(from, what.id()));
   }
 

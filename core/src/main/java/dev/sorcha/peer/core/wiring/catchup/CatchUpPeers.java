@@ -75,8 +75,8 @@ public record CatchUpPeers(
   }
 
   @Override
-  public boolean mayPublish(PeerId leaf, String topic) {
-    return knownPeers.rightsOf(leaf).orElse(LeafRights.NONE).mayPublish(topic);
+  public LeafRights rightsOf(PeerId leaf) {
+    return knownPeers.rightsOf(leaf).orElse(LeafRights.NONE);
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.history.Inquiries;
 import dev.sorcha.peer.core.leaves.HubQuestions;
 import dev.sorcha.peer.core.leaves.LeafComparisons;
 import dev.sorcha.peer.core.leaves.LeafIntake;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.TxId;
@@ -32,8 +33,8 @@ public final class LeafRecovery implements LeafComparisons.Hub {
     /** Whether a peer's hello offers the comparison. */
     boolean comparesStreams(PeerId peer);
 
-    /** False unless the peer is a leaf that is known to have the right to a topic. */
-    boolean mayPublish(PeerId leaf, String topic);
+    /** A leaf has no rights until its admission is known. */
+    LeafRights rightsOf(PeerId leaf);
 
     /** The linked leaf whose messages have this origin. */
     Optional<PeerId> linkedLeafOf(PeerId origin);
@@ -109,8 +110,8 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   }
 
   @Override
-  public boolean mayPublish(PeerId leaf, String topic) {
-    return peers.mayPublish(leaf, topic);
+  public LeafRights rightsOf(PeerId leaf) {
+    return peers.rightsOf(leaf);
   }
 
   @Override
