@@ -374,7 +374,7 @@ public final class PeerCore {
           stored.onNotSaved(change, code, detail, now, out);
       case Input.Suspended(var subscriber, var after, var through) ->
           out.publish(new NodeEvent.SubscriberSuspended(subscriber, after, through));
-      case Input.OfRepair ofRepair -> repairing.onInput(ofRepair, now, out);
+      case Input.OfRepair ofRepair -> repairing.onInput(ofRepair, catchUp.reader(), now, out);
       case Input.Judged judged -> stored.onJudged(judged, out);
       case Input.Loaded(var id, var body, var reader) ->
           stored.onLoaded(id, body, reader, now, out);

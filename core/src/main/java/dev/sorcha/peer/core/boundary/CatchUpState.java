@@ -26,6 +26,7 @@ import java.util.Map;
  * @param rolledBackAt when a member last showed a cursor in a part of this node's log that a
  *     restore or rollback has undone; the epoch if none has
  * @param idHolds the reads for which the store keeps displaced IDs
+ * @param unserved the bodies behind the cursors that this node asks for again
  */
 public record CatchUpState(
     Map<PeerId, Cursor> cursors,
@@ -39,7 +40,8 @@ public record CatchUpState(
     Instant completeUntil,
     Instant untrackedUntil,
     Instant rolledBackAt,
-    IdHolds idHolds) {
+    IdHolds idHolds,
+    List<Unserved> unserved) {
 
   public CatchUpState {
     cursors = Collections.unmodifiableMap(new LinkedHashMap<>(cursors));
@@ -48,6 +50,7 @@ public record CatchUpState(
     readers = Collections.unmodifiableMap(new LinkedHashMap<>(readers));
     leaves = Collections.unmodifiableMap(new LinkedHashMap<>(leaves));
     losses = List.copyOf(losses);
+    unserved = List.copyOf(unserved);
   }
 
   /** Returns the state of a node at its first start. */
@@ -64,7 +67,8 @@ public record CatchUpState(
         now,
         Instant.EPOCH,
         Instant.EPOCH,
-        IdHolds.NONE);
+        IdHolds.NONE,
+        List.of());
   }
 
   /**
@@ -108,6 +112,29 @@ public record CatchUpState(
       boolean isSameRun = position.run() == other.position.run();
       boolean doesPositionDecide = (isSameRun && byPosition != 0) || byTime == 0;
       return doesPositionDecide ? byPosition > 0 : byTime > 0;
+    }
+  }
+
+  /**
+   * The bodies of one page that a log has listed and then not served.
+   *
+   * @param after the position after which the page began
+   * @param firstSeen when they reached that log at the latest
+   * @param ownPosition where this node's log ended while it still lacked them
+   */
+  public record Unserved(
+      PeerId log,
+      long after,
+      List<Announcement> bodies,
+      Instant firstSeen,
+      Instant listedAt,
+      long ownPosition) {
+    public Unserved {
+      bodies = List.copyOf(bodies);
+    }
+
+    public Unserved withBodies(List<Announcement> remaining) {
+      return new Unserved(log, after, remaining, firstSeen, listedAt, ownPosition);
     }
   }
 
@@ -162,6 +189,7 @@ public record CatchUpState(
         completeUntil,
         untrackedUntil,
         rolledBackAt,
-        holds);
+        holds,
+        List.of());
   }
 }

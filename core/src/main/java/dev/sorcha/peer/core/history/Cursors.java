@@ -70,6 +70,7 @@ public final class Cursors {
 
   private final ArrayDeque<CatchUpState.RecordedLoss> losses = new ArrayDeque<>();
   private final KeptIds kept = new KeptIds(() -> isDirty = true);
+  private final UnservedBodies unserved = new UnservedBodies(() -> isDirty = true);
   private Instant firstStartTime = Instant.EPOCH;
   private Instant completeSince = Instant.EPOCH;
   private Instant completeUntil = Instant.EPOCH;
@@ -110,6 +111,7 @@ public final class Cursors {
     untrackedUntil = saved.untrackedUntil();
     rolledBackAt = Ages.earlier(saved.rolledBackAt(), now);
     memory = stored.memory();
+    saved.unserved().forEach(unserved::add);
     kept.onStarted(saved.idHolds(), now);
     if (completeUntil.isAfter(now.plus(TIME_RESOLUTION))) {
       onClockSetBack(now);
@@ -149,6 +151,16 @@ public final class Cursors {
   /** The logs that this node or a neighbour has read. One may occur twice. */
   Stream<PeerId> logs() {
     return Stream.concat(cursors.keySet().stream(), vouched.keySet().stream());
+  }
+
+  UnservedBodies unserved() {
+    return unserved;
+  }
+
+  /** The pages that this node may ask a log for again. Those that have expired are dropped. */
+  List<CatchUpState.Unserved> unservedBy(PeerId log, Instant now) {
+    unserved.expire(config.wantsFullHistory() ? Instant.MIN : now.minus(config.recent()), memory);
+    return unserved.all().stream().filter(it -> keysOf(log).anyMatch(it.log()::equals)).toList();
   }
 
   KeptIds kept() {
@@ -665,7 +677,8 @@ public final class Cursors {
               completeUntil,
               untrackedUntil,
               rolledBackAt,
-              kept.state());
+              kept.state(),
+              unserved.all());
       ownEnds.put(now, memory.end());
       if (ownEnds.size() > MAX_OWN_ENDS) {
         ownEnds.pollFirstEntry();

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -173,6 +174,15 @@ final class LogRead {
     }
   }
 
+  /** Asks again for the bodies of an earlier page. The read must have reached its end. */
+  void retry(Unserved earlier, Instant now, Effects out) {
+    ReadPage added = new ReadPage(earlier, next, now);
+    pages.add(added);
+    listed += added.records();
+    onProgress(now);
+    out.history(new Effect.FindMissing(peer, next.position(), added.unchecked()));
+  }
+
   /** The store has looked up the transactions of the page that ends at a position. */
   void onChecked(long through, List<TxId> lacking, Instant now, Effects out) {
     for (ReadPage page : pages) {
@@ -180,7 +190,7 @@ final class LogRead {
         // Gossip reports an oversized transaction to the applications.
         local.fetch(peer, page.onChecked(lacking, local.maxTransactionBytes()), now, out);
         local.fetch(peer, page.in(ReadPage.State.AWAITED), now, out);
-        lacksSome |= page.pending() > 0;
+        lacksSome |= page.pending() > 0 && page.retried().isEmpty();
         return;
       }
     }
@@ -352,7 +362,8 @@ final class LogRead {
           page.move(what.id(), ReadPage.State.WANTED);
         } else if (local.isArriving(peer, what)) {
           progressAt = what.sizeBytes() > Frame.MAX_WHOLE ? now : progressAt;
-        } else if (isRecheck && progressAt.plus(timeout).isBefore(now)) {
+        } else if (isRecheck
+            && (page.retried().isPresent() || progressAt.plus(timeout).isBefore(now))) {
           page.giveUp(what.id());
         } else {
           again.add(what);

@@ -439,6 +439,7 @@ public final class LogReader {
     }
     fetchedSinceTick = 0;
     for (LogSource source : sources.values()) {
+      source.planPostponedRetries(now);
       if (source.kind() == LogSource.Kind.EARLIER_RELEASE && local.isMember(source.peer())) {
         cursors.onUntracked(source.peer(), now);
       }
@@ -503,7 +504,7 @@ public final class LogReader {
     if (source.read().orElseThrow().isBehind(now) || isTransient(source.peer(), now)) {
       cursors.holdIds();
     }
-    if (source.completePages(now)) {
+    if (source.completePages(now, out)) {
       end(source, "", now, out);
       adopt(source, now);
       local.onLogRead(source.peer(), now, out);

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.CatchUpState;
+import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogPosition;
@@ -66,6 +67,7 @@ final class LogSource {
   private State state = new Unlinked();
   private long agreedRound;
   private final FullRead fullRead = new FullRead();
+  private final BodyRetries bodyRetries;
 
   /** When the last read began that reached the end of the log on this link. */
   private Optional<Instant> readAt = Optional.empty();
@@ -102,6 +104,7 @@ final class LogSource {
     this.cursors = cursors;
     this.furthest = furthest;
     this.random = random;
+    this.bodyRetries = new BodyRetries(peer, config, cursors);
     this.reached = cursors.of(peer).map(CatchUpState.Cursor::position).orElse(LogPosition.NONE);
     this.joinPosition = cursors.of(peer).map(CatchUpState.Cursor::joinPosition).orElse(0L);
   }
@@ -167,6 +170,12 @@ final class LogSource {
     }
   }
 
+  void planPostponedRetries(Instant now) {
+    if (state instanceof Idle && bodyRetries.needsRead(now)) {
+      plan(now, 0);
+    }
+  }
+
   private State planned(State from, Instant at, long round) {
     return switch (from) {
       case Unlinked() -> from;
@@ -221,6 +230,7 @@ final class LogSource {
               new LogRead(peer, kind, reached, joinPosition, config, local, now), new Idle());
       wasUpToDate = cursors.completeUntil().isAfter(lastInterval);
       fullRead.onReadBegun();
+      bodyRetries.onReadBegun(now);
     }
     LogRead current = read().orElseThrow();
     current.fetch(now, out);
@@ -249,16 +259,29 @@ final class LogSource {
   /**
    * Moves past the complete pages of the read. Returns whether it has reached the end of the log.
    */
-  boolean completePages(Instant now) {
+  boolean completePages(Instant now, Effects out) {
     LogRead current = read().orElseThrow();
     joinPosition = current.joinPosition();
     if (relation == Relation.MEMBER) {
       current.lacksOldThrough().ifPresent(position -> cursors.onCopied(peer, position));
     }
     for (var page = current.takeComplete(); page.isPresent(); page = current.takeComplete()) {
-      onComplete(page.get(), now);
+      ReadPage complete = page.get();
+      complete
+          .retried()
+          .ifPresentOrElse(it -> onRetried(it, complete), () -> onComplete(complete, now));
+    }
+    if (kind == Kind.LOG) {
+      bodyRetries.extend(current, now, out);
     }
     return current.isFinished();
+  }
+
+  private void onRetried(Unserved earlier, ReadPage page) {
+    cursors.unserved().onRetried(earlier, page.unserved());
+    if (isMember() && page.lackedSome() && page.unserved().size() < page.records()) {
+      cursors.onCopied(peer, reached.position());
+    }
   }
 
   private void onComplete(ReadPage page, Instant now) {
@@ -279,6 +302,9 @@ final class LogSource {
       if (page.oversized() > 0) {
         cursors.record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
       }
+    }
+    if (kind == Kind.LOG && relation != Relation.TRANSIENT) {
+      bodyRetries.onPage(page);
     }
     if (page.leavesOut()) {
       cursors.kept().searches().onIncomplete(peer);

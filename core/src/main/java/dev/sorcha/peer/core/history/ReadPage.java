@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.PageDetails;
@@ -58,6 +59,10 @@ final class ReadPage {
   /** Transactions that this node lacks and the neighbour cannot serve. */
   private final LinkedHashSet<TxId> missing = new LinkedHashSet<>();
 
+  /** Those of them that the neighbour has listed with a body. */
+  private final List<Entry> unserved = new ArrayList<>();
+
+  private final Optional<Unserved> retried;
   private boolean isChecked;
   private boolean lackedSome;
   private boolean lackedOld;
@@ -71,6 +76,7 @@ final class ReadPage {
     this.next = next;
     this.arrivedAt = now;
     this.details = page.details();
+    this.retried = Optional.empty();
     page.old().forEach(what -> entries.put(what.id(), new Entry(what, true)));
     page.recent().forEach(what -> entries.put(what.id(), new Entry(what, false)));
     this.records = entries.size() + details.map(it -> it.pruned().size()).orElse(0);
@@ -78,6 +84,22 @@ final class ReadPage {
     counts.put(State.UNCHECKED, entries.size());
     details.ifPresent(it -> missing.addAll(it.pruned()));
     missing.removeIf(isStored);
+  }
+
+  /** Creates a page that asks again for what an earlier one could not get. */
+  ReadPage(Unserved earlier, LogPosition next, Instant now) {
+    this.after = earlier.after();
+    this.next = next;
+    this.arrivedAt = now;
+    this.details = Optional.empty();
+    this.retried = Optional.of(earlier);
+    earlier.bodies().forEach(what -> entries.put(what.id(), new Entry(what, true)));
+    this.records = entries.size();
+    counts.put(State.UNCHECKED, entries.size());
+  }
+
+  Optional<Unserved> retried() {
+    return retried;
   }
 
   long after() {
@@ -189,7 +211,10 @@ final class ReadPage {
 
   /** When the newest old transaction of the page reached the neighbour. */
   Instant oldAt() {
-    return details.map(it -> arrivedAt.minus(it.oldAge())).orElse(Instant.EPOCH);
+    return details
+        .map(it -> arrivedAt.minus(it.oldAge()))
+        .or(() -> retried.map(Unserved::firstSeen))
+        .orElse(Instant.EPOCH);
   }
 
   /** When an old transaction reached the neighbour at the latest; empty for any other. */
@@ -212,8 +237,18 @@ final class ReadPage {
 
   /** A transaction cannot be got from this neighbour. */
   void giveUp(TxId id) {
+    unserved.add(Objects.requireNonNull(entries.get(id)));
     remove(id);
     missing.add(id);
+  }
+
+  List<Announcement> unserved() {
+    return unserved.stream().map(it -> it.what).toList();
+  }
+
+  /** When the unserved transactions reached the neighbour at the latest. */
+  Instant unservedFirstSeen() {
+    return unserved.stream().allMatch(it -> it.isOld) ? oldAt() : arrivedAt;
   }
 
   Set<TxId> missing() {
@@ -227,7 +262,7 @@ final class ReadPage {
 
   /** The same for the transactions that the neighbour no longer offers as recent ones. */
   boolean lackedOld() {
-    return lackedOld;
+    return lackedOld && retried.isEmpty();
   }
 
   /** Whether the neighbour may lack, or has not listed, a transaction that this node lacks. */

@@ -94,7 +94,8 @@ final class CursorsTest {
             NOW,
             NOW,
             Instant.EPOCH,
-            IdHolds.NONE);
+            IdHolds.NONE,
+            List.of());
     Instant started = NOW.plus(Duration.ofHours(hours));
 
     cursors.onStarted(

@@ -1,15 +1,18 @@
 package dev.sorcha.peer.node.history;
 
+import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import tools.jackson.databind.JsonNode;
 
@@ -32,6 +35,20 @@ final class CatchUpJson {
     json.put("leaves", writePositions(state.leaves()));
     json.put("losses", state.losses().stream().map(CatchUpJson::write).toList());
     json.put("idHolds", write(state.idHolds()));
+    json.put("unserved", state.unserved().stream().map(CatchUpJson::write).toList());
+    return json;
+  }
+
+  private static Map<String, Object> write(CatchUpState.Unserved page) {
+    Map<String, Object> sizes = new LinkedHashMap<>();
+    page.bodies().forEach(body -> sizes.put(body.id().hex(), body.sizeBytes()));
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("log", page.log().hex());
+    json.put("after", page.after());
+    json.put("sizes", sizes);
+    json.put("firstSeen", page.firstSeen().toEpochMilli());
+    json.put("listedAt", page.listedAt().toEpochMilli());
+    json.put("ownPosition", page.ownPosition());
     return json;
   }
 
@@ -132,7 +149,30 @@ final class CatchUpJson {
         // In a large network, version 0.2.0 kept cursors only for its neighbours.
         time(json, json.has("untrackedUntil") ? "untrackedUntil" : "completeUntil"),
         Instant.ofEpochMilli(json.path("rolledBackAt").asLong(0)),
-        idHolds(json.path("idHolds")));
+        idHolds(json.path("idHolds")),
+        json.path("unserved").valueStream().flatMap(row -> unserved(row).stream()).toList());
+  }
+
+  private static Optional<CatchUpState.Unserved> unserved(JsonNode row) {
+    List<Announcement> bodies;
+    try {
+      bodies =
+          row.path("sizes")
+              .propertyStream()
+              .map(it -> new Announcement(TxId.parse(it.getKey()), it.getValue().asLong(0)))
+              .toList();
+    } catch (IllegalArgumentException damaged) {
+      return Optional.empty();
+    }
+    return PeerId.named(row.path("log").asString(""))
+        .map(log ->
+            new CatchUpState.Unserved(
+                log,
+                number(row, "after"),
+                bodies,
+                time(row, "firstSeen"),
+                time(row, "listedAt"),
+                number(row, "ownPosition")));
   }
 
   private static IdHolds idHolds(JsonNode json) {

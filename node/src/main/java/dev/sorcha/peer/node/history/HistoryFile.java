@@ -308,7 +308,8 @@ public final class HistoryFile implements LogPages.Identity {
         completeUntil,
         store.lastSequence() == 0 ? Instant.EPOCH : completeUntil,
         Instant.EPOCH,
-        IdHolds.NONE);
+        IdHolds.NONE,
+        List.of());
   }
 
   private static Optional<Instant> receivedAfter(TransactionStore store, long sequence)

@@ -2,10 +2,12 @@ package dev.sorcha.peer.node.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +40,15 @@ final class CatchUpJsonTest {
                 List.of(
                     new IdHolds.Search(at(6), 11, at(7), at(8), 12, List.of(-13L), List.of(HUB))),
                 Map.of(HUB, new IdHolds.Backlog(14, at(9), at(10), 15)),
-                16));
+                16),
+            List.of(
+                new CatchUpState.Unserved(
+                    HUB,
+                    21,
+                    List.of(new Announcement(new TxId(1, 2, 3, 4), 22)),
+                    at(23),
+                    at(24),
+                    25)));
 
     assertThat(CatchUpJson.read(JsonMapper.shared().valueToTree(CatchUpJson.write(state))))
         .isEqualTo(state);

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.history.LogReader;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.outbox.Outbox;
@@ -51,7 +52,7 @@ public final class Repairing {
     this.askable = askable;
   }
 
-  public void onInput(Input.OfRepair input, Instant now, Effects out) {
+  public void onInput(Input.OfRepair input, LogReader logs, Instant now, Effects out) {
     switch (input) {
       case Input.RepairWanted(var entries) -> {
         queue.onWanted(entries, now);
@@ -63,6 +64,7 @@ public final class Repairing {
           queue.onRepaired(what.id());
           gossip.onRepaired(what);
         }
+        logs.onStoredOld();
       }
       case Input.DamageChanged(var found, var repaired, var left) -> {
         if (found > 0) {

@@ -12,8 +12,6 @@ enum Cause {
   DESTROYED_BEFORE_FETCHING,
   /** Only nodes without a link to the reader's node have it. */
   NO_LINK_TO_A_HOLDER,
-  /** A known fault: it predates the node, and the first log that the node read had lost it. */
-  MISSED_BY_A_NEW_MEMBER,
   /** When the node could first fetch it, it was older than the IDs that the node remembered. */
   OLDER_THAN_MEMORY,
   /** The clock of the node, or of the neighbour that had it, made it look too old. */

@@ -124,14 +124,7 @@ final class HoleCauses {
     }
     return isTooOldToAskFor(lacking)
         ? Optional.of(MessageExcuse.TOO_OLD_TO_ASK_FOR)
-        : causeAtNeighbours(lacking, overtakenAt).or(() -> knownFault(lacking));
-  }
-
-  private Optional<MessageExcuse> knownFault(SignedEnvelope lacking) {
-    return world.holdings.copies(lacking.tracked).stream()
-        .filter(it -> it.isHeld() && world.lossCauses.isMissedByANewMember(node, it))
-        .findFirst()
-        .map(_ -> MessageExcuse.MISSED_BY_A_NEW_MEMBER);
+        : causeAtNeighbours(lacking, overtakenAt);
   }
 
   /** Bytes that have returned after pruning serve peers, but are not delivered again. */

@@ -77,9 +77,6 @@ final class LossCauses {
 
   private Optional<Cause> obstacle(Node node, Chance chance) {
     Copy copy = chance.copy();
-    if (isMissedByANewMember(node, copy)) {
-      return Optional.of(Cause.MISSED_BY_A_NEW_MEMBER);
-    }
     long soughtFrom =
         Math.min(chance.from(), world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
     if (isOlderThanMemory(node, copy.tracked, soughtFrom)
@@ -115,23 +112,6 @@ final class LossCauses {
         || world.holdings.copies(copy.tracked).stream()
             .anyMatch(
                 it -> it.storedAt <= copy.storedAt && it.node.clock.wasAdvancedSince(it.storedAt));
-  }
-
-  /** A known fault: a record from before a member's start was damaged when the member read it. */
-  boolean isMissedByANewMember(Node node, Copy copy) {
-    long joinedAt = node.history.joinedAt;
-    return !node.isLeaf
-        && world.holdings.copies(copy.tracked).stream()
-            .filter(it ->
-                !it.node.isLeaf
-                    && it.storedAt < joinedAt
-                    && it.endedAt < joinedAt + Contacts.EXCHANGE_NANOS)
-            .anyMatch(it ->
-                it.node == copy.node
-                    && it.isDestroyed()
-                    && copy.storedAt > joinedAt
-                    && WaitingTests.tolerates(
-                        "NewMemberTest#getsWhatItsHubRepairsAfterTheFirstRead"));
   }
 
   /** What the record says about a transaction that a node lacks. */

@@ -15,8 +15,6 @@ enum MessageExcuse {
   NO_ORIGIN_TO_ASK,
   /** The envelope was older than anything that the node asks its neighbours for. */
   TOO_OLD_TO_ASK_FOR,
-  /** See {@link Cause#MISSED_BY_A_NEW_MEMBER}. */
-  MISSED_BY_A_NEW_MEMBER,
   /** The wait of an open network was over. */
   TIMED_OUT,
   /** A successor was waiting when an import ended, and the node had no link. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A new member gets what its neighbours store, also if the first log that it reads lacks some. */
 @Tag("system")
-@ExtendWith({QuietNodes.class, WaitingTests.class})
+@ExtendWith(QuietNodes.class)
 final class NewMemberTest {
   @Test
   void getsWhatOnlyItsSecondNeighbourHasKept() {

@@ -1,0 +1,80 @@
+package dev.sorcha.peer.core.history;
+
+import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.model.PeerId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * Asks one neighbour again for its {@link UnservedBodies}, at the end of a read of its log. A
+ * neighbour calls for a read when it has repaired a record, so a quiet link needs no polling.
+ */
+final class BodyRetries {
+
+  /** This keeps the requests for bodies that never return near 300 bytes a second. */
+  private static final Duration PAUSE_PER_BODY = Duration.ofMillis(100);
+
+  private final PeerId log;
+  private final HistoryConfig config;
+  private final Cursors cursors;
+
+  /** The pages that the present read has yet to ask for. */
+  private final ArrayDeque<Unserved> queue = new ArrayDeque<>();
+
+  private Instant pausedUntil = Instant.MIN;
+
+  /** Whether a read has begun during the pause, perhaps because of a repair. */
+  private boolean isPostponed;
+
+  BodyRetries(PeerId log, HistoryConfig config, Cursors cursors) {
+    this.log = log;
+    this.config = config;
+    this.cursors = cursors;
+  }
+
+  /** Notes the bodies of a complete page that the neighbour has not served. */
+  void onPage(ReadPage page) {
+    if (!page.unserved().isEmpty()) {
+      cursors
+          .unserved()
+          .add(
+              new Unserved(
+                  log,
+                  page.after(),
+                  page.unserved(),
+                  page.unservedFirstSeen(),
+                  page.arrivedAt(),
+                  cursors.memory().end()));
+    }
+  }
+
+  void onReadBegun(Instant now) {
+    List<Unserved> pages = cursors.unservedBy(log, now);
+    queue.clear();
+    isPostponed = !pages.isEmpty() && now.isBefore(pausedUntil);
+    if (!pages.isEmpty() && !isPostponed) {
+      queue.addAll(pages);
+      // If a retry makes this read fail, the next one must be able to end without it.
+      pausedUntil =
+          now.plus(config.retryDelay().multipliedBy(2))
+              .plus(PAUSE_PER_BODY.multipliedBy(UnservedBodies.countBodies(pages)));
+    }
+  }
+
+  boolean needsRead(Instant now) {
+    return isPostponed && !now.isBefore(pausedUntil);
+  }
+
+  /** Gives a read that has reached the end of the log the next page, if one is left. */
+  void extend(LogRead read, Instant now, Effects out) {
+    while (read.isFinished() && !queue.isEmpty()) {
+      Unserved page = queue.remove();
+      if (cursors.unservedBy(log, now).contains(page)) {
+        read.retry(page, now, out);
+      }
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package dev.sorcha.peer.node.lifetime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** A reader gets a record that was damaged when it read the log, and was repaired afterwards. */
+@Tag("system")
+@ExtendWith(QuietNodes.class)
+final class LateRepairTest {
+  @Test
+  void returningMemberGetsItAfterBothSidesHaveRestarted() {
+    Script.check(
+        Scenario.small(true, 1),
+        script -> {
+          Node hub = script.startWithRetention(4);
+          Node origin = script.startWithRetention(4);
+          Node reader = script.startWithRetention(4);
+          script.stop(reader);
+          Tracked damaged = script.submit(origin, 140).get(5);
+          readWhileDamaged(script, origin, hub, reader, damaged);
+          script.stop(reader);
+          script.restart(origin);
+          script.pass(Duration.ofMinutes(1));
+          script.restart(hub);
+          script.restart(reader);
+
+          script.awaitAll(reader, List.of(damaged));
+          script.lifetime.world.nodes.forEach(script::expectNoRepeat);
+        });
+  }
+
+  @Test
+  void leafGetsItFromItsHub() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node hub = script.start();
+              Node origin = script.start();
+              Node leaf = script.startLeaf(hub);
+              script.stop(leaf);
+              script.publish(origin, 3);
+              Tracked damaged = script.envelopes().get(1);
+              readWhileDamaged(script, origin, hub, leaf, damaged);
+              script.restart(leaf);
+              script.pass(Script.EXCHANGE);
+              script.restart(origin);
+              script.awaitAll(leaf, List.of(damaged));
+              script.pass(Script.EXCHANGE);
+
+              var application = script.lifetime.world.messaging.readersOf(leaf).getFirst();
+              assertThat(application.deliveries.values())
+                  .containsExactly("0", "2 after 1 missing", "1 late");
+            });
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  private static void readWhileDamaged(
+      Script script, Node origin, Node hub, Node reader, Tracked damaged) {
+    script.pass(Script.EVICTION);
+    script.stop(origin);
+    script.stop(hub);
+    script.damage(hub, damaged);
+    script.restart(hub);
+    script.restart(reader);
+    script.pass(Duration.ofMinutes(1));
+    assertThat(reader.history.hasStanding(damaged)).isFalse();
+  }
+}
