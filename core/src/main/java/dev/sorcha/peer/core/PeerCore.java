@@ -51,6 +51,7 @@ import dev.sorcha.peer.core.wiring.catchup.CatchUp;
 import dev.sorcha.peer.core.wiring.catchup.CatchUpPeers;
 import dev.sorcha.peer.core.wiring.connections.ArchiveLinks;
 import dev.sorcha.peer.core.wiring.connections.AuditConnections;
+import dev.sorcha.peer.core.wiring.connections.Conditions;
 import dev.sorcha.peer.core.wiring.connections.LinkedPeers;
 import dev.sorcha.peer.core.wiring.connections.NearLinks;
 import dev.sorcha.peer.core.wiring.connections.PeerCommands;
@@ -125,6 +126,7 @@ public final class PeerCore {
   private final CatchUp catchUp;
   private final ArchiveLinks archives;
   private final Relaying relaying;
+  private final Conditions conditions;
 
   /** The core of a node that takes no messages from leaves. */
   public PeerCore(NodeConfig config, RandomGenerator random) {
@@ -191,6 +193,8 @@ public final class PeerCore {
             addressing,
             dialling);
     this.membership = new MembershipControl(config.self().id(), members, lifecycle);
+    this.conditions =
+        new Conditions(config.self().id(), links, knownPeers, membership, gossip, outbox, catchUp);
     this.linkedPeers =
         new LinkedPeers(
             config,
@@ -331,6 +335,7 @@ public final class PeerCore {
       case Input.LinkDown(var link, var reason) -> {
         linkedPeers.onLinkDown(link, reason, now, out);
         relaying.onLinkDown(link, now, out);
+        conditions.onLinksChanged();
       }
       case Input.DialAnswered answered -> unaryPeers.onDialAnswered(answered, now, out);
       case Input.DialFailed failed -> linkedPeers.onDialFailed(failed, now, out);
@@ -372,6 +377,8 @@ public final class PeerCore {
           stored.onNotSaved(change, Report.Refusal.STORAGE_ERROR, detail, now, out);
       case Input.SaveRefused(var change, var code, var detail) ->
           stored.onNotSaved(change, code, detail, now, out);
+      case Input.StorageChanged(var canStore) -> conditions.onStorageChanged(canStore, now, out);
+      case Input.IndexingChanged(var canIndex) -> conditions.onIndexingChanged(canIndex);
       case Input.Suspended(var subscriber, var after, var through) ->
           out.publish(new NodeEvent.SubscriberSuspended(subscriber, after, through));
       case Input.OfRepair ofRepair -> repairing.onInput(ofRepair, catchUp.reader(), now, out);
@@ -434,6 +441,7 @@ public final class PeerCore {
     large.onBatchEnded(now, out);
     // A round waits for a read of the log, and follows an overflow.
     catchUp.onBatchEnded(now, out);
+    conditions.onBatchEnded(now, out);
     gossip.takeOverflowed().forEach(peer -> incoming.onOverflow(peer, now, out));
     reconcile.onBatchEnded(now, out);
     gossip.onOutboxChecked(outbox.hasUnsentOnDisk(), outbox::contains, now);
@@ -523,6 +531,7 @@ public final class PeerCore {
     Optional<PeerId> sender = linkedPeers.onFrame(link, frame, ours, now, out);
     if (frame instanceof Frame.Hello) {
       relaying.onHello(link);
+      conditions.onLinksChanged();
     }
     if (sender.isEmpty() || !links.mayReceive(sender.get(), frame)) {
       return;
@@ -596,6 +605,7 @@ public final class PeerCore {
               (held, at, next) -> traces.onAsk(from, id, held, at, next));
       case Frame.Trace.Told told -> traces.onTold(from, told, now, out);
       case Frame.Summary summary -> summaries.onFrame(from, summary, now, out);
+      case Frame.Condition(var condition) -> conditions.onReported(link, from, condition);
       case Frame.Linked linked -> relaying.onLinked(from, linked, now, out);
       case Frame.Tunnel tunnel -> relaying.onFrame(link, from, tunnel, now, out);
       case Frame.Large chunked -> incoming.onLarge(from, chunked, now, out);

@@ -469,6 +469,7 @@ final class ScenarioTest {
         case Frame.Large.Lacks(var id) -> "Lacks " + shown(id);
         case Frame.Trace.Ask(var id) -> "AskTrace " + shown(id);
         case Frame.Trace.Told told -> "ToldTrace " + told.state() + " " + shown(told.id());
+        case Frame.Condition _ -> "Condition";
         case Frame.Linked _ -> "Linked";
         case Frame.Tunnel tunnel -> "Tunnel " + tunnel.getClass().getSimpleName();
         case Frame.Summary summary -> "Summary " + summary.getClass().getSimpleName();

@@ -194,7 +194,7 @@ public final class Effects {
       }
       case Frame.NotFound _, Frame.Stored _, Frame.Declined _, Frame.Credit _, Frame.Push _ -> {}
       case Frame.Peers _, Frame.Ping _, Frame.Pong _, Frame.AskReach _, Frame.Reach _ -> {}
-      case Frame.Linked _, Frame.Tunnel _ -> {}
+      case Frame.Linked _, Frame.Condition _, Frame.Tunnel _ -> {}
       case Frame.AskDialBack _, Frame.DialedBack _, Frame.Goodbye _, Frame.Summary _ -> {}
       case Frame.Recon _, Frame.Large _, Frame.Trace _, Frame.Members _, Frame.History _ -> {}
     }

@@ -56,7 +56,8 @@ public sealed interface Frame {
    * @param alone whether the sender has no other link: a full node makes room for it if possible
    * @param servesLog whether the sender serves its log from a cursor, as version 0.1.0 does not
    * @param answersStreams whether the sender answers {@link History.AskStreams}
-   * @param waitsForBacklog whether the sender understands {@link DeclineReason#BEHIND}
+   * @param waitsForBacklog whether the sender understands {@link DeclineReason#BEHIND} and {@link
+   *     Condition}
    * @param comparesStreams whether the sender understands {@link History.Compare} and its answer
    */
   record Hello(
@@ -100,6 +101,9 @@ public sealed interface Frame {
       this(self, agent, false);
     }
   }
+
+  /** The sender's condition, which holds on this link until the next such frame. */
+  record Condition(NodeCondition condition) implements Frame {}
 
   /** A frame that the original services have, too: as one message per list entry. */
   sealed interface Original extends Frame {}

@@ -392,6 +392,12 @@ public sealed interface Input {
   /** An adapter detected a protocol violation, such as a false sender or a malformed message. */
   record Offended(PeerId peer, Offence offence, String detail) implements Input {}
 
+  /** The store has stopped taking new transactions, or has written successfully again. */
+  record StorageChanged(boolean canStore) implements Input {}
+
+  /** The topic index has stopped following the log, or has caught up with it again. */
+  record IndexingChanged(boolean canIndex) implements Input {}
+
   /** An answer or event of the store. */
   sealed interface OfStore extends Input {}
 

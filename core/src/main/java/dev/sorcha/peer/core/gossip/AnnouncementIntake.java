@@ -76,6 +76,9 @@ public final class AnnouncementIntake {
 
   /** Handles an announcement that this node has not asked for, which may wait for a backlog. */
   void onLive(PeerId from, Announcement what, boolean wantsCustody, Instant now, Effects out) {
+    if (pause.drops(from, wantsCustody)) {
+      return;
+    }
     if (!pause.holdsBack(from, wantsCustody) || holdings.has(what.id())) {
       onAnnounced(from, what, wantsCustody, now, out);
     } else if (wantsCustody) {

@@ -10,6 +10,9 @@ import java.util.function.Predicate;
  *
  * <p>Their own submissions are declined as {@link DeclineReason#BEHIND}. Silence would keep those
  * in their outboxes for so long that other nodes forget the IDs, and then take them for new.
+ *
+ * <p>A node that cannot store drops the same announcements without a reply, because its peers know
+ * its condition. It still grants credit, and relays what is pushed.
  */
 public final class LivePause {
 
@@ -17,6 +20,7 @@ public final class LivePause {
   private Predicate<PeerId> hasLog = _ -> false;
   private Predicate<PeerId> canWait = _ -> false;
   private boolean isPaused;
+  private boolean canStore = true;
 
   LivePause(Neighbours neighbours) {
     this.neighbours = neighbours;
@@ -41,6 +45,18 @@ public final class LivePause {
   }
 
   boolean holdsBack(PeerId peer, boolean wantsCustody) {
-    return isPaused && (wantsCustody ? canWait : hasLog).test(peer);
+    return isPaused && canGetLater(peer, wantsCustody);
+  }
+
+  public void onStorageChanged(boolean works) {
+    canStore = works;
+  }
+
+  boolean drops(PeerId peer, boolean wantsCustody) {
+    return !canStore && canGetLater(peer, wantsCustody);
+  }
+
+  private boolean canGetLater(PeerId peer, boolean wantsCustody) {
+    return (wantsCustody ? canWait : hasLog).test(peer);
   }
 }

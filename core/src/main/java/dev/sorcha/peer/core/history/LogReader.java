@@ -98,6 +98,7 @@ public final class LogReader {
   private Optional<LogSource> turn = Optional.empty();
   private Instant turnSince = Instant.MIN;
   private boolean needsStep;
+  private boolean isSuspended;
   private long fetchedSinceTick;
 
   /** The number of ticks that still tell the neighbours of records that were not relayed. */
@@ -192,7 +193,7 @@ public final class LogReader {
   /** Whether a round with this peer must wait, because it would fetch a backlog out of order. */
   public boolean isBusyWith(PeerId peer, Instant now) {
     LogSource source = sources.get(peer);
-    if (source == null || priority.isActive()) {
+    if (source == null || isSuspended || priority.isActive()) {
       return source != null;
     }
     // An audit connection would end while it waits behind neighbours that withhold bodies.
@@ -257,6 +258,9 @@ public final class LogReader {
   FullRead readFully(PeerId peer, Instant now) {
     FullRead read = Objects.requireNonNull(sources.get(peer)).fullRead();
     read.request();
+    if (isSuspended) {
+      read.end(FullRead.Status.NOT_SAVED);
+    }
     plan(peer, now);
     return read;
   }
@@ -391,10 +395,23 @@ public final class LogReader {
   public void onSaveFailed(TxId id, String detail, Instant now, Effects out) {
     for (LogSource source : List.copyOf(reading)) {
       if (source.read().orElseThrow().has(id)) {
-        source.fullRead().end(FullRead.Status.NOT_SAVED);
+        source.onSaveFailed(now);
         end(source, "not saved: " + detail, now, out);
       }
     }
+  }
+
+  /** No log is read while this node cannot store. Afterwards, each is read as on a new link. */
+  public void onStorageChanged(boolean canStore, Instant now, Effects out) {
+    isSuspended = !canStore;
+    List.copyOf(reading).forEach(source -> end(source, "this node cannot store", now, out));
+    sources.values().forEach(source -> source.startOver(now));
+    losses.restartWait(now);
+    needsStep = true;
+  }
+
+  public boolean isSuspended() {
+    return isSuspended;
   }
 
   /** The cursors are saved, so members may release what this node has read. */
@@ -444,7 +461,7 @@ public final class LogReader {
         cursors.onUntracked(source.peer(), now);
       }
     }
-    if (!priority.isActive()) {
+    if (!isSuspended && !priority.isActive()) {
       losses.onTick(now, out);
     }
     needsStep = true;
@@ -469,7 +486,7 @@ public final class LogReader {
     needsStep = false;
     List.copyOf(reading).forEach(source -> complete(source, now, out));
     priority.update(now);
-    Optional<LogSource> waiting = next(now);
+    Optional<LogSource> waiting = isSuspended ? Optional.empty() : next(now);
     boolean isOver = waiting.isPresent() && turnSince.plus(TURN).isBefore(now);
     turn.ifPresent(source -> advance(source, !isOver && !priority.holdsBack(source), now, out));
     if (waiting.isPresent()
@@ -541,6 +558,11 @@ public final class LogReader {
   }
 
   // Status.
+
+  /** Whether this node has yet to catch up with the linked logs. */
+  public boolean isBehind(Instant now) {
+    return progress.isBehind(sources.values(), local.isLargeNetwork(now));
+  }
 
   /** Whether this node has no link to an archive node, and needs one. */
   public boolean wantsArchive(Instant now) {

@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,9 @@ final class LogSource {
    */
   private record Reading(LogRead read, State then) implements State {}
 
+  /** The longest pause between reads whose transactions the store fails to save. A guess. */
+  private static final Duration MAX_SAVE_PAUSE = Duration.ofMinutes(10);
+
   private final PeerId peer;
   private final HistoryConfig config;
   private final Cursors cursors;
@@ -71,6 +75,11 @@ final class LogSource {
 
   /** When the last read began that reached the end of the log on this link. */
   private Optional<Instant> readAt = Optional.empty();
+
+  /** The pause after the next failed save. Unlike other pauses, no news shortens it. */
+  private Duration savePause = Duration.ZERO;
+
+  private Instant notBefore = Instant.MIN;
 
   private LogPosition reached;
   private long joinPosition;
@@ -191,6 +200,25 @@ final class LogSource {
     };
   }
 
+  /** Backs off, because a store that works otherwise may fail at the same transaction again. */
+  void onSaveFailed(Instant now) {
+    fullRead.end(FullRead.Status.NOT_SAVED);
+    notBefore = now.plus(savePause);
+    Duration longer = savePause.multipliedBy(2).plus(config.retryDelay());
+    savePause = longer.compareTo(MAX_SAVE_PAUSE) < 0 ? longer : MAX_SAVE_PAUSE;
+  }
+
+  /** The store has failed or recovered, so earlier reads no longer show this node as current. */
+  void startOver(Instant now) {
+    fullRead.end(FullRead.Status.NOT_SAVED);
+    readAt = Optional.empty();
+    savePause = Duration.ZERO;
+    notBefore = Instant.MIN;
+    if (kind != Kind.EARLIER_RELEASE) {
+      plan(now, 0);
+    }
+  }
+
   FullRead fullRead() {
     return fullRead;
   }
@@ -211,7 +239,7 @@ final class LogSource {
   boolean wantsTurn(Instant now) {
     return switch (state) {
       case Unlinked(), Idle() -> false;
-      case Due(var at) -> !at.isAfter(now);
+      case Due(var at) -> !at.isAfter(now) && !notBefore.isAfter(now);
       case Reading(var read, _) -> read.wantsTurn();
     };
   }
@@ -286,6 +314,7 @@ final class LogSource {
 
   private void onComplete(ReadPage page, Instant now) {
     reached = page.next();
+    savePause = Duration.ZERO;
     furthest.onComplete(peer, page, cursors.memory());
     cursors.kept().backlogs().onPage(peer, page, cursors.memory());
     hasBacklog |= wasUpToDate && page.lackedOld();

@@ -35,6 +35,7 @@ final class LossDetector {
   /** The newest shortfall for which the other logs were planned to be read. */
   private Instant plannedFor = Instant.MIN;
 
+  private Instant waitingSince = Instant.MIN;
   private Optional<LogSource> lookingUp = Optional.empty();
 
   /** The number of IDs in that look-up. */
@@ -49,6 +50,11 @@ final class LossDetector {
     this.cursors = cursors;
     this.sources = sources;
     this.random = random;
+  }
+
+  /** The time in which this node could read no log does not count as waiting for one. */
+  void restartWait(Instant now) {
+    waitingSince = now;
   }
 
   /** Begins to judge the oldest shortfall, if nothing more can be expected for it. */
@@ -80,7 +86,7 @@ final class LossDetector {
             && others.stream().allMatch(it -> it.isReadSince(shortfall.since()));
     Duration wait =
         !areAllRead ? config.stallTimeout() : areAllLinked ? SHORT_WAIT : config.silence();
-    if (!shortfall.since().plus(wait).isAfter(now)) {
+    if (!Ages.later(shortfall.since(), waitingSince).plus(wait).isAfter(now)) {
       lookingUp = oldest;
       lookedUp = shortfall.ids().size();
       out.history(new Effect.FindMissing(oldest.get().peer(), LOOKUP, shortfall.ids()));

@@ -81,6 +81,17 @@ final class ReadProgress {
     }
   }
 
+  /** In a large network, new links open all the time, so one log that was read is enough. */
+  boolean isBehind(Collection<LogSource> sources, boolean isLargeNetwork) {
+    boolean isAnyRead = false;
+    boolean isAnyUnread = false;
+    for (LogSource source : sources) {
+      isAnyRead |= source.isReadSince(Instant.MIN);
+      isAnyUnread |= source.isLinkedLog() && !source.isReadSince(Instant.MIN);
+    }
+    return !begun.isEmpty() || (isAnyUnread && !(isLargeNetwork && isAnyRead));
+  }
+
   boolean hasHistory() {
     return historyReadAt.isPresent();
   }

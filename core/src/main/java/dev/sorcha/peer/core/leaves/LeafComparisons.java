@@ -78,6 +78,7 @@ public final class LeafComparisons {
   private final LinkedHashMap<PeerId, LeafComparison> atIndex = new LinkedHashMap<>();
   private long questions;
   private boolean hasFailedToStore;
+  private boolean canStore = true;
 
   public LeafComparisons(Hub hub) {
     this.hub = hub;
@@ -96,12 +97,22 @@ public final class LeafComparisons {
     hasFailedToStore = true;
   }
 
+  /** Comparisons rest while the hub cannot store, and all are repeated afterwards. */
+  public void onStorageChanged(boolean works) {
+    canStore = works;
+    compareAllAgain();
+  }
+
   public void onStored() {
     if (hasFailedToStore) {
-      hasFailedToStore = false;
-      for (Leaf leaf : leaves.values()) {
-        leaf.compareAgain();
-      }
+      compareAllAgain();
+    }
+  }
+
+  private void compareAllAgain() {
+    hasFailedToStore = false;
+    for (Leaf leaf : leaves.values()) {
+      leaf.compareAgain();
     }
   }
 
@@ -121,6 +132,9 @@ public final class LeafComparisons {
   }
 
   public void onTick(Instant now, Effects out) {
+    if (!canStore) {
+      return;
+    }
     leaves.forEach((key, leaf) -> {
       List<String> granted = hub.rightsOf(key).publish();
       if (!leaf.granted.containsAll(granted)) {

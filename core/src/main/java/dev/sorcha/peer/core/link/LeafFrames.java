@@ -38,6 +38,7 @@ public final class LeafFrames {
     return switch (frame) {
       // The link and the member list.
       case Frame.Hello _, Frame.Ping _, Frame.Pong _, Frame.Goodbye _ -> Sender.BOTH;
+      case Frame.Condition _ -> Sender.HUB;
       case Frame.Members.Held _,
           Frame.Members.Ask _,
           Frame.Members.Removed _,

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.link;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
@@ -37,6 +38,11 @@ final class Link {
 
   /** Whether the peer takes part in comparing a leaf's streams, by its hello. */
   boolean comparesStreams;
+
+  /** The last condition that each end has reported here. */
+  Optional<NodeCondition> conditionHeard = Optional.empty();
+
+  Optional<NodeCondition> conditionSaid = Optional.empty();
 
   /** Whether the peer has sent a goodbye. */
   boolean heardGoodbye;

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.Router.Route;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.PeerAddress;
@@ -435,6 +436,32 @@ public final class Streams {
   public boolean comparesStreams(PeerId peer) {
     Link link = primary.get(peer);
     return link != null && link.comparesStreams;
+  }
+
+  /**
+   * Sends this node's condition wherever it is news. Only a leaf gets a first report that all is
+   * well, by which it tells this node from an earlier release.
+   */
+  public void report(NodeCondition own, Effects out) {
+    for (Link link : ours()) {
+      boolean isToLeaf = isToLeaf(link);
+      NodeCondition told = isToLeaf ? own : own.storageOnly();
+      boolean isKnown = link.conditionSaid.map(told::equals).orElse(!isToLeaf && told.isCurrent());
+      if (link.waitsForBacklog && !isKnown) {
+        link.conditionSaid = Optional.of(told);
+        out.sendOn(link.id, Dialect.OURS, new Frame.Condition(told));
+      }
+    }
+  }
+
+  public void onCondition(LinkId id, NodeCondition condition) {
+    find(id).ifPresent(link -> link.conditionHeard = Optional.of(condition));
+  }
+
+  /** What a peer has last reported on its primary link. Earlier releases report nothing. */
+  public Optional<NodeCondition> conditionOf(PeerId peer) {
+    Link link = primary.get(peer);
+    return link == null ? Optional.empty() : link.conditionHeard;
   }
 
   /** Whether the peer of a primary link serves its log from a cursor. */

@@ -263,16 +263,20 @@ public final class CustodyQueue {
 
   private boolean isWantedFromNobody(Entry entry, List<PeerId> reachable) {
     for (PeerId peer : reachable) {
-      if (!has(peer, entry)) {
+      if (!needsNoOffer(peer, entry)) {
         return false;
       }
     }
     return true;
   }
 
-  /** Whether the peer has a copy on disk. A read-only one need not say so again. */
-  private boolean has(PeerId peer, Entry entry) {
+  /**
+   * Whether the peer has a copy on disk, or cannot store one. A read-only one need not say so
+   * again.
+   */
+  private boolean needsNoOffer(PeerId peer, Entry entry) {
     return entry.receipt.hasCustody(peer)
+        || !peers.canStore(peer)
         || (entry.receipt.isFetched(peer) && !peers.countsForCustody(peer));
   }
 
@@ -304,7 +308,7 @@ public final class CustodyQueue {
    */
   private boolean isResumedBy(PeerId peer, Entry entry) {
     return switch (entry.phase) {
-      case WAITING -> !has(peer, entry);
+      case WAITING -> !needsNoOffer(peer, entry);
       case BACKOFF -> entry.receipt.wasAnnounced() && !entry.receipt.isTold(peer);
       case HELD_BACK, READY, OFFERED, CONFIRMING -> false;
     };
@@ -321,7 +325,7 @@ public final class CustodyQueue {
 
   private boolean isWantedFrom(PeerId peer, Entry entry) {
     return entry.phase == Entry.Phase.OFFERED
-        && !has(peer, entry)
+        && !needsNoOffer(peer, entry)
         && !entry.attempt.map(attempt -> attempt.isDeclinedBy(peer)).orElse(false);
   }
 

@@ -36,6 +36,11 @@ public interface PeerSnapshot {
   /** Whether a member was removed from the network, so that its copies no longer count. */
   boolean isRemoved(PeerId peer);
 
+  /** False while a linked peer says that it cannot store. It then counts like an absent one. */
+  default boolean canStore(PeerId peer) {
+    return true;
+  }
+
   /** Whether this node is a leaf, so that its peers are its hubs. */
   default boolean areHubs() {
     return false;

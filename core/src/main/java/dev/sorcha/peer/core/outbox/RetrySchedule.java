@@ -72,6 +72,7 @@ final class RetrySchedule {
    */
   private boolean wasResponsive(PeerId peer, Instant since) {
     return !peers.areHubs()
+        && peers.canStore(peer)
         && peers.heardSince(peer, since)
         && !lastBehind.getOrDefault(peer, Instant.MIN).isAfter(since);
   }

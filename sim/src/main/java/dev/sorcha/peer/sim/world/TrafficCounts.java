@@ -72,7 +72,7 @@ public final class TrafficCounts {
         historyBytes += bytes;
       }
       case Frame.History history -> historyBytes += bytes;
-      case Frame.Linked _, Frame.Tunnel _ -> otherBytes += bytes;
+      case Frame.Linked _, Frame.Condition _, Frame.Tunnel _ -> otherBytes += bytes;
       case Frame.Summary summary -> summaryBytes += bytes;
       case Frame.Trace trace -> otherBytes += bytes;
     }

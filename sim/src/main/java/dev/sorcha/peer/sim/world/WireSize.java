@@ -133,6 +133,7 @@ public final class WireSize {
           case Frame.Members.Digest digest -> NUMBER;
           case Frame.Members.Query(var query) -> query(query);
           case Frame.Members.Statements(var page) -> statements(page.statements());
+          case Frame.Condition _ -> 2;
           case Frame.Linked(var members) -> members.size() * ID;
           case Frame.Tunnel.Open _ -> ID + NUMBER;
           case Frame.Tunnel.Data data -> data.bytes().remaining() + NUMBER;

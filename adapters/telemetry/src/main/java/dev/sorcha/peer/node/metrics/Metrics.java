@@ -319,6 +319,8 @@ public final class Metrics implements AutoCloseable {
       case Input.Question _, Input.OfStore _, Input.Answered _, Input.Offended _ -> {}
       case Input.BytesRead _,
           Input.LineMeasured _,
+          Input.StorageChanged _,
+          Input.IndexingChanged _,
           Input.LineBusy _,
           Input.SummaryMade _,
           Input.OfRelay _ -> {}

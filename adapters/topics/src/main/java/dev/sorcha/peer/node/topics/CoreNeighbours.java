@@ -80,6 +80,11 @@ public final class CoreNeighbours implements Neighbours {
   }
 
   @Override
+  public void reportIndexing(boolean canIndex) {
+    mailbox.put(new Input.IndexingChanged(canIndex));
+  }
+
+  @Override
   public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
     if (marks.size() > StreamMark.MAX_PER_QUESTION) {
       throw new IllegalArgumentException("too many marks for one question: " + marks.size());

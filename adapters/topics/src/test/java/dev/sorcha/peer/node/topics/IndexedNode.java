@@ -135,6 +135,9 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   }
 
   @Override
+  public void reportIndexing(boolean canIndex) {}
+
+  @Override
   public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
     askedMarks += marks.size();
     return CompletableFuture.completedFuture(

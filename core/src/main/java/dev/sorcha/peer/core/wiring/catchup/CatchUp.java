@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.StoredState;
@@ -68,6 +69,9 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     boolean answersStreams(PeerId peer);
 
     boolean waitsForBacklog(PeerId peer);
+
+    /** What a linked peer has last reported; empty for a hub of an earlier release. */
+    Optional<NodeCondition> conditionOf(PeerId peer);
 
     /** The reachable peers other than leaves, which have nothing to catch up from. */
     List<PeerId> reachable();
@@ -393,6 +397,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   private boolean isFetching(Instant now) {
     Instant before = now.minus(TICK);
     return reader.backlog(now).isPresent()
+        || reader.isSuspended()
         || large.isAnyArriving()
         || reader.isFetchingFromMember(before)
         || gossip.pulls().isFetchingFrom(peers::isMember, before);

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.wiring.catchup;
 
 import dev.sorcha.peer.core.boundary.HistoryPage;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.LeafRights;
@@ -67,6 +68,11 @@ public record CatchUpPeers(
   @Override
   public boolean waitsForBacklog(PeerId peer) {
     return links.streams().waitsForBacklog(peer);
+  }
+
+  @Override
+  public Optional<NodeCondition> conditionOf(PeerId peer) {
+    return links.streams().conditionOf(peer);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.wiring.dialling;
 
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.members.Members;
@@ -77,7 +78,12 @@ public final class KnownPeers implements PeerSnapshot {
 
   @Override
   public boolean countsForCustody(PeerId peer) {
-    return !isReadOnly(peer) || (peers() > 0 && onlyReadOnly);
+    return canStore(peer) && (!isReadOnly(peer) || (peers() > 0 && onlyReadOnly));
+  }
+
+  @Override
+  public boolean canStore(PeerId peer) {
+    return links.streams().conditionOf(peer).filter(NodeCondition::cannotStore).isEmpty();
   }
 
   public List<PeerId> keysOfLeaf(PeerId member) {
@@ -115,9 +121,9 @@ public final class KnownPeers implements PeerSnapshot {
   @Override
   public int peers() {
     if (peers == NOT_COUNTED) {
-      int full = count(peer -> !isReadOnly(peer));
-      onlyReadOnly = full == 0;
-      peers = onlyReadOnly ? count(peer -> true) : full;
+      int full = count(peer -> !isReadOnly(peer) && canStore(peer));
+      onlyReadOnly = full == 0 && links.reachable().stream().allMatch(this::isReadOnly);
+      peers = onlyReadOnly ? count(this::canStore) : full;
     }
     return peers;
   }
@@ -223,7 +229,7 @@ public final class KnownPeers implements PeerSnapshot {
   @Override
   public boolean isSoleHub() {
     // The member list of a restored node may lack a peer that it knows.
-    return members.isAloneWithLeaves() && peers() == 0;
+    return members.isAloneWithLeaves() && peers() == 0 && links.reachable().isEmpty();
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
@@ -274,7 +275,8 @@ final class Ledger {
   }
 
   private void onAnswerOfStore(Node node, Input answer) {
-    if (answer instanceof Input.SaveFailed
+    if ((answer instanceof Input.SaveFailed
+            || answer instanceof Input.TimerFired(Timer.HistoryDue _))
         && node.running().filter(it -> it.store.status().failed()).isPresent()) {
       // The store reopens its files after a pause that grows with the time for which they failed.
       node.disturbedAt = simulation.nanos();

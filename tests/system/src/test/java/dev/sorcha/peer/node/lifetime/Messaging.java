@@ -244,6 +244,11 @@ final class Messaging {
       }
 
       @Override
+      public void reportIndexing(boolean canIndex) {
+        run.neighbours.reportIndexing(canIndex);
+      }
+
+      @Override
       public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
         return bug == Bug.GIVES_UP_WITHOUT_ASKING
             ? CompletableFuture.completedFuture(

@@ -45,6 +45,10 @@ final class Network {
 
   private final World world;
   private final Map<LinkId, End> ends = new LinkedHashMap<>();
+
+  /** Lets a script watch the frames that each node sends. */
+  BiConsumer<Node, Frame> onSent = (_, _) -> {};
+
   private final Tunnels tunnels;
   private final ThinLine uplink;
   private final ThinLine downlink;
@@ -386,6 +390,7 @@ final class Network {
       if (frame instanceof Frame.Stored stored) {
         stored.ids().forEach(id -> world.ledger.acknowledged(run.node, end.peer.node, id));
       }
+      onSent.accept(run.node, frame);
       world.backlogCheck.onSent(run, frame);
       world.leaves.onSent(end.peer.node, frame);
       world.leafChecks.onSent(run, end.peer, frame);

@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.DialBackOutcome;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.Offence;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.model.Hosts;
@@ -200,6 +201,12 @@ public final class LinkCodec {
       case Frame.Large large -> LargeCodec.encode(large, out);
       case Frame.Trace trace -> TraceCodec.encode(trace, out);
       case Frame.Summary summary -> SummaryCodec.encode(summary, out);
+      case Frame.Condition(var condition) ->
+          out.getConditionBuilder()
+              .setCannotStore(condition.cannotStore())
+              .setCannotIndex(condition.cannotIndex())
+              .setBehind(condition.isBehind())
+              .setCutOff(condition.isCutOff());
       case Frame.Linked linked -> out.setLinkedMembers(TunnelCodec.encode(linked));
       case Frame.Tunnel tunnel -> out.setTunnel(TunnelCodec.encode(tunnel));
       case Frame.Members members -> MembersCodec.encode(members, out);
@@ -501,6 +508,16 @@ public final class LinkCodec {
           STREAMS_COMPARED,
           HISTORY_CURSORS ->
           Optional.of(HistoryCodec.decode(message));
+      case CONDITION -> {
+        var said = message.getCondition();
+        yield Optional.of(
+            new Frame.Condition(
+                new NodeCondition(
+                    said.getCannotStore(),
+                    said.getCannotIndex(),
+                    said.getBehind(),
+                    said.getCutOff())));
+      }
       case LINKED_MEMBERS -> Optional.of(TunnelCodec.decode(message.getLinkedMembers()));
       case TUNNEL ->
           TunnelCodec.decode(message.getTunnel(), message.getTunnel().getId())

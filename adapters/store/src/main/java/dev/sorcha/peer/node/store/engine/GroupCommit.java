@@ -44,6 +44,7 @@ record GroupCommit(
     Retention retention,
     Checkpointer checkpointer,
     RepairWait repairWait,
+    Writability writability,
     Consumer<Input> sink,
     Consumer<List<Delivery>> committed) {
 
@@ -96,6 +97,7 @@ record GroupCommit(
     }
     List<Delivery> fresh = group.fresh();
     if (!fresh.isEmpty()) {
+      writability.onAppended();
       deliveries.advanceTo(fresh.getLast().sequence());
     }
     group.answer(checkpointer, sink);
@@ -130,6 +132,7 @@ record GroupCommit(
     if (!file.isOpen() || (mayRepeat && !diskSpace.isLow())) {
       write(bodies, false);
     } else {
+      writability.onAppendFailed();
       bodies.forEach(body -> refuse(body, String.valueOf(failure.getMessage())));
     }
   }

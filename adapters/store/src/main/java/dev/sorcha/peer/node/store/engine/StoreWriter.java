@@ -34,6 +34,9 @@ public final class StoreWriter implements AutoCloseable {
   /** Longest time until an idle store notices that other programs fill the disk. A guess. */
   private static final Duration IDLE = Duration.ofSeconds(5);
 
+  /** The same until it notices free space, for which its peers are waiting. */
+  private static final Duration IDLE_WHILE_LOW = Duration.ofSeconds(1);
+
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
   private static final Logger log = LoggerFactory.getLogger(StoreWriter.class);
 
@@ -233,6 +236,7 @@ public final class StoreWriter implements AutoCloseable {
     if (file.isOpen()) {
       repairs.step();
     }
+    groups.writability().review();
   }
 
   /** The time until work is due without a request. */
@@ -244,7 +248,8 @@ public final class StoreWriter implements AutoCloseable {
     if (!file.isOpen()) {
       return file.untilDue().toNanos();
     }
-    Duration max = saves.expectsProgress() ? SaveQueue.LATER : IDLE;
+    Duration idle = groups.writability().canStore() ? IDLE : IDLE_WHILE_LOW;
+    Duration max = saves.expectsProgress() ? SaveQueue.LATER : idle;
     return retention.isBusy()
         ? 0
         : Math.min(Math.min(checkpointer.untilNanos(), repairs.untilNanos()), max.toNanos());

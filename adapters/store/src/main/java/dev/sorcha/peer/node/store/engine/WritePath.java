@@ -122,6 +122,11 @@ final class WritePath {
             retention,
             checkpointer,
             repairWait,
+            new Writability(
+                () -> files.file.isOpen() && !files.diskSpace.isLow(),
+                () -> checkpointer.save(true),
+                sink,
+                nanos),
             sink,
             committed);
     saves = new SaveQueue(turns, config.maxWaiting(), config.maxWaitingBytes());

@@ -122,11 +122,11 @@ public final class OpenStore implements AutoCloseable {
     };
   }
 
-  /** Hides fsyncs, whose time matters only to {@link FlushedTest}. */
+  /** Hides fsyncs, whose time matters only to {@link FlushedTest}, and changes of state. */
   private static void said(Input input, Queue<Input> said) {
     if (input instanceof Input.Kept kept) {
       said.add(new Input.Kept(kept.id(), true, kept.already(), kept.laterRecords()));
-    } else if (!(input instanceof Input.Flushed)) {
+    } else if (!(input instanceof Input.Flushed || input instanceof Input.StorageChanged)) {
       said.add(input);
     }
   }

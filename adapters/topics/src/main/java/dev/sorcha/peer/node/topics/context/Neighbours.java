@@ -30,4 +30,7 @@ public interface Neighbours {
    * @return the marks for which the logs were read; none if that has failed
    */
   CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads);
+
+  /** Lets them know that this node's index has stopped following its log, or follows it again. */
+  void reportIndexing(boolean canIndex);
 }

@@ -278,6 +278,10 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     return scanner.cursor() >= startSequence && judge.rebuiltThrough() == 0;
   }
 
+  boolean isSavedThrough(long sequence) {
+    return saver.savedThrough() >= sequence;
+  }
+
   /** The first index of a node is no rebuild, because no reader waits for it. */
   boolean isRebuilding() {
     return judge.rebuiltThrough() > 0 && start.assigned() > 0;

@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.worker.Worker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -71,6 +72,11 @@ public final class Indexer implements Worker {
   private volatile OriginFacts origins = OriginFacts.NONE;
   private volatile boolean isStopping;
 
+  /** The end of the log at the last failure, until the index is saved that far. */
+  private OptionalLong failedAt = OptionalLong.empty();
+
+  private boolean canIndex = true;
+
   public Indexer(IndexRun.Shared shared, IndexLimits limits) {
     this.shared = shared;
     this.limits = limits;
@@ -91,6 +97,7 @@ public final class Indexer implements Worker {
       return isStopping ? end() : onFailure(failure);
     } finally {
       updateStatus();
+      reportIndexing();
     }
   }
 
@@ -135,6 +142,9 @@ public final class Indexer implements Worker {
       }
     }
     problem = shared.file().hasChanges() ? problem : "";
+    if (failedAt.isPresent() && problem.isEmpty() && current.isSavedThrough(failedAt.getAsLong())) {
+      failedAt = OptionalLong.empty();
+    }
     return hasMore;
   }
 
@@ -147,8 +157,17 @@ public final class Indexer implements Worker {
       log.error("cannot index topics; the node retries: check the disk", failure);
     }
     problem = Errors.messageOf(failure);
+    failedAt = OptionalLong.of(shared.context().store().lastSequence());
     failRequests(failure);
     return TICK.toNanos();
+  }
+
+  private void reportIndexing() {
+    boolean works = failedAt.isEmpty() && !status.isRebuilding();
+    if (works != canIndex && !isStopping) {
+      canIndex = works;
+      shared.context().neighbours().reportIndexing(works);
+    }
   }
 
   private void updateStatus() {
