@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.store.retention;
 
+import java.util.function.Predicate;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.StoreUsage;
@@ -99,6 +102,9 @@ public final class Retention {
 
   private final AgeTracker peers = new AgeTracker();
   private final AgeTracker own = new AgeTracker();
+
+  /** Released outbox entries that stay in the log until their IDs can be saved as displaced. */
+  private final Set<TxId> unsaved = new LinkedHashSet<>();
 
   private volatile LogSums sums = LogSums.NONE;
   private volatile int suspended;
@@ -304,6 +310,7 @@ public final class Retention {
     }
     List<SegmentEntry> pruned = new ArrayList<>();
     for (TxId id : ids) {
+ unsaved.remove(id);
       horizon.exempted(id).filter(entry -> !horizon.marks().hasBody(entry)).ifPresent(pruned::add);
     }
     try {
@@ -312,10 +319,12 @@ public final class Retention {
       // Their cursors are refused all the same.
       log.error("cannot suspend subscribers: {}; check the disk", e.toString());
     }
-    if (displaced.isKeeping()) {
-      remember(pruned.stream().filter(it -> it.position() <= horizon.marks().ids()).toList());
+    Predicate<SegmentEntry> losesId = it -> it.position() <= horizon.marks().ids();
+    if (displaced.isKeeping() && !remember(pruned.stream().filter(losesId).toList())) {
+      pruned.stream().filter(losesId).forEach(it -> unsaved.add(it.id()));
+      pruned.removeIf(losesId);
     }
-    ids.forEach(horizon::drop);
+    ids.stream().filter(id -> !unsaved.contains(id)).forEach(horizon::drop);
     pruned.forEach(entry -> forget(entry, !entry.is(LogRecord.PRUNED), !horizon.hasId(entry)));
   }
 
@@ -363,6 +372,8 @@ public final class Retention {
     long peersExpired = peers.expiredThrough(keep.peers().age(), transactions.last(), now);
     long ownExpired = own.expiredThrough(keep.own().age(), transactions.last(), now);
     trackPartition();
+ unsaved.removeIf(outbox::has);
+ released(unsaved.stream().limit(BATCH).toList());
     // Old pending transactions must not displace the IDs that peers expect this node to recognise.
     long overRows = mayForgetIds ? over(sums.ids() - horizon.exemptIds(), maxIds(), toGoalRows) : 0;
     long forDisk = relief.pruneThrough();
@@ -373,7 +384,7 @@ public final class Retention {
     toGoalRows =
         overRows > 0 && pass(PruningCause.COUNT, Kind.IDS, Long.MAX_VALUE, overRows, _ -> 1);
     toGoalBytes =
-        overRows == 0
+        !toGoalRows
             && overBytes > 0
             && pass(
                 PruningCause.SIZE, Kind.BODIES, Long.MAX_VALUE, overBytes, SegmentEntry::sizeBytes);
@@ -416,7 +427,7 @@ public final class Retention {
   /**
    * Moves marks forward until the pruned records weigh enough, or a batch has passed.
    *
-   * @return whether something was pruned; otherwise only pending transactions were left
+   * @return whether something was pruned; otherwise only pending transactions were left, or the IDs could not be saved
    */
   private boolean pass(
       PruningCause cause, Kind kind, long through, long enough, ToLongFunction<SegmentEntry> weight)
@@ -426,6 +437,7 @@ public final class Retention {
     List<SegmentEntry> pruned = new ArrayList<>();
     List<SegmentEntry> needed = new ArrayList<>();
     long amount = 0;
+ boolean wasBusy = isBusy;
     LogCursor at = transactions.reads().after(kind.from(marks));
     for (int passed = 0;
         kind.from(marks) < reached && at.next() && at.entry().position() <= reached;
@@ -449,11 +461,14 @@ public final class Retention {
         }
       }
     }
+    if (!remember(needed)) {
+ isBusy = wasBusy;
+ return false;
+}
     // Forgetting the IDs of bodies that are already pruned does not shorten the retention.
     if (pruned.stream().anyMatch(horizon::hasBody)) {
       lastPruning = cause;
     }
-    remember(needed);
     List<Input.Suspended> gaps = suspend(pruned);
     pruned.forEach(entry -> forget(entry, horizon.hasBody(entry), kind.ids()));
     horizon.move(
@@ -463,19 +478,19 @@ public final class Retention {
     return !pruned.isEmpty();
   }
 
-  /** A failure must not stop the pruning, which a full disk needs. */
-  private void remember(List<SegmentEntry> needed) {
+  /** Returns whether the log may forget these IDs. A failure must not stop the pruning of bodies, which a full disk needs. */
+  private boolean remember(List<SegmentEntry> needed) {
     if (needed.isEmpty()) {
-      return;
+      return true;
     }
     try {
       displaced.add(needed, horizon.marks().ids());
+return true;
     } catch (StoreException e) {
       log.error(
-          "cannot save the IDs of {} transactions, which may be delivered again: {}; check the"
-              + " disk",
-          needed.size(),
-          e.toString());
+          "cannot save the IDs of {} transactions, so the log keeps them: {}; check the disk",
+ needed.size(), e.toString());
+ return false;
     }
   }
 

@@ -4,6 +4,7 @@ import static dev.sorcha.peer.node.store.engine.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.engine.OpenStore;
@@ -21,6 +22,9 @@ final class DisplacedIdsTest {
 
   private static final StoreConfig CONFIG = OpenStore.bounded(1 << 20, 10).withHeldIds(5);
 
+  private static final String REFUSE_ROWS =
+      "CREATE TRIGGER refuse BEFORE INSERT ON displaced_ids BEGIN SELECT RAISE(ABORT, 'no'); END";
+
   @TempDir Path folder;
 
   @Test
@@ -36,6 +40,45 @@ final class DisplacedIdsTest {
 
       assertThat(notInTable(open, ids(40))).isEqualTo(ids(15));
       assertThat(open.store.displacedIds().count()).isEqualTo(25);
+    }
+  }
+
+  @Test
+  void idsStayInTheLogWhileTheTableCannotBeWritten() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, CONFIG);
+        Connection shell = open.shell()) {
+      open.store.displacedIds().keepSince(Optional.of(Instant.MIN));
+      OpenStore.run(shell, REFUSE_ROWS);
+      store(open, 30);
+      assertThat(open.store.status().rows()).isEqualTo(30);
+
+      OpenStore.run(shell, "DROP TRIGGER refuse");
+      prune(open);
+
+      assertThat(open.store.status().rows()).isEqualTo(20);
+      assertThat(notInTable(open, ids(10))).isEmpty();
+    }
+  }
+
+  @Test
+  void releasedOutboxEntryStaysKnownWhileTheTableCannotBeWritten() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, CONFIG);
+        Connection shell = open.shell()) {
+      var own = transaction("own");
+      open.store.displacedIds().keepSince(Optional.of(Instant.MIN));
+      open.accept(own);
+      store(open, 30);
+      OpenStore.run(shell, REFUSE_ROWS);
+      open.store.save(new Change.Release(own.id()));
+      open.settle();
+      prune(open);
+      assertThat(open.store.deliveryOf(own.id())).isPresent();
+
+      OpenStore.run(shell, "DROP TRIGGER refuse");
+      prune(open);
+
+      assertThat(open.store.deliveryOf(own.id())).isEmpty();
+      assertThat(notInTable(open, List.of(own.id()))).isEmpty();
     }
   }
 
