@@ -133,6 +133,14 @@ final class Lanes {
     return small.ready.size() + small.window.size() + large.ready.size() + large.window.size();
   }
 
+  /**
+   * Whether small entries that have waited for a peer are still in line for their first attempt.
+   */
+  boolean hasUnofferedBacklog() {
+    Entry next = small.ready.peek();
+    return !heldBack.isEmpty() || (next != null && next.hasWaited && next.attempts == 0);
+  }
+
   boolean isAnyReady() {
     for (Lane lane : all) {
       if (!lane.ready.isEmpty()) {

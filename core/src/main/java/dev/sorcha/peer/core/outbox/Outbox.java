@@ -397,6 +397,11 @@ public final class Outbox {
         config.maxBytes());
   }
 
+  /** Whether entries that have waited are yet to be offered, in the order of their acceptance. */
+  public boolean hasUnofferedBacklog() {
+    return hasUnsentOnDisk() || lanes.hasUnofferedBacklog();
+  }
+
   /** Whether the backlog has entries that no peer has stored. */
   public boolean hasUnsentOnDisk() {
     return backlog.firstUnsent() < Long.MAX_VALUE;

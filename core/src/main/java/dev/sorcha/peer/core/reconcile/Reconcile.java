@@ -46,6 +46,9 @@ public final class Reconcile {
 
     boolean isReading();
 
+    /** Whether the outbox is sending a backlog, which a round must not overtake. */
+    boolean isSendingBacklog();
+
     /** Whether what a peer names in a round is left to the read of its log that follows. */
     boolean mayHaveForgottenClaimsOf(PeerId peer, Instant now);
 

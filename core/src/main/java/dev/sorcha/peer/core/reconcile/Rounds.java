@@ -254,7 +254,7 @@ final class Rounds {
         wanted.add(name);
       }
     }
-    List<Announcement> entries = offered(round.partner, round.set, ours);
+    List<Announcement> entries = offered(round.partner, round.set, ours, out);
     round.told = entries.size();
     round.wanted = wanted.size();
     sendFound(round.partner, round.number, entries, wanted, out);
@@ -263,7 +263,13 @@ final class Rounds {
     }
   }
 
-  private List<Announcement> offered(Partner partner, Snapshot set, long[] names) {
+  private List<Announcement> offered(Partner partner, Snapshot set, long[] names, Effects out) {
+    // The set has only the newest part of a long backlog. The log and the outbox keep the order.
+    if (names.length > 0 && logs.isSendingBacklog() && !earlier.includes(partner.id)) {
+      set.withhold();
+      logs.onUncomparedRecords(partner.id, out);
+      return List.of();
+    }
     return config.announces() ? set.named(names, partner.offeredFrom(held)) : List.of();
   }
 
@@ -320,7 +326,8 @@ final class Rounds {
         claimed(partner, found, serving.claimed(), config.maxSymbols(), now);
     if (!found.wanted().isEmpty()) {
       long[] wanted = found.wanted().stream().mapToLong(Long::longValue).sorted().toArray();
-      sendFound(partner, found.round(), offered(partner, serving.set(), wanted), List.of(), out);
+      sendFound(
+          partner, found.round(), offered(partner, serving.set(), wanted, out), List.of(), out);
     }
     if (found.last()) {
       partner.serving = Optional.empty();

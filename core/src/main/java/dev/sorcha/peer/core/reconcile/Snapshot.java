@@ -24,6 +24,8 @@ final class Snapshot {
   /** The end of the set in this node's delivery log. */
   private final long cut;
 
+  private boolean isWithheld;
+
   private Snapshot(Held held, Sketch sketch, BitSet positions, long start, long cut) {
     this.held = held;
     this.sketch = sketch;
@@ -75,7 +77,12 @@ final class Snapshot {
   }
 
   Compared compared(long round, long offeredFrom) {
-    return new Compared(round, start, offeredFrom, cut, positions);
+    return new Compared(round, start, isWithheld ? cut : offeredFrom, cut, positions);
+  }
+
+  /** The peer is not told what it lacks of this set, so log pages must leave none of it out. */
+  void withhold() {
+    isWithheld = true;
   }
 
   Sketch sketch() {

@@ -531,6 +531,11 @@ final class ReconcileTest {
     }
 
     @Override
+    public boolean isSendingBacklog() {
+      return false;
+    }
+
+    @Override
     public boolean mayHaveForgottenClaimsOf(PeerId peer, Instant now) {
       return false;
     }

@@ -519,6 +519,11 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   }
 
   @Override
+  public boolean isSendingBacklog() {
+    return outbox.hasUnofferedBacklog();
+  }
+
+  @Override
   public boolean isReading() {
     return reader.isReading();
   }

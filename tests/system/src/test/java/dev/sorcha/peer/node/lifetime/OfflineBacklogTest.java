@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -7,6 +9,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("system")
 @ExtendWith(QuietNodes.class)
 final class OfflineBacklogTest {
+
+  @Test
+  void reconciliationDoesNotOvertakeABacklogThatPredatesANewMember() {
+    Script.check(script -> {
+      List<Tracked> backlog = script.submit(script.start(), 58);
+      script.skip(Duration.ofDays(7));
+      Node newcomer = script.start();
+      script.awaitAll(newcomer, backlog);
+
+      script.expectInOrder(newcomer, backlog);
+    });
+  }
 
   @Test
   void replayToALegacyPeerDoesNotOvertakeABacklogOnDisk() {

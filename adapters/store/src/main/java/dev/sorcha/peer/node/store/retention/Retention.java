@@ -1,8 +1,5 @@
 package dev.sorcha.peer.node.store.retention;
 
-import java.util.function.Predicate;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.StoreUsage;
@@ -28,11 +25,14 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -310,7 +310,7 @@ public final class Retention {
     }
     List<SegmentEntry> pruned = new ArrayList<>();
     for (TxId id : ids) {
- unsaved.remove(id);
+      unsaved.remove(id);
       horizon.exempted(id).filter(entry -> !horizon.marks().hasBody(entry)).ifPresent(pruned::add);
     }
     try {
@@ -372,8 +372,8 @@ public final class Retention {
     long peersExpired = peers.expiredThrough(keep.peers().age(), transactions.last(), now);
     long ownExpired = own.expiredThrough(keep.own().age(), transactions.last(), now);
     trackPartition();
- unsaved.removeIf(outbox::has);
- released(unsaved.stream().limit(BATCH).toList());
+    unsaved.removeIf(outbox::has);
+    released(unsaved.stream().limit(BATCH).toList());
     // Old pending transactions must not displace the IDs that peers expect this node to recognise.
     long overRows = mayForgetIds ? over(sums.ids() - horizon.exemptIds(), maxIds(), toGoalRows) : 0;
     long forDisk = relief.pruneThrough();
@@ -427,7 +427,8 @@ public final class Retention {
   /**
    * Moves marks forward until the pruned records weigh enough, or a batch has passed.
    *
-   * @return whether something was pruned; otherwise only pending transactions were left, or the IDs could not be saved
+   * @return whether something was pruned; otherwise only pending transactions were left, or the IDs
+   *     could not be saved
    */
   private boolean pass(
       PruningCause cause, Kind kind, long through, long enough, ToLongFunction<SegmentEntry> weight)
@@ -437,7 +438,7 @@ public final class Retention {
     List<SegmentEntry> pruned = new ArrayList<>();
     List<SegmentEntry> needed = new ArrayList<>();
     long amount = 0;
- boolean wasBusy = isBusy;
+    boolean wasBusy = isBusy;
     LogCursor at = transactions.reads().after(kind.from(marks));
     for (int passed = 0;
         kind.from(marks) < reached && at.next() && at.entry().position() <= reached;
@@ -462,9 +463,9 @@ public final class Retention {
       }
     }
     if (!remember(needed)) {
- isBusy = wasBusy;
- return false;
-}
+      isBusy = wasBusy;
+      return false;
+    }
     // Forgetting the IDs of bodies that are already pruned does not shorten the retention.
     if (pruned.stream().anyMatch(horizon::hasBody)) {
       lastPruning = cause;
@@ -478,19 +479,23 @@ public final class Retention {
     return !pruned.isEmpty();
   }
 
-  /** Returns whether the log may forget these IDs. A failure must not stop the pruning of bodies, which a full disk needs. */
+  /**
+   * Returns whether the log may forget these IDs. A failure must not stop the pruning of bodies,
+   * which a full disk needs.
+   */
   private boolean remember(List<SegmentEntry> needed) {
     if (needed.isEmpty()) {
       return true;
     }
     try {
       displaced.add(needed, horizon.marks().ids());
-return true;
+      return true;
     } catch (StoreException e) {
       log.error(
           "cannot save the IDs of {} transactions, so the log keeps them: {}; check the disk",
- needed.size(), e.toString());
- return false;
+          needed.size(),
+          e.toString());
+      return false;
     }
   }
 
