@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /** A proxy with limited bytes per second in each direction and small buffers. */
 public final class ThrottledProxy implements AutoCloseable {
@@ -22,6 +23,7 @@ public final class ThrottledProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final PeerAddress target;
   private final long bytesPerSecond;
+  private final LongAdder carried = new LongAdder();
 
   public ThrottledProxy(PeerAddress target, long bytesPerSecond) throws IOException {
     this.listener = new ServerSocket();
@@ -34,6 +36,11 @@ public final class ThrottledProxy implements AutoCloseable {
 
   public PeerAddress address() {
     return new PeerAddress("127.0.0.1", listener.getLocalPort());
+  }
+
+  /** The bytes so far, in both directions. */
+  public long carriedBytes() {
+    return carried.sum();
   }
 
   private void accept() {
@@ -66,6 +73,7 @@ public final class ThrottledProxy implements AutoCloseable {
         due =
             Math.max(due, now - BURST_NANOS) + read * TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
         TimeUnit.NANOSECONDS.sleep(due - now);
+        carried.add(read);
         out.write(bytes, 0, read);
       }
     } catch (IOException gone) {

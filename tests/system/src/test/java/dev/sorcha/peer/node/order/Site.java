@@ -24,11 +24,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -98,6 +102,22 @@ final class Site implements RunningNode, AutoCloseable {
   public void stop() {
     node.ifPresent(PeerNode::close);
     node = Optional.empty();
+  }
+
+  /** Stops the node and takes its data folder away. The reader starts again from the beginning. */
+  void destroy() throws IOException {
+    stop();
+    Files.move(dataDir(), dataDir().resolveSibling("lost-" + UUID.randomUUID()));
+    cursor = 0;
+  }
+
+  /** Returns the severity of each finding, by its code. */
+  Map<String, String> findings() throws Exception {
+    Map<String, String> found = new TreeMap<>();
+    for (JsonNode finding : get("/health").required("findings")) {
+      found.put(finding.required("code").asString(), finding.required("severity").asString());
+    }
+    return found;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.order;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -7,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
@@ -33,6 +36,15 @@ final class TopicLedger {
       return receipt.required("envelope").asString();
     }
 
+    String text() {
+      return textOf(index, padding);
+    }
+
+    /** Repeats the request with the same idempotency key, and returns the receipt. */
+    JsonNode repeatAt(Site site) throws Exception {
+      return request(site, index, topic, padding);
+    }
+
     private boolean isIn(JsonNode range) {
       long number = receipt.required("firstNumber").asLong();
       return range.required("epoch").equals(receipt.required("epoch"))
@@ -45,6 +57,29 @@ final class TopicLedger {
 
   /** For each reader, the messages that the test has put beyond its reach for some time. */
   private final Map<String, Set<Published>> excused = new HashMap<>();
+
+  Published publish(Site site, String topic, int padding) throws Exception {
+    int index = published.size();
+    published.add(
+        new Published(index, site.name, topic, padding, request(site, index, topic, padding)));
+    return published.getLast();
+  }
+
+  private static JsonNode request(Site site, int index, String topic, int padding)
+      throws Exception {
+    return site.post(
+        "/topics/" + topic + "/messages",
+        textOf(index, padding).getBytes(UTF_8),
+        "Idempotency-Key",
+        "message-" + index);
+  }
+
+  /** The padding consists of random letters, because the line may compress. */
+  private static String textOf(int index, int padding) {
+    StringBuilder text = new StringBuilder(index + " ");
+    new Random(index).ints(padding, '!', '~').forEach(text::appendCodePoint);
+    return text.toString();
+  }
 
   void excuse(String reader, Collection<Published> messages) {
     excused.computeIfAbsent(reader, _ -> new HashSet<>()).addAll(messages);

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.order;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.ThrottledProxy;
@@ -98,8 +97,8 @@ final class TopicLedgerIT {
   /** The line takes longer for the document than the 30 s for which an open network waits. */
   private void sendDocument() throws Exception {
     String topic = pick(TOPICS);
-    publish(ship, topic, SHIP_BYTES_PER_SECOND * random.nextInt(36, 44));
-    publish(ship, topic, 0);
+    ledger.publish(ship, topic, SHIP_BYTES_PER_SECOND * random.nextInt(36, 44));
+    ledger.publish(ship, topic, 0);
   }
 
   private void stayAway() throws Exception {
@@ -141,7 +140,7 @@ final class TopicLedgerIT {
   private void carryFile(Site from, Site to, String topic) throws Exception {
     String file = folder.resolve(from.name + ".sorcha").toString();
     long after = from.status("lastSequence");
-    Published message = publish(from, topic, 0);
+    Published message = ledger.publish(from, topic, 0);
     publishSome(from);
     from.command("export", "--after", Long.toString(after), file);
     to.command("import", file);
@@ -168,7 +167,7 @@ final class TopicLedgerIT {
     List<Published> own =
         ledger.published.stream().filter(it -> it.origin().equals(site.name)).toList();
     for (Published message : List.of(own.getFirst(), own.getLast())) {
-      request(site, message.index(), message.topic(), message.padding());
+      message.repeatAt(site);
     }
   }
 
@@ -182,7 +181,7 @@ final class TopicLedgerIT {
     List<Published> successors = new ArrayList<>();
     for (Site site : sites()) {
       for (String topic : TOPICS) {
-        successors.add(publish(site, topic, 0));
+        successors.add(ledger.publish(site, topic, 0));
       }
     }
     for (Site site : sites()) {
@@ -194,28 +193,9 @@ final class TopicLedgerIT {
   private List<Published> publishSome(Site site) throws Exception {
     List<Published> messages = new ArrayList<>();
     for (int count = random.nextInt(2, 7); count > 0; count--) {
-      messages.add(publish(site, pick(TOPICS), random.nextInt(100)));
+      messages.add(ledger.publish(site, pick(TOPICS), random.nextInt(100)));
     }
     return messages;
-  }
-
-  private Published publish(Site site, String topic, int padding) throws Exception {
-    int index = ledger.published.size();
-    ledger.published.add(
-        new Published(index, site.name, topic, padding, request(site, index, topic, padding)));
-    return ledger.published.getLast();
-  }
-
-  private static JsonNode request(Site site, int index, String topic, int padding)
-      throws Exception {
-    // Random letters, because the line may compress.
-    StringBuilder text = new StringBuilder(index + " ");
-    new Random(index).ints(padding, '!', '~').forEach(text::appendCodePoint);
-    return site.post(
-        "/topics/" + topic + "/messages",
-        text.toString().getBytes(UTF_8),
-        "Idempotency-Key",
-        "message-" + index);
   }
 
   private void awaitDelivery(Site site, Published message) {

@@ -58,7 +58,7 @@ public final class Program implements AutoCloseable {
   }
 
   /** Returns the launcher without the optimising compiler, for nodes that run only for seconds. */
-  static Program shortLived(Path folder) throws IOException {
+  public static Program shortLived(Path folder) throws IOException {
     String launcher = CHECKOUT.resolve("sorcha-peer").toString();
     return new Program(folder, "env", "SORCHA_PEER_OPTS=-XX:TieredStopAtLevel=1", launcher);
   }
