@@ -32,6 +32,7 @@ final class Audit {
       checkOutbox(run, deadLetters);
       checkBytes(run);
     }
+    world.recoveryCheck.audit(deadLetters);
     for (NodeRun run : world.running()) {
       Map<Tracked, Cause> lacking = checkLog(run.node, deadLetters);
       checkStatus(run, lacking);
@@ -44,7 +45,7 @@ final class Audit {
   private void checkOutbox(NodeRun run, Set<TxId> deadLetters) {
     Node node = run.node;
     List<Report.WaitingRow> waiting = run.outbox(1_000);
-    if (!waiting.isEmpty()) {
+    if (!waiting.isEmpty() && !world.ledger.isSoleHub(node)) {
       transcript.violated(
           Promise.OUTBOX_DRAINS,
           "%d wait on %s, first %s",

@@ -28,6 +28,7 @@ final class Faults {
   private final Consumer<Node> joined;
   private final List<Recovery> recoveries = new ArrayList<>();
   private final Set<Node> damaged = new HashSet<>();
+  private final Set<Node> keepingOldBackups = new HashSet<>();
   private final Map<Node, Saved> backups = new HashMap<>();
 
   private record Recovery(boolean isLong, BooleanSupplier isDue, Runnable action) {}
@@ -59,8 +60,8 @@ final class Faults {
       case POWER_CUT_IN_FSYNC -> run.losePowerInNextFsync();
       case PARTITION -> partition(node);
       case LONG_ABSENCE -> stayAway(run);
-      case LOW_DISK -> impair(node, "a low disk", isOn -> node.disk.isLow = isOn);
-      case IO_ERROR -> impair(node, "I/O errors", isOn -> node.disk.isFailing = isOn);
+      case LOW_DISK -> impair(node, this::setLowDisk);
+      case IO_ERROR -> impair(node, this::setFailingDisk);
       case SEGMENT_CORRUPTED -> damage(run, true, damage::corruptSegment);
       case UNREADABLE_BLOCK -> damage(run, true, damage::spoilBlock);
       case SEGMENT_LOST -> damage(run, false, damage::loseSegment);
@@ -147,7 +148,25 @@ final class Faults {
   private void restart(NodeRun run, Fault how, Runnable meanwhile) {
     end(run, how);
     meanwhile.run();
-    after(seconds(12), () -> start(run.node));
+    startSoon(run.node);
+  }
+
+  /** Ends a process, which stays off until {@link #startSoon}. */
+  void switchOff(NodeRun run) {
+    end(run, anyEnd());
+  }
+
+  void startSoon(Node node) {
+    after(seconds(12), () -> start(node));
+  }
+
+  /** Destroys a running hub. Whoever reached only that one now reaches the others. */
+  void loseForGood(Node hub) {
+    end(hub.running().orElseThrow(), Fault.KILL);
+    world.transcript.note("%s is lost for good", hub);
+    world.remove(hub);
+    world.nodes.stream().filter(it -> it.onlyHub == hub).forEach(it -> it.onlyHub = null);
+    world.network.sidesChanged();
   }
 
   private void stayAway(NodeRun run) {
@@ -194,15 +213,24 @@ final class Faults {
     world.network.sidesChanged();
   }
 
-  private void impair(Node node, String trouble, Consumer<Boolean> setting) {
-    Consumer<Boolean> set =
-        isOn -> {
-          world.transcript.note("%s %s %s", node, isOn ? "has" : "no longer has", trouble);
-          node.disturbedAt = world.simulation.nanos();
-          setting.accept(isOn);
-        };
-    set.accept(true);
-    after(seconds(10), () -> set.accept(false));
+  private void impair(Node node, BiConsumer<Node, Boolean> setting) {
+    setting.accept(node, true);
+    after(seconds(10), () -> setting.accept(node, false));
+  }
+
+  void setLowDisk(Node node, boolean isOn) {
+    noteTrouble(node, "a low disk", isOn);
+    node.disk.isLow = isOn;
+  }
+
+  private void setFailingDisk(Node node, boolean isOn) {
+    noteTrouble(node, "I/O errors", isOn);
+    node.disk.isFailing = isOn;
+  }
+
+  private void noteTrouble(Node node, String trouble, boolean isOn) {
+    world.transcript.note("%s %s %s", node, isOn ? "has" : "no longer has", trouble);
+    node.disturbedAt = world.simulation.nanos();
   }
 
   private void damage(NodeRun run, boolean mayRun, Consumer<Node> change) {
@@ -258,10 +286,11 @@ final class Faults {
   }
 
   /**
-   * Backs a running node up, unless one of its files may still be damaged. Returns whether it did.
+   * Backs a running node up, unless it keeps an old backup or one of its files may still be damaged. Returns whether it did.
    */
   boolean backUp(Node node) {
     if (damaged.contains(node)
+        || (keepingOldBackups.contains(node) && backups.containsKey(node))
         || node.running().orElseThrow().store.status().awaitingRepair() > 0) {
       return false;
     }
@@ -287,6 +316,22 @@ final class Faults {
       world.transcript.violated(Promise.NODES_WORK, "the backup of %s fails: %s", node, e);
     }
     return backups.containsKey(node);
+  }
+
+  /** Backs a running node up if it has no backup, and lets no later one replace that. */
+  void keepOldBackup(Node node) {
+    keepingOldBackups.add(node);
+    backUp(node);
+  }
+
+  /** Kills a node, which starts from its backup if it has one. */
+  void returnToOldBackup(Node node) {
+    end(node.running().orElseThrow(), Fault.KILL);
+    if (backups.containsKey(node)) {
+      returnToBackup(node);
+    }
+    keepingOldBackups.clear();
+    startSoon(node);
   }
 
   void discardBackup(Node node) {
@@ -325,8 +370,9 @@ final class Faults {
   }
 
   private void changeHub(Node branch) {
-    if (world.scenario.hubs() == 2 && !branch.isDialable) {
-      branch.onlyHub = world.nodes.get(branch.onlyHub == world.nodes.getFirst() ? 1 : 0);
+    List<Node> hubs = world.hubs();
+    if (world.scenario.hubs() == 2 && hubs.size() > 1 && !branch.isDialable) {
+      branch.onlyHub = hubs.get(branch.onlyHub == hubs.getFirst() ? 1 : 0);
       world.transcript.note("%s reaches only %s", branch, branch.onlyHub);
       branch.disturbedAt = world.simulation.nanos();
       world.network.sidesChanged();

@@ -225,10 +225,11 @@ final class GapCauses {
         .filter(it -> !younger.history.hasStanding(it));
   }
 
+  /** A hub knows neither the topics nor the dates of the records that it never got. */
   private boolean hasMissedBeforeItsStart(Node hub, Node leaf) {
-    return missedBeforeItsStart(hub, leaf)
-        .anyMatch(it ->
-            !hasReadBeyond(leaf, it.acceptedAt)
+    return leaf.history.joinedAt < hub.history.joinedAt
+        && missedBeforeItsStart(hub, world.everyNode.getFirst()).findAny().isPresent()
+        && (!hasReadBeyond(leaf, hub.history.joinedAt)
                 || WaitingTests.tolerates("LeafFaultsTest#newHubGivesACompleteLeafNoGap"));
   }
 

@@ -48,6 +48,10 @@ final class HoleCauses {
     indexLostAt = world.simulation.nanos();
   }
 
+  boolean predatesTheIndex(SignedEnvelope envelope) {
+    return envelope.signedAt < indexLostAt;
+  }
+
   void onImported() {
     if (world.nodes.stream()
         .noneMatch(it -> world.network.areLinked(node, it, Duration.ofSeconds(2)))) {

@@ -291,7 +291,7 @@ final class Ledger {
   }
 
   /** Such a node may release what nobody has acknowledged, but its leaves are still owed it. */
-  private boolean isSoleHub(Node node) {
+  boolean isSoleHub(Node node) {
     return !node.isLeaf
         && nodes.size() > 1
         && nodes.stream().allMatch(it -> it == node || it.isLeaf);
@@ -300,6 +300,7 @@ final class Ledger {
   private void released(Node node, Tracked tracked) {
     tracked.lastPendingAt = all.size();
     Long acceptedAt = tracked.pending.remove(node);
+    transcript.reachedIf(isSoleHub(node) && tracked.acknowledgementsTo(node).isEmpty(), Situation.SOLE_HUB_MAKES_ROOM_IN_ITS_OUTBOX);
     if (acceptedAt != null
         && !isSoleHub(node)
         && tracked.acknowledgementsTo(node).values().stream()

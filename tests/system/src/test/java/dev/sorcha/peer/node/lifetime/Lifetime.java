@@ -21,6 +21,7 @@ final class Lifetime {
   private static final Duration TICK = Duration.ofMillis(500);
   private static final int TICKS_PER_ROUND = 140;
   private static final int MAX_TICKS_PER_ROUND = 2 * TICKS_PER_ROUND;
+  private static final int MAX_TICKS_OF_BAD_DAYS = 4 * TICKS_PER_ROUND;
   private static final int TICKS_PER_FAULT = 14;
   private static final Duration CALM = Duration.ofSeconds(48);
   private static final int MAX_CATCH_UP_READS = 40;
@@ -37,6 +38,7 @@ final class Lifetime {
   private final List<Fault> mix;
   private final List<Application> applications;
   private Optional<MemberChanges> memberChanges = Optional.empty();
+  private Optional<BadDays> badDays = Optional.empty();
 
   private Lifetime(World world) {
     this.world = world;
@@ -71,7 +73,7 @@ final class Lifetime {
         new World(
             seed,
             root,
-            random -> Scenario.draw(random, chosen).withLeavesIf(seed % 4 == 0),
+            random -> Scenario.draw(random, chosen).withLeavesIf(seed % 4 == 0, random),
             bug,
             Optional.of(topicBug)),
         Lifetime::live);
@@ -134,8 +136,14 @@ final class Lifetime {
       world.nodes.forEach(this::connectApplications);
     }
     world.simulation.run(Duration.ofSeconds(2));
+    if (scenario.has(Mode.LEAVES)) {
+      badDays = Optional.of(new BadDays(this, memberChanges));
+    }
     for (int round = 0; round < ROUNDS && world.transcript.broken().isEmpty(); round++) {
-      storm(scenario.has(Mode.LARGE_BODIES) && round == 0);
+      boolean isFirst = round == 0;
+      badDays.ifPresent(it -> it.begin(isFirst));
+      storm(scenario.has(Mode.LARGE_BODIES) && isFirst);
+      badDays.ifPresent(this::finish);
       if (world.transcript.broken().isEmpty()) {
         settleAndAudit();
       }
@@ -193,6 +201,7 @@ final class Lifetime {
       }
       world.messaging.tick();
       memberChanges.ifPresent(MemberChanges::tick);
+      badDays.ifPresent(BadDays::tick);
       // Faults often strike while the submissions are still on their way.
       Duration early =
           Duration.ofNanos(
@@ -209,8 +218,25 @@ final class Lifetime {
     }
   }
 
+  /** Lets the bad days run to their end, with messages but without new faults. */
+  private void finish(BadDays days) {
+    for (int tick = 0; !days.areOver() && world.transcript.broken().isEmpty(); tick++) {
+      if (tick == TICKS_PER_ROUND) {
+        // A long absence ends only after enough traffic.
+        faults.recoverAll();
+      } else if (tick == MAX_TICKS_OF_BAD_DAYS) {
+        world.transcript.violated(Promise.NODES_WORK, "no leaf has a hub, or the operator's commands keep failing");
+      }
+      faults.recover();
+      days.tick();
+      world.messaging.tick();
+      world.simulation.run(TICK);
+      applications.forEach(Application::readSometimes);
+    }
+  }
+
   private boolean isAnyOutboxWaiting() {
-    return world.running().stream().anyMatch(it -> !it.outbox(1).isEmpty());
+    return world.running().stream().anyMatch(it -> !world.ledger.isSoleHub(it.node) && !it.outbox(1).isEmpty());
   }
 
   private void settle() {

@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /**
  * The routine changes of membership in a drawn life, amid its traffic and faults. The first node
- * stays the authority. {@link MemberEvents} has the thefts, take-overs and expiring certificates.
+ * stays the authority unless it is lost. {@link MemberEvents} has the thefts, take-overs and expiring certificates.
  */
 final class MemberChanges {
 
@@ -19,14 +19,15 @@ final class MemberChanges {
   private final World world;
   private final Members members;
   private final Operators operators;
-  private final Member authority;
+  private Member authority;
+  private boolean isNextAHub;
   private int ticks;
 
   /** Founds the network, and starts the scenario's nodes. */
   MemberChanges(Lifetime lifetime) {
     this.world = lifetime.world;
     try {
-      this.members = new Members(lifetime, world::addDrawn);
+      this.members = new Members(lifetime, () -> isNextAHub ? world.addHub() : world.addDrawn());
       this.operators = new Operators(members);
       this.authority = members.machines.getFirst();
       while (world.nodes.size() < world.scenario.nodes()) {
@@ -82,10 +83,61 @@ final class MemberChanges {
     }
   }
 
+  /** Sets up another hub, and returns whether that was possible yet. */
+  boolean admitHub() {
+    isNextAHub = true;
+    boolean isDone = atTheAuthority(this::admit);
+    isNextAHub = false;
+    return isDone;
+  }
+
+  /** Removes a lost hub as the runbook says, and returns whether that was possible yet. */
+  boolean removeLost(Node hub) {
+    return atTheAuthority(() -> {
+      operators.remove(authority, hub.firstId().hex());
+      hub.isRemoved = true;
+      // With an earlier list, and no member to correct it, the operator would have to start again.
+      members.faults.discardBackup(authority.host);
+      world.transcript.note("%s is removed", hub);
+      world.transcript.reached(Situation.LOST_HUB_REMOVED);
+    });
+  }
+
+  private interface Command {
+    void run() throws IOException, Issuer.RefusedException;
+  }
+
+  /** Runs a command if the authority is well. If that is lost, another hub first takes over. */
+  private boolean atTheAuthority(Command command) {
+    Node host = world.nodes.contains(authority.host) ? authority.host : world.hubs().getFirst();
+    if (!host.isHealthy() || host.side != 0) {
+      return false;
+    }
+    try {
+      if (host != authority.host) {
+        operators.takeOver(host.member.orElseThrow());
+        authority = host.member.orElseThrow();
+        members.faults.discardBackup(host);
+        world.transcript.note("%s takes over", host);
+      }
+      command.run();
+      return true;
+    } catch (IOException | Issuer.RefusedException e) {
+      world.transcript.note("the change of membership fails: %s", e);
+      return false;
+    }
+  }
+
+  /** {@link BadDays} needs a leaf, and decides by itself which hub goes. */
+  private boolean isNeededForBadDays(Node node) {
+    return world.scenario.has(Mode.LEAVES)
+        && (node.isDialable || world.nodes.stream().noneMatch(it -> it.isLeaf && it != node));
+  }
+
   private Member admit() throws IOException, Issuer.RefusedException {
     String name = "site" + members.machines.size();
     Invitation invitation =
-        world.isNextALeaf()
+        world.isNextALeaf() && !isNextAHub
             ? operators.inviteLeaf(authority, name)
             : operators.invite(authority, name, 1);
     world.transcript.note("%s issues the invitation %s", authority, invitation.secret());
@@ -119,7 +171,7 @@ final class MemberChanges {
 
   /** Removes a member that is no hub, and switches its machine off a little later. */
   private void remove(Member member) throws IOException, Issuer.RefusedException {
-    if (world.nodes.size() > 2 && member.host.isHealthy()) {
+    if (world.nodes.size() > 2 && member.host.isHealthy() && !isNeededForBadDays(member.host)) {
       operators.remove(authority, member.host.id.hex());
       world.transcript.note("%s is removed", member);
       member.host.isRemoved = true;

@@ -85,6 +85,8 @@ final class Messaging {
     /** A leaf gets new messages only when it polls. */
     HUB_WAKES_NO_LEAF,
     HUB_IGNORES_THE_RIGHTS,
+    /** A leaf offers its hubs nothing that has left its outbox. */
+    LEAF_OFFERS_NOTHING,
     /** A hub moves the cursors of its leaves to the end of its index. */
     HUB_TAKES_LEAVES_FOR_UP_TO_DATE
   }
@@ -161,6 +163,7 @@ final class Messaging {
     SignedEnvelope stored = envelopes.get(id);
     if (stored != null) {
       indexOf(node).onStored(stored);
+      world.recoveryCheck.onStored(node, stored);
       world.transcript.reachedIf(
           stored.tracked.transaction.size() > Frame.MAX_PUSHED_BYTES
               && signed().stream()

@@ -13,5 +13,7 @@ enum Mode {
   /** Members have real certificates. They join, change their keys and are removed. */
   MEMBERSHIP_CHANGES,
   /** The third and fifth nodes of a private network are leaves. Every fourth seed asks for it. */
-  LEAVES
+  LEAVES,
+  /** All nodes but the first are leaves, until {@link BadDays} adds a hub in the second round. */
+  SOLE_HUB
 }

@@ -58,6 +58,8 @@ enum Promise {
 
   /** A leaf is sent no ID or body outside its topics, apart from its own. */
   LEAVES_GET_ONLY_THEIR_TOPICS,
+  /** A hub has every message that a linked leaf has published and still stores. */
+  LEAVES_SUPPLY_THEIR_HUBS,
   /** A hub never shows a leaf as less far behind than it is. */
   BACKLOG_OF_A_LEAF_IS_TRUE,
   /** A reader gets no message outside its topics and origins. */

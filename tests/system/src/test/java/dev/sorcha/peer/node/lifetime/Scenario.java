@@ -72,7 +72,7 @@ record Scenario(
             case LARGE_BODIES ->
                 random.nextInt(faults.contains(Fault.LARGE_FILE_DAMAGED) ? 2 : 6) == 0;
             case MEMBERSHIP_CHANGES -> isPrivate && random.nextBoolean();
-            case LEAVES -> false;
+            case LEAVES, SOLE_HUB -> false;
           };
       if (isOn) {
         modes.add(mode);
@@ -139,8 +139,14 @@ record Scenario(
   }
 
   /** The same scenario with leaves, if it is private and has room for one beside two members. */
-  Scenario withLeavesIf(boolean isWanted) {
-    return isWanted && isPrivate && nodes > 2 ? with(Mode.LEAVES) : this;
+  Scenario withLeavesIf(boolean isWanted, RandomGenerator random) {
+    if (!isWanted || !isPrivate || nodes <= 2) {
+      return this;
+    }
+    // Only a real member list tells a hub that it is the only one.
+    return random.nextBoolean()
+        ? with(Mode.LEAVES)
+        : with(Mode.LEAVES).with(Mode.SOLE_HUB).with(Mode.MEMBERSHIP_CHANGES);
   }
 
   boolean has(Mode mode) {

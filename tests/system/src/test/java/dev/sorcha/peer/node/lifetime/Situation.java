@@ -13,6 +13,14 @@ enum Situation {
   MESSAGE_OVER_A_THIN_LINE,
   MESSAGE_TO_A_LEAF,
   MESSAGE_FROM_A_LEAF,
+  /** The message had left the leaf's outbox, and no member had it any more. */
+  LEAF_SUPPLIES_WHAT_A_LOST_HUB_HAD,
+  LEAF_SUPPLIES_WHAT_A_RESTORED_HUB_HAD,
+  LOST_HUB_REMOVED,
+  SOLE_HUB_MAKES_ROOM_IN_ITS_OUTBOX,
+  /** The disk was low for longer than a leaf waits before it looks for a better hub. */
+  HUB_CATCHES_UP_AFTER_A_LOW_DISK,
+  LEAF_CATCHES_UP_AFTER_A_LOW_DISK,
   LARGE_BODY_FROM_A_PEER,
   LARGE_MESSAGE_OVERTAKEN,
   MESSAGE_GIVEN_UP_BY_A_MEMBER,

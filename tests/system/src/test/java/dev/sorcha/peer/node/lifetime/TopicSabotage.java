@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.LeafRights;
@@ -141,6 +142,10 @@ final class TopicSabotage {
 
   /** Returns the frame that is sent in place of the intended one. */
   Frame change(Frame frame, Node to) {
+    if (bug == Messaging.Bug.LEAF_OFFERS_NOTHING
+        && frame instanceof Frame.History.Compared(var number, Comparison.Offer _)) {
+      return new Frame.History.Compared(number, new Comparison.Offer(List.of(), 0));
+    }
     if (!to.isLeaf) {
       return frame;
     }

@@ -40,6 +40,7 @@ final class World {
   final BacklogCheck backlogCheck = new BacklogCheck(this);
   final Leaves leaves = new Leaves(this);
   final LeafChecks leafChecks = new LeafChecks(this);
+  final RecoveryCheck recoveryCheck = new RecoveryCheck(this);
   final boolean hasTopics;
   final Messaging messaging;
 
@@ -87,6 +88,9 @@ final class World {
   }
 
   boolean isNextALeaf() {
+    if (scenario.has(Mode.SOLE_HUB)) {
+      return nodesAdded > 0;
+    }
     return scenario.has(Mode.LEAVES) && (nodesAdded == 2 || nodesAdded == 4);
   }
 
@@ -102,6 +106,12 @@ final class World {
 
   Node add(boolean isArchive, int factor) {
     return add(isArchive, scenario.hubs() == 0 || nodes.size() < scenario.hubs(), factor);
+  }
+
+  Node addHub() {
+    Node hub = add(false, true, 1 << random.nextInt(3));
+    transcript.note("%s is a new hub", hub);
+    return hub;
   }
 
   Node addLeaf() {
@@ -154,6 +164,11 @@ final class World {
     } catch (StoreException | IOException | RuntimeException e) {
       transcript.violated(Promise.NODES_WORK, "%s does not start: %s", node, e);
     }
+  }
+
+  /** The nodes that can be dialled. */
+  List<Node> hubs() {
+    return nodes.stream().filter(it -> it.isDialable).toList();
   }
 
   List<NodeRun> running() {
