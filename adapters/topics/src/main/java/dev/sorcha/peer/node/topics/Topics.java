@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics;
 
+import dev.sorcha.peer.node.topics.index.IndexInvariant;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.health.TopicFacts;
@@ -291,6 +292,11 @@ public final class Topics implements AutoCloseable {
     return recent.isPresent()
         ? Envelope.hasPrefix(recent.get().bytes())
         : context.store().chunk(id, 0).filter(it -> Envelope.hasPrefix(it.toBytes())).isPresent();
+  }
+
+  /** For tests that drive the indexer themselves, and call this between two of its turns. */
+  public List<IndexInvariant> brokenInvariants() throws StoreException {
+    return indexer.brokenInvariants();
   }
 
   public TopicStatus status() {

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -294,7 +295,13 @@ final class IndexedNode implements AutoCloseable, Neighbours {
 
   @Override
   public void close() {
-    stop();
-    store.close();
+    try {
+      assertThat(topics.brokenInvariants()).isEmpty();
+    } catch (StoreException unreadable) {
+      // Some tests leave the index closed or damaged.
+    } finally {
+      stop();
+      store.close();
+    }
   }
 }

@@ -30,6 +30,9 @@ final class IndexRecord {
   /** An undisturbed node indexes and saves what its log has within this time. */
   private static final Duration SAVE_TIME = Duration.ofSeconds(3);
 
+  /** A check of the invariants reads whole tables, and a broken one stays broken. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
   /** The positions of an envelope's messages, or the position of a notice. */
   static final class Slot {
     final long first;
@@ -68,6 +71,8 @@ final class IndexRecord {
   private long observedThrough;
   private int rollbacks;
   private boolean hasFoundDamage;
+  private boolean mayBeDamaged;
+  private long checkedAt;
   private boolean canSave = true;
 
   /** When the log last could not be flushed, or had a record that awaited its repair. */
@@ -108,6 +113,7 @@ final class IndexRecord {
   void onStarting(boolean hasIndex) {
     addedGaps = 0;
     hasFoundDamage = false;
+    mayBeDamaged |= node.history.isDatabaseDamaged;
     if (rollbacks != node.history.rollbacks) {
       rollbacks = node.history.rollbacks;
       observedThrough = 0;
@@ -171,6 +177,7 @@ final class IndexRecord {
       // The indexer opens the file again, and the next call continues here.
       return;
     }
+    checkInvariants(run);
     StoreStatus store = run.store.status();
     canSave = node.isHealthy() && !store.failed();
     if (!canSave || store.awaitingRepair() > 0) {
@@ -179,6 +186,18 @@ final class IndexRecord {
     long calmSince = now() - SAVE_TIME.toNanos();
     if (Math.max(node.disturbedAt, hinderedAt) < calmSince) {
       savedUntil = calmSince;
+    }
+  }
+
+  private void checkInvariants(NodeRun run) {
+    if (mayBeDamaged || world.simulation.since(checkedAt).compareTo(CHECK_INTERVAL) < 0) {
+      return;
+    }
+    checkedAt = now();
+    try {
+      run.topics.brokenInvariants().forEach(it -> world.transcript.violated(Promise.INDEX_IS_CONSISTENT, "%s breaks %s", node, it));
+    } catch (StoreException e) {
+      world.transcript.violated(Promise.INDEX_IS_CONSISTENT, "%s cannot read its index: %s", node, e);
     }
   }
 

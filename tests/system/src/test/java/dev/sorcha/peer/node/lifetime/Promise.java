@@ -65,6 +65,8 @@ enum Promise {
   /** A reader gets no message outside its topics and origins. */
   READERS_GET_ONLY_THEIR_SELECTION,
 
+  /** The topic index keeps its invariants, unless a fault has damaged its file. */
+  INDEX_IS_CONSISTENT,
   /** A node prunes only what its limits of age, number or space require. */
   PRUNING_HAS_A_CAUSE,
   /** An archive node deletes nothing. */

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics.indexing;
 
+import dev.sorcha.peer.node.topics.index.IndexInvariant;
 import dev.sorcha.peer.core.health.OriginFacts;
 import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.store.StoreException;
@@ -232,6 +233,11 @@ public final class Indexer implements Worker {
   /** The origins that stood out at the last tick. */
   public OriginFacts origins() {
     return origins;
+  }
+
+  /** Must be called between two turns. After an error, nothing holds until the next one. */
+  public List<IndexInvariant> brokenInvariants() throws StoreException {
+    return run == null || shared.file().hasFailed() ? List.of() : IndexInvariant.brokenIn(shared.file(), run.tables);
   }
 
   public TopicStatus status() {

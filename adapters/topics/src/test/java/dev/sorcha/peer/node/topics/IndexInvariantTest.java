@@ -1,0 +1,45 @@
+package dev.sorcha.peer.node.topics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.node.store.disk.FileNames;
+import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.node.topics.index.IndexInvariant;
+import dev.sorcha.peer.node.topics.indexing.IndexLimits;
+import java.nio.file.Path;
+import java.sql.Connection;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class IndexInvariantTest {
+  @Test
+  void eachInvariantNoticesTheChangeThatBreaksIt(@TempDir Path folder) throws Exception {
+    try (IndexedNode node = new IndexedNode(folder, IndexLimits.DEFAULT)) {
+      node.arrive("1:1 1:2 1:4");
+      try (Connection on = Database.connect(folder.resolve(FileNames.TOPICS), false)) {
+        node.pass(2);
+        for (IndexInvariant invariant : IndexInvariant.values()) {
+          assertThat(node.topics.brokenInvariants()).doesNotContain(invariant);
+          Sql.execute(on, changeThatBreaks(invariant));
+          assertThat(node.topics.brokenInvariants()).contains(invariant);
+        }
+      }
+      node.stop();
+    }
+  }
+
+  private static String changeThatBreaks(IndexInvariant invariant) {
+    return switch (invariant) {
+      case EACH_POSITION_HAS_ONE_USE -> "INSERT INTO pruned (last, listing) SELECT last, listing FROM entries";
+      case EACH_ENVELOPE_HAS_AT_MOST_ONE_ENTRY -> "UPDATE entries SET identity = x'01'";
+      case HOLDS_COVER_THEIR_ENVELOPES -> "UPDATE entries SET needs_from = sequence + 1";
+      case LISTINGS_COVER_THEIR_ENTRIES -> "UPDATE listings SET total = 1";
+      case SUMMARIES_ADD_UP_THE_ENTRIES -> "UPDATE summaries SET messages = 3";
+      case ORIGINS_COUNT_THEIR_STREAMS -> "UPDATE origins SET streams = 2";
+      case WAITS_MATCH_THE_WAITING_ENVELOPES -> "UPDATE waiting SET wait = wait + 1";
+      case COPIES_ARE_WAITING_OR_DELIVERED -> "INSERT INTO copies VALUES (99, NULL, x'', x'')";
+      case COUNTERS_IN_MEMORY_MATCH_THE_TABLES -> "DELETE FROM waiting";
+    };
+  }
+}
