@@ -31,7 +31,8 @@ final class IndexInvariantTest {
 
   private static String changeThatBreaks(IndexInvariant invariant) {
     return switch (invariant) {
-      case EACH_POSITION_HAS_ONE_USE -> "INSERT INTO pruned (last, listing) SELECT last, listing FROM entries";
+      case EACH_POSITION_HAS_ONE_USE ->
+          "INSERT INTO pruned (last, listing) SELECT last, listing FROM entries";
       case EACH_ENVELOPE_HAS_AT_MOST_ONE_ENTRY -> "UPDATE entries SET identity = x'01'";
       case HOLDS_COVER_THEIR_ENVELOPES -> "UPDATE entries SET needs_from = sequence + 1";
       case LISTINGS_COVER_THEIR_ENTRIES -> "UPDATE listings SET total = 1";

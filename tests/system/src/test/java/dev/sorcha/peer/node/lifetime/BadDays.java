@@ -65,7 +65,9 @@ final class BadDays {
     faults.setLowDisk(node, true);
     long since = world.simulation.nanos();
     // A leaf looks for a better hub after a minute.
-    new Plan().pause(70, 90).then(() -> faults.setLowDisk(node, false))
+    new Plan()
+        .pause(70, 90)
+        .then(() -> faults.setLowDisk(node, false))
         .then(() -> world.recoveryCheck.onLongLowDiskEnded(node, since));
   }
 

@@ -16,6 +16,8 @@ enum Cause {
   OLDER_THAN_MEMORY,
   /** The clock of the node, or of the neighbour that had it, made it look too old. */
   MISDATED,
+  /** It predates a hub, and only the leaf that published it has it, after a member passed it. */
+  PASSED_BEFORE_A_NEW_HUB,
   DEAD_LETTER,
   REPEATED_AFTER_DESTRUCTION,
   /** An application, an import or an outbox offered it after the node had forgotten it. */

@@ -286,7 +286,8 @@ final class Faults {
   }
 
   /**
-   * Backs a running node up, unless it keeps an old backup or one of its files may still be damaged. Returns whether it did.
+   * Backs a running node up, unless it keeps an old backup or one of its files may still be
+   * damaged. Returns whether it did.
    */
   boolean backUp(Node node) {
     if (damaged.contains(node)

@@ -230,7 +230,7 @@ final class GapCauses {
     return leaf.history.joinedAt < hub.history.joinedAt
         && missedBeforeItsStart(hub, world.everyNode.getFirst()).findAny().isPresent()
         && (!hasReadBeyond(leaf, hub.history.joinedAt)
-                || WaitingTests.tolerates("LeafFaultsTest#newHubGivesACompleteLeafNoGap"));
+            || WaitingTests.tolerates("LeafFaultsTest#newHubGivesACompleteLeafNoGap"));
   }
 
   private boolean hasReadBeyond(Node leaf, long nanos) {

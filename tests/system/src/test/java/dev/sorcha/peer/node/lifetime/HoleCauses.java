@@ -169,10 +169,19 @@ final class HoleCauses {
                     .slotOf(envelope)
                     .filter(it -> it.isStanding() && it.indexedAt <= since)
                     .isPresent()
-            : !neighbour.isLeaf || neighbour == envelope.origin();
+            : !neighbour.isLeaf || (neighbour == envelope.origin() && !isLeftToMembers(envelope));
     return isOffered
         && heldSince(neighbour, envelope, since)
         && world.network.areLinked(node, neighbour, world.simulation.since(since));
+  }
+
+  /** A new hub does not ask a leaf for earlier messages that a neighbouring member has passed. */
+  boolean isLeftToMembers(SignedEnvelope envelope) {
+    return envelope.signedAt < node.history.joinedAt
+        && heardAt.keySet().stream()
+            .filter(it -> !it.isLeaf)
+            .flatMap(it -> world.messaging.indexOf(it).envelopes())
+            .anyMatch(it -> it == envelope || envelope.precedes(it));
   }
 
   private boolean heldSince(Node holder, SignedEnvelope envelope, long since) {

@@ -195,9 +195,13 @@ final class IndexRecord {
     }
     checkedAt = now();
     try {
-      run.topics.brokenInvariants().forEach(it -> world.transcript.violated(Promise.INDEX_IS_CONSISTENT, "%s breaks %s", node, it));
+      run.topics
+          .brokenInvariants()
+          .forEach(it ->
+              world.transcript.violated(Promise.INDEX_IS_CONSISTENT, "%s breaks %s", node, it));
     } catch (StoreException e) {
-      world.transcript.violated(Promise.INDEX_IS_CONSISTENT, "%s cannot read its index: %s", node, e);
+      world.transcript.violated(
+          Promise.INDEX_IS_CONSISTENT, "%s cannot read its index: %s", node, e);
     }
   }
 

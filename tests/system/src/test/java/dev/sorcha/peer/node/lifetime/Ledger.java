@@ -300,7 +300,9 @@ final class Ledger {
   private void released(Node node, Tracked tracked) {
     tracked.lastPendingAt = all.size();
     Long acceptedAt = tracked.pending.remove(node);
-    transcript.reachedIf(isSoleHub(node) && tracked.acknowledgementsTo(node).isEmpty(), Situation.SOLE_HUB_MAKES_ROOM_IN_ITS_OUTBOX);
+    transcript.reachedIf(
+        isSoleHub(node) && tracked.acknowledgementsTo(node).isEmpty(),
+        Situation.SOLE_HUB_MAKES_ROOM_IN_ITS_OUTBOX);
     if (acceptedAt != null
         && !isSoleHub(node)
         && tracked.acknowledgementsTo(node).values().stream()

@@ -225,7 +225,8 @@ final class Lifetime {
         // A long absence ends only after enough traffic.
         faults.recoverAll();
       } else if (tick == MAX_TICKS_OF_BAD_DAYS) {
-        world.transcript.violated(Promise.NODES_WORK, "no leaf has a hub, or the operator's commands keep failing");
+        world.transcript.violated(
+            Promise.NODES_WORK, "no leaf has a hub, or the operator's commands keep failing");
       }
       faults.recover();
       days.tick();
@@ -236,7 +237,14 @@ final class Lifetime {
   }
 
   private boolean isAnyOutboxWaiting() {
-    return world.running().stream().anyMatch(it -> !world.ledger.isSoleHub(it.node) && !it.outbox(1).isEmpty());
+    return world.running().stream()
+        .anyMatch(it -> !world.ledger.isSoleHub(it.node) && !it.outbox(1).isEmpty());
+  }
+
+  private void awaitOutboxes() {
+    for (int i = 0; i < MAX_DRAIN_WAITS && isAnyOutboxWaiting(); i++) {
+      world.simulation.run(CALM);
+    }
   }
 
   private void settle() {
@@ -250,9 +258,7 @@ final class Lifetime {
     for (int i = 0; i < MAX_LINE_WAITS && world.network.wasBusyWithin(CALM.dividedBy(2)); i++) {
       world.simulation.run(CALM.dividedBy(2));
     }
-    for (int i = 0; i < MAX_DRAIN_WAITS && isAnyOutboxWaiting(); i++) {
-      world.simulation.run(CALM);
-    }
+    awaitOutboxes();
     // The notice of a gap travels with the next delivery.
     workload.submit(1);
     if (world.nodes.stream().anyMatch(it -> it.isLeaf)) {
@@ -263,6 +269,8 @@ final class Lifetime {
       }
     }
     world.simulation.run(Duration.ofSeconds(8));
+    // Outboxes wait for a lost hub until it is evicted.
+    badDays.ifPresent(_ -> awaitOutboxes());
     for (int i = 0;
         i < MAX_CATCH_UP_READS + world.ledger.all.size() / 200
             && !applications.stream().allMatch(Application::isUpToDate);

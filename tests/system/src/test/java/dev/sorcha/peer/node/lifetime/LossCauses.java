@@ -77,6 +77,14 @@ final class LossCauses {
 
   private Optional<Cause> obstacle(Node node, Chance chance) {
     Copy copy = chance.copy();
+    if (copy.node.isLeaf
+        && world
+            .messaging
+            .envelopeOf(copy.tracked.id())
+            .filter(world.messaging.indexOf(node).holes::isLeftToMembers)
+            .isPresent()) {
+      return Optional.of(Cause.PASSED_BEFORE_A_NEW_HUB);
+    }
     long soughtFrom =
         Math.min(chance.from(), world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
     if (isOlderThanMemory(node, copy.tracked, soughtFrom)

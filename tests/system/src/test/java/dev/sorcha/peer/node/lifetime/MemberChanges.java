@@ -9,7 +9,8 @@ import java.time.Duration;
 
 /**
  * The routine changes of membership in a drawn life, amid its traffic and faults. The first node
- * stays the authority unless it is lost. {@link MemberEvents} has the thefts, take-overs and expiring certificates.
+ * stays the authority unless it is lost. {@link MemberEvents} has the thefts, take-overs and
+ * expiring certificates.
  */
 final class MemberChanges {
 

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
-import java.util.ArrayList;
 import dev.sorcha.peer.core.model.TxId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -25,7 +25,9 @@ final class RecoveryCheck {
     for (SignedEnvelope envelope : world.messaging.signed()) {
       Node leaf = envelope.origin();
       Tracked tracked = envelope.tracked;
-      if (leaf.isLeaf && world.holdings.holds(leaf, tracked) && !deadLetters.contains(tracked.id())) {
+      if (leaf.isLeaf
+          && world.holdings.holds(leaf, tracked)
+          && !deadLetters.contains(tracked.id())) {
         world.hubs().stream()
             .filter(hub -> world.network.areLinked(leaf, hub, Scenario.READER_WAIT))
             .filter(hub -> !hub.history.hasStanding(tracked) && !predates(envelope, hub))
@@ -52,7 +54,8 @@ final class RecoveryCheck {
   }
 
   private boolean wasLongLowAt(Node node, long nanos) {
-    return lowDisks.stream().anyMatch(it -> it.node() == node && it.from() < nanos && nanos < it.until());
+    return lowDisks.stream()
+        .anyMatch(it -> it.node() == node && it.from() < nanos && nanos < it.until());
   }
 
   /** Notes which of the {@link BadDays} an envelope has come through on its way to a node. */

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.Transaction;

@@ -19,7 +19,8 @@ public enum IndexInvariant {
           UNION ALL SELECT position, 1 FROM notices))
       WHERE after < previous
       """),
-  EACH_ENVELOPE_HAS_AT_MOST_ONE_ENTRY("SELECT 1 FROM entries GROUP BY identity HAVING count(*) > 1"),
+  EACH_ENVELOPE_HAS_AT_MOST_ONE_ENTRY(
+      "SELECT 1 FROM entries GROUP BY identity HAVING count(*) > 1"),
   /** A reader's hold on retention begins at {@code needs_from}. */
   HOLDS_COVER_THEIR_ENVELOPES("SELECT 1 FROM entries WHERE needs_from > sequence"),
   /** Backlogs are differences between these running totals. */
@@ -63,13 +64,19 @@ public enum IndexInvariant {
   }
 
   private static String differences(String one, String other) {
-    return "SELECT 1 FROM (%1$s EXCEPT %2$s) UNION SELECT 1 FROM (%2$s EXCEPT %1$s)".formatted(one, other);
+    return "SELECT 1 FROM (%1$s EXCEPT %2$s) UNION SELECT 1 FROM (%2$s EXCEPT %1$s)"
+        .formatted(one, other);
   }
 
   /** Returns the invariants that do not hold. */
-  public static List<IndexInvariant> brokenIn(IndexFile file, IndexTables tables) throws StoreException {
+  public static List<IndexInvariant> brokenIn(IndexFile file, IndexTables tables)
+      throws StoreException {
     Object[] memory = {
-      tables.entries().last(), tables.streams().size(), tables.waiting().streams(), tables.waiting().envelopes(), tables.copies().bytes()
+      tables.entries().last(),
+      tables.streams().size(),
+      tables.waiting().streams(),
+      tables.waiting().envelopes(),
+      tables.copies().bytes()
     };
     List<IndexInvariant> broken = new ArrayList<>();
     for (IndexInvariant invariant : values()) {

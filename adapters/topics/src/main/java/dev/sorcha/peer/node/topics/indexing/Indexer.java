@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.topics.indexing;
 
-import dev.sorcha.peer.node.topics.index.IndexInvariant;
 import dev.sorcha.peer.core.health.OriginFacts;
 import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.topics.index.IndexInvariant;
 import dev.sorcha.peer.node.topics.index.IndexScrub;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.StreamTable;
@@ -237,7 +237,9 @@ public final class Indexer implements Worker {
 
   /** Must be called between two turns. After an error, nothing holds until the next one. */
   public List<IndexInvariant> brokenInvariants() throws StoreException {
-    return run == null || shared.file().hasFailed() ? List.of() : IndexInvariant.brokenIn(shared.file(), run.tables);
+    return run == null || shared.file().hasFailed()
+        ? List.of()
+        : IndexInvariant.brokenIn(shared.file(), run.tables);
   }
 
   public TopicStatus status() {
