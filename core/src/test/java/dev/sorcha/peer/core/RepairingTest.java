@@ -231,6 +231,23 @@ final class RepairingTest {
   }
 
   @Test
+  void repairOfALargeBodyThatHasBegunAlsoAsksAPeerThatLinksLater() {
+    Transaction film = Pieces.body(17, 1);
+    node.starts(StoredState.EMPTY);
+    PeerId first = node.peerUp(1);
+    storeWants(small(film));
+    node.sends(first, new Frame.Large.Contents(film.id(), Pieces.manifest(film)));
+    node.happens(new Input.BatchEnded());
+    node.sends(first, new Frame.Large.Piece(film.id(), 0, Pieces.of(film, 0)));
+    node.sends(first, new Frame.Large.Lacks(film.id()));
+    PeerId later = node.peerUp(2);
+
+    storeWants(small(film));
+
+    assertThat(node.framesTo(later, node.written())).contains(new Frame.Large.AskContents(film.id()));
+  }
+
+  @Test
   void largeBodyIsFetchedInChunks() {
     node.starts(StoredState.EMPTY);
     PeerId peer = node.peerUp(1);

@@ -137,13 +137,13 @@ public final class LargeBodies {
         repairs.remove(id);
       }
     }
-    if (repairs.containsKey(what.id()) || imported.contains(what.id())) {
+    if (imported.contains(what.id())) {
       return true;
     }
-    if (repairs.size() >= MAX_REPAIRS) {
+    if (!repairs.containsKey(what.id()) && repairs.size() >= MAX_REPAIRS) {
       return false;
     }
-    repairs.put(what.id(), now);
+    repairs.putIfAbsent(what.id(), now);
     // The transfer keeps only the first few peers, so each attempt begins with another one.
     List<PeerId> sources = new ArrayList<>(peers);
     Collections.rotate(sources, Math.floorMod(now.toEpochMilli(), sources.size()));
