@@ -244,7 +244,8 @@ final class RepairingTest {
 
     storeWants(small(film));
 
-    assertThat(node.framesTo(later, node.written())).contains(new Frame.Large.AskContents(film.id()));
+    assertThat(node.framesTo(later, node.written()))
+        .contains(new Frame.Large.AskContents(film.id()));
   }
 
   @Test

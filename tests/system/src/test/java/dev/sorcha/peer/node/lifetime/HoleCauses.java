@@ -131,10 +131,10 @@ final class HoleCauses {
         : causeAtNeighbours(lacking, overtakenAt);
   }
 
-  /** Bytes that have returned after pruning serve peers, but are not delivered again. */
+  /** Bytes that have returned after pruning, even as a repeat, have lost their place. */
   private boolean isInTheLog(SignedEnvelope envelope) {
     return world.holdings.copies(node, envelope.tracked).stream()
-        .filter(it -> it.isHeld() && node.history.bySequence.containsKey(it.position))
+        .filter(it -> it.isHeld() && node.history.isFirstDelivery(it.position))
         .anyMatch(it -> world.simulation.since(it.storedAt).compareTo(DECISION_TIME) > 0);
   }
 

@@ -119,12 +119,23 @@ final class Ledger {
     }
   }
 
+  /** A node sends a reader a page of its log. */
+  void listed(Node log, Node reader, Frame.History.Page page) {
+    if (page.next() < page.end()) {
+      reader.history.readingSince.putIfAbsent(log, simulation.nanos());
+    } else {
+      reader.history.readingSince.remove(log);
+    }
+  }
+
   /**
    * Whether live traffic may wait at a node. It has had a backlog without a break, and has stored
    * three quarters of its memory meanwhile.
+   *
+   * @param readingSince when its oldest unfinished read began, or else the live submission
    */
-  private boolean isInLongBacklog(Node node, Node origin, Tracked live) {
-    long behindSince = live.acceptedAt;
+  private boolean isInLongBacklog(Node node, Node origin, long readingSince) {
+    long behindSince = readingSince;
     for (NodeHistory.Entry earlier : origin.history.bySequence.reversed().values()) {
       NodeHistory.Entry copy = node.history.latest.get(earlier.tracked.id());
       long dueAt = earlier.storedAt + SPREAD_TIME.toNanos();
@@ -159,13 +170,18 @@ final class Ledger {
                 && Stream.of(origin, peer)
                     .allMatch(it -> it.isHealthy() && it.disturbedAt < calmSince);
     if (isCalm.getAsBoolean()) {
+      long readingSince =
+          peer.history.readingSince.entrySet().stream()
+              .filter(it -> network.areLinked(peer, it.getKey(), Duration.ZERO))
+              .map(Map.Entry::getValue)
+              .reduce(tracked.acceptedAt, Math::min);
       Duration limit = SPREAD_TIME.plus(backlogTime(origin, peer));
       simulation.after(
           limit,
           () -> {
             if (!peer.history.latest.containsKey(tracked.id())
                 && isCalm.getAsBoolean()
-                && !isInLongBacklog(peer, origin, tracked)) {
+                && !isInLongBacklog(peer, origin, readingSince)) {
               transcript.violated(
                   Promise.SPREADS_AT_ONCE,
                   "%s lacks %s, which %s accepted %s ago",
@@ -405,12 +421,17 @@ final class Ledger {
       return;
     }
     String kept = unflushed.substring(0, unflushed.length() - lostBytes);
-    for (NodeHistory.Entry entry : node.history.bySequence.values()) {
+    for (NodeHistory.Entry entry : node.history.standing().reversed()) {
       Transaction transaction = entry.tracked.transaction;
-      if (transaction.size() <= Frame.MAX_WHOLE
-          && unflushed.contains(Folders.text(transaction.bytes()))
-          && !kept.contains(Folders.text(transaction.bytes()))) {
-        entry.isUndone = true;
+      if (transaction.size() > Frame.MAX_WHOLE) {
+        continue;
+      }
+      String body = Folders.text(transaction.bytes());
+      if (unflushed.contains(body)) {
+        entry.isUndone = !kept.contains(body);
+      } else if (!node.history.destroyedAt.containsKey(transaction.id())) {
+        // Earlier deliveries are flushed, even if the tail has their bytes once more.
+        return;
       }
     }
   }

@@ -73,6 +73,10 @@ final class LogObserver {
       }
     }
     for (Row row : rows) {
+      // A node may keep the records behind damage, although they had not been flushed.
+      Optional.ofNullable(node.history.bySequence.get(row.copy.position))
+          .filter(it -> it.tracked == row.copy.tracked && row.copy.isHeld())
+          .ifPresent(it -> it.isUndone = false);
       if (!row.hasBody) {
         row.copy.end(Fate.DESTROYED, node.disturbedAt);
       } else if (!marks.hasBody(row.entry)) {

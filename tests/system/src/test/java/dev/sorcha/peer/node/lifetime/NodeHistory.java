@@ -35,6 +35,9 @@ final class NodeHistory {
   /** Why each repeated transaction was last delivered again. */
   final Map<Tracked, Cause> repeats = new HashMap<>();
 
+  /** Since when each neighbour has been listing its log without reaching the end. */
+  final Map<Node, Long> readingSince = new HashMap<>();
+
   /** How often a restore or a damaged database may have moved cursors back. */
   int rollbacks;
 
@@ -102,6 +105,11 @@ final class NodeHistory {
     bySequence.tailMap(sequence, false).clear();
     latest.clear();
     bySequence.values().forEach(entry -> latest.put(entry.tracked.id(), entry));
+  }
+
+  boolean isFirstDelivery(long sequence) {
+    Entry entry = bySequence.get(sequence);
+    return entry != null && !entry.isRepeat;
   }
 
   boolean hasStanding(Tracked tracked) {
