@@ -26,6 +26,7 @@ import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.guard.Budgets;
 import dev.sorcha.peer.core.guard.Guard;
 import dev.sorcha.peer.core.leaves.Envelopes;
+import dev.sorcha.peer.core.leaves.HubChoice;
 import dev.sorcha.peer.core.leaves.LeafIntake;
 import dev.sorcha.peer.core.link.LeafLinks;
 import dev.sorcha.peer.core.link.Links;
@@ -52,6 +53,7 @@ import dev.sorcha.peer.core.wiring.catchup.CatchUpPeers;
 import dev.sorcha.peer.core.wiring.connections.ArchiveLinks;
 import dev.sorcha.peer.core.wiring.connections.AuditConnections;
 import dev.sorcha.peer.core.wiring.connections.Conditions;
+import dev.sorcha.peer.core.wiring.connections.HubLinks;
 import dev.sorcha.peer.core.wiring.connections.LinkedPeers;
 import dev.sorcha.peer.core.wiring.connections.NearLinks;
 import dev.sorcha.peer.core.wiring.connections.PeerCommands;
@@ -127,6 +129,7 @@ public final class PeerCore {
   private final ArchiveLinks archives;
   private final Relaying relaying;
   private final Conditions conditions;
+  private final HubLinks hubs;
 
   /** The core of a node that takes no messages from leaves. */
   public PeerCore(NodeConfig config, RandomGenerator random) {
@@ -165,7 +168,8 @@ public final class PeerCore {
     this.budgets = new Budgets(config.limits());
     gossip.storeChecks().limit(config.limits().bytes());
     this.traces = new Traces(config.trace());
-    this.dialling = new Dialling(config, directory, links, guard);
+    HubChoice hubChoice = new HubChoice(config.membership().maxLinks(), random);
+    this.dialling = new Dialling(config, directory, links, guard, hubChoice);
     this.addressing = new OwnAddressing(config, directory, links, liveness, budgets, dialling);
     this.summaries =
         new Summaries(
@@ -211,6 +215,7 @@ public final class PeerCore {
         new UnaryPeers(config, directory, links, liveness, guard, addressing, dialling, lifecycle);
     this.commands = new PeerCommands(directory, links, liveness, guard, dialling, lifecycle);
     this.near = new NearLinks(config.link(), links, directory, dialling, lifecycle);
+    this.hubs = new HubLinks(hubChoice, links, dialling, lifecycle);
     this.archives = new ArchiveLinks(config.link(), links, dialling, lifecycle, catchUp.reader());
     this.audits = new AuditConnections(config, gossip, links, dialling, lifecycle, random);
     this.submissions =
@@ -501,6 +506,9 @@ public final class PeerCore {
           lifecycle.cutOff(leaf, CloseReason.SLOW, "it keeps other leaves waiting", now, out);
         }
         archives.onDue(now, out);
+        if (config.membership().isLeaf()) {
+          hubs.onDue(now, out);
+        }
       }
       case Timer.ReconcileDue() -> incoming.onReconcileDue(now, out);
     }
@@ -810,7 +818,7 @@ public final class PeerCore {
         budgets.limited(now),
         usages(),
         catchUp.history(),
-        catchUp.status(now),
+        catchUp.status(now).with(conditions.own(), hubs.choice().staleHubs()),
         links.leaves());
   }
 }

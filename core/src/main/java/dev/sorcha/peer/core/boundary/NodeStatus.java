@@ -307,11 +307,15 @@ public record NodeStatus(
    * @param backlog present while this node fetches one
    * @param readers how far each member has read this node's log, also while it is away
    * @param losses the latest gaps of this node, oldest first
+   * @param condition what this node tells its leaves about itself
+   * @param staleHubs a leaf's hubs, while it knows that none of them has everything
    */
   public record CatchingUp(
       Optional<Backlog> backlog,
       Map<PeerId, Long> readers,
-      List<CatchUpState.RecordedLoss> losses) {
+      List<CatchUpState.RecordedLoss> losses,
+      NodeCondition condition,
+      Map<PeerId, NodeCondition> staleHubs) {
 
     public static final CatchingUp NONE =
         new CatchingUp(Optional.empty(), Collections.emptyMap(), List.of());
@@ -319,6 +323,20 @@ public record NodeStatus(
     public CatchingUp {
       readers = Collections.unmodifiableMap(new LinkedHashMap<>(readers));
       losses = List.copyOf(losses);
+      staleHubs = Collections.unmodifiableMap(new LinkedHashMap<>(staleHubs));
+    }
+
+    /** The status of a node that is current, as are its hubs. */
+    public CatchingUp(
+        Optional<Backlog> backlog,
+        Map<PeerId, Long> readers,
+        List<CatchUpState.RecordedLoss> losses) {
+      this(backlog, readers, losses, NodeCondition.CURRENT, Collections.emptyMap());
+    }
+
+    /** The same status with these conditions. */
+    public CatchingUp with(NodeCondition own, Map<PeerId, NodeCondition> stale) {
+      return new CatchingUp(backlog, readers, losses, own, stale);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.health;
 
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +19,7 @@ final class CatchUpRules {
   private CatchUpRules() {}
 
   static List<Finding> of(Facts facts) {
-    return Stream.of(progress(facts), nearLimit(facts), lost(facts))
+    return Stream.of(progress(facts), stale(facts), nearLimit(facts), lost(facts))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -40,6 +41,23 @@ final class CatchUpRules {
                         read.timeLeft()
                             .map(time -> "; about " + Text.span(time) + " left")
                             .orElse(""))));
+  }
+
+  private static Optional<Finding> stale(Facts facts) {
+    return facts.status().catchingUp().staleHubs().entrySet().stream()
+        .map(hub -> "the hub " + facts.names().label(hub.getKey()) + " " + describe(hub.getValue()))
+        .reduce((first, second) -> first + "; " + second)
+        .map(cause -> new Finding(FindingCode.HUBS_STALE, cause));
+  }
+
+  private static String describe(NodeCondition condition) {
+    if (condition.cannotStore()) {
+      return "cannot store messages";
+    }
+    if (condition.cannotIndex()) {
+      return "has no working topic index";
+    }
+    return condition.isCutOff() ? "is cut off from the other hubs" : "is catching up";
   }
 
   static boolean isAtRisk(Facts.Unread unread) {

@@ -39,9 +39,17 @@ public final class LeafLags {
     if (!isMeasuredHere && leaf.reportedBehind().equals(OptionalLong.of(0))) {
       return OptionalLong.of(0);
     }
+    // A count in an index that lags is no upper bound.
+    if (status.catchingUp().condition().isStale() || (isMeasuredHere && isStale(leaf))) {
+      return OptionalLong.empty();
+    }
     if (lag == null && !leaf.isOnline()) {
       lag = reported.get(SharedSummary.linkTo(leaf.id()));
     }
     return lag == null ? OptionalLong.empty() : OptionalLong.of(lag);
+  }
+
+  private static boolean isStale(MemberHealth leaf) {
+    return leaf.problems().stream().anyMatch(it -> it.code().equals(FindingCode.HUBS_STALE.word()));
   }
 }

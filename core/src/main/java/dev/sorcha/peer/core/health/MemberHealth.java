@@ -135,13 +135,12 @@ public record MemberHealth(
   }
 
   /**
-   * What the member says that it lacks; empty if it is away. It is also empty while its disk is
-   * low, because it then drops transactions without counting them.
+   * What the member says that it lacks; empty if it is away. It is also empty if it cannot tell.
    */
   OptionalLong reportedBehind() {
     if (!isOnline()
         || summary.isEmpty()
-        || problems.stream().anyMatch(it -> it.code().equals(FindingCode.DISK_LOW.word()))) {
+        || problems.stream().anyMatch(it -> OwnSummary.hidesLag(it.code()))) {
       return OptionalLong.empty();
     }
     NodeSummary.Figures figures = summary.get().shared().summary().figures();

@@ -26,7 +26,20 @@ public final class OwnSummary {
           FindingCode.DUPLICATE_NAME,
           FindingCode.SEVERAL_KEYS);
 
+  private static final List<FindingCode> HIDING_LAG =
+      List.of(
+          FindingCode.DISK_LOW,
+          FindingCode.STORAGE_FAILED,
+          FindingCode.STORAGE_DISPLACED,
+          FindingCode.STORAGE_STOPPED,
+          FindingCode.HUBS_STALE);
+
   private OwnSummary() {}
+
+  /** Whether a node with this finding misses transactions without counting them. */
+  public static boolean hidesLag(String code) {
+    return HIDING_LAG.stream().anyMatch(it -> it.word().equals(code));
+  }
 
   public static NodeSummary of(
       String name, String version, Roles roles, Facts facts, HealthVerdict verdict, int sizeLimit) {

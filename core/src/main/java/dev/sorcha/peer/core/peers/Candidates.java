@@ -100,6 +100,14 @@ public final class Candidates {
     return table.find(peer).flatMap(row -> row.distance);
   }
 
+  /** All peers with an address, regardless of their pauses. */
+  public List<PeerInfo> all(Predicate<PeerId> excluded) {
+    return table.rows().stream()
+        .map(row -> row.info)
+        .filter(it -> it.hasAddress() && !excluded.test(it.id()))
+        .toList();
+  }
+
   private static boolean isFree(PeerRecord row, Predicate<PeerId> engaged, Instant now) {
     return row.info.hasAddress() && !row.retryAt.isAfter(now) && !engaged.test(row.info.id());
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.Samples;
 import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.boundary.Exclusion;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.Presence;
@@ -86,6 +87,15 @@ final class FindingsTest {
                                   World.info(0).id(), 1_000, 3_000, Duration.ofMinutes(1))),
                           Map.of(),
                           List.of())),
+          on(
+              FindingCode.HUBS_STALE,
+              "the hub 0000000000 cannot store messages",
+              world ->
+                  world.catchingUp =
+                      NodeStatus.CatchingUp.NONE.with(
+                          NodeCondition.CURRENT,
+                          Map.of(
+                              World.info(0).id(), new NodeCondition(true, false, false, false)))),
           on(
               FindingCode.RETENTION_FILLING,
               "lacks up to 900 transactions, 62 % of what this node can keep",

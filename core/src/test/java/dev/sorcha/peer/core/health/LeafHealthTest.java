@@ -3,7 +3,9 @@ package dev.sorcha.peer.core.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Exclusion;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.SharedSummary;
@@ -84,6 +86,36 @@ final class LeafHealthTest {
     assertThat(night.groupCount()).isOne();
     assertThat(night.links()).isEmpty();
     assertThat(overview(List.of()).attention()).isEqualTo(200);
+  }
+
+  @Test
+  void hubThatCannotStoreDoesNotShowItsLeafAsUpToDate() {
+    world.linkedLeaves = List.of(SHOP);
+    assertThat(lagOfShop(unread(SHOP, 0))).hasValue(0);
+
+    world.catchingUp =
+        NodeStatus.CatchingUp.NONE.with(new NodeCondition(true, false, false, false), Map.of());
+    assertThat(lagOfShop(unread(SHOP, 0))).isEmpty();
+  }
+
+  @Test
+  void noHubShowsAStaleLeafAsUpToDate() {
+    World shop = new World();
+    shop.catchingUp =
+        NodeStatus.CatchingUp.NONE.with(
+            NodeCondition.CURRENT, Map.of(HUB, new NodeCondition(false, false, false, true)));
+    Board board = new Board();
+    board.look(Rules.findings(shop.facts()), shop.now);
+    HealthVerdict verdict =
+        board.look(Rules.findings(shop.facts()), shop.now.plusSeconds(30)).verdict();
+    NodeSummary stale = OwnSummary.of("shop", "0.4.0", Roles.LEAF, shop.facts(), verdict, 0);
+    var shared = new SharedSummary(SHOP, 1, stale, List.of(SharedSummary.linkTo(HUB)), false);
+    summaries.add(new SharedSummary.Aged(shared, Duration.ZERO, Duration.ZERO));
+
+    assertThat(lagOfShop()).isEmpty();
+    assertThat(lagOfShop(unread(SHOP, 3))).hasValue(3);
+    world.linkedLeaves = List.of(SHOP);
+    assertThat(lagOfShop(unread(SHOP, 0))).isEmpty();
   }
 
   @Test

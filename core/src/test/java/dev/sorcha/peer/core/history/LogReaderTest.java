@@ -449,6 +449,23 @@ final class LogReaderTest implements LogReader.Local {
     assertThat(reader.completeAt(now)).contains(START);
   }
 
+  @Test
+  void saveThatKeepsFailingIsRetriedLessAndLessOften() {
+    link(HUB);
+    int downloads = 0;
+    for (int second = 0; second < 600; second++) {
+      if (reader.isReading()) {
+        downloads++;
+        page(HUB, List.of(has(BODY)), List.of());
+        reader.onSaveFailed(BODY.id(), "File too large", now, out);
+      }
+      reader.plan(HUB, now);
+      pass(1);
+    }
+
+    assertThat(downloads).isBetween(5, 10);
+  }
+
   /** A node that was behind may have fetched the same backlog from another neighbour. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

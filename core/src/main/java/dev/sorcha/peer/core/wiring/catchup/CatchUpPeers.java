@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.wiring.catchup;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.SharedSummary;
+import dev.sorcha.peer.core.health.OwnSummary;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.NetworkState;
@@ -133,6 +134,7 @@ public record CatchUpPeers(
       if (aged.silence().compareTo(MAX_SILENCE) < 0
           && !shared.leaving()
           && shared.summary().figures().behind() < HistoryPage.MAX
+          && shared.summary().findings().stream().noneMatch(it -> OwnSummary.hidesLag(it.code()))
           && !links.streams().speaksOurs(shared.id())) {
         found.add(shared.id());
       }

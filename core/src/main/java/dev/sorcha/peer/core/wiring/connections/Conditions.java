@@ -50,6 +50,10 @@ public final class Conditions {
     this.catchUp = catchUp;
   }
 
+  public NodeCondition own() {
+    return reported;
+  }
+
   public void onStorageChanged(boolean canStore, Instant now, Effects out) {
     own.onStorageChanged(canStore);
     gossip.pause().onStorageChanged(canStore);

@@ -314,6 +314,7 @@ public final class LinkedPeers {
               : "a leaf keeps two links";
       // Bootstrap nodes are dialled together, and peers may remember an address of this node.
       links.reachable().stream()
+          .filter(peer -> !dialling.isProbing(peer))
           .skip(config.membership().maxLinks())
           .forEach(peer -> lifecycle.leave(peer, reason, now, out));
     }

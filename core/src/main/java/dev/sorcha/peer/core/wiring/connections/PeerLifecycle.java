@@ -76,7 +76,10 @@ public final class PeerLifecycle implements MembershipControl.Connections {
     // If the link breaks, the peer's first answer to a call corrects this for an earlier release.
     knownPeers.setConfirming(peer, true);
 
-    transactions.onOurs(peer, now, out);
+    // A read would leave a cursor at a probed hub, which holds its retention back.
+    if (!dialling.isProbing(peer)) {
+      transactions.onOurs(peer, now, out);
+    }
   }
 
   /** A reachable peer has changed its transport. */

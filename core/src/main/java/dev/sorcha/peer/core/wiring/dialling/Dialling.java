@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.guard.Guard;
+import dev.sorcha.peer.core.leaves.HubChoice;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.link.Mesh;
 import dev.sorcha.peer.core.membership.MembershipConfig;
@@ -31,6 +32,7 @@ public final class Dialling {
   private final Guard guard;
   private final Unlinked unlinked;
   private final Mesh mesh;
+  private final HubChoice hubChoice;
   private final MembershipConfig membership;
 
   /** Whether a change since the last choice may make another dial worthwhile. */
@@ -38,7 +40,9 @@ public final class Dialling {
 
   private boolean stopping;
 
-  public Dialling(NodeConfig config, PeerDirectory directory, Links links, Guard guard) {
+  public Dialling(
+      NodeConfig config, PeerDirectory directory, Links links, Guard guard, HubChoice hubChoice) {
+    this.hubChoice = hubChoice;
     this.directory = directory;
     this.candidates = directory.candidates();
     this.links = links;
@@ -181,6 +185,21 @@ public final class Dialling {
     return archives.isEmpty()
         ? Optional.empty()
         : dialOne(Optional.of(archives.get(turn % archives.size())), now, out);
+  }
+
+  /** Probes have their own back-off, so the pause after leaving a hub does not apply. */
+  public List<PeerInfo> spareHubs(Instant now) {
+    return stopping ? List.of() : candidates.all(peer -> isExcluded(peer, now));
+  }
+
+  /** Dials a hub although this leaf has all its links. */
+  public void probe(PeerId hub, Instant now, Effects out) {
+    dial(candidates.all(peer -> !peer.equals(hub)), now, out);
+  }
+
+  /** Whether a link to this peer only serves to learn its condition. */
+  public boolean isProbing(PeerId peer) {
+    return hubChoice.isProbing(peer);
   }
 
   private Predicate<PeerId> cannotDial(Instant now) {

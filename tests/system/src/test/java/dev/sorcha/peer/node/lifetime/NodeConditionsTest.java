@@ -1,8 +1,15 @@
 package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.NodeCondition;
+import dev.sorcha.peer.node.store.disk.FileNames;
+import dev.sorcha.peer.node.store.sql.Database;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,6 +24,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietNodes.class)
 final class NodeConditionsTest {
   private static final Scenario CHAIN = Scenario.small(true, 0);
+
+  /** The third node has a metered line. */
+  private static final Scenario METERED = CHAIN.with(Mode.METERED_LINE);
 
   @Test
   void lowNodesAskForNoBodiesAndRecoverWithoutTraffic() {
@@ -99,6 +109,146 @@ final class NodeConditionsTest {
           assertThat(messagesAt(script, low)).containsExactly("0", "1");
           script.restart(lost);
         });
+  }
+
+  @Test
+  void leafKnowsThatItIsStaleUntilItsHubRecovers() {
+    check(
+        METERED,
+        script -> {
+          Node hub = script.start();
+          script.start();
+          List<Frame> sent = framesOf(script, List.of(hub));
+          Node shop = script.startLeaf(hub);
+          script.publish(hub, 3);
+          script.pass(Duration.ofMinutes(2));
+          assertThat(sent)
+              .as("on a good day")
+              .filteredOn(Frame.Condition.class::isInstance)
+              .hasSize(1);
+
+          hub.disk.isLow = true;
+          script.pass(Script.EXCHANGE);
+          assertThat(staleHubsOf(shop)).singleElement().matches(NodeCondition::cannotStore);
+
+          hub.disk.isLow = false;
+          script.pass(Script.EXCHANGE);
+          assertThat(staleHubsOf(shop)).isEmpty();
+        });
+  }
+
+  @Test
+  void nobodyHopsWhileOneOfTwoHubsIsOff() {
+    check(
+        METERED,
+        script -> {
+          List<Node> nodes = startWithMemberList(script, 2);
+          Node shop = nodes.get(2);
+          Node hub = nodeLinkedTo(script, shop);
+          Node off = nodes.get(hub == nodes.getFirst() ? 1 : 0);
+          script.stop(off);
+          script.pass(Duration.ofMinutes(5));
+          assertThat(staleHubsOf(shop)).isEmpty();
+          assertThat(hub.running().orElseThrow().catchingUp().condition().isCutOff()).isTrue();
+          script.restart(off);
+          script.pass(Duration.ofMinutes(3));
+
+          assertThat(script.lifetime.world.network.areLinked(shop, hub, Duration.ofMinutes(8)))
+              .isTrue();
+        });
+  }
+
+  @Test
+  void meteredLeafLeavesAHubThatIsCutOffFromTheOthers() {
+    check(
+        METERED,
+        script -> {
+          List<Node> nodes = startWithMemberList(script, 3);
+          Node shop = nodes.get(2);
+          Node cutOff = nodeLinkedTo(script, shop);
+          Node office = nodes.get(cutOff == nodes.getFirst() ? 1 : 0);
+          script.changeHub(cutOff, shop);
+          script.publish(office, 1);
+          script.pass(Script.EXCHANGE);
+          assertThat(messagesAt(script, shop)).isEmpty();
+          script.pass(Duration.ofMinutes(2));
+
+          assertThat(messagesAt(script, shop)).containsExactly("0");
+          assertThat(script.lifetime.world.network.linksOf(shop)).isOne();
+          cutOff.onlyHub = null;
+        });
+  }
+
+  @Test
+  void meteredLeafLeavesAHubWhoseIndexFails() {
+    check(
+        METERED,
+        script -> {
+          Node failing = script.start();
+          Node office = script.start();
+          Node shop = script.startLeaf(failing);
+          shop.onlyHub = null;
+          // An overflow fails the statement without counting as damage, as an I/O error does.
+          alterIndex(
+              failing,
+              "CREATE TRIGGER fault BEFORE INSERT ON entries BEGIN SELECT abs(1 << 63); END");
+          script.publish(office, 1);
+          script.pass(Script.EXCHANGE);
+          assertThat(staleHubsOf(shop)).singleElement().matches(NodeCondition::cannotIndex);
+          script.pass(Duration.ofSeconds(90));
+          assertThat(messagesAt(script, shop)).containsExactly("0");
+
+          alterIndex(failing, "DROP TRIGGER fault");
+          script.pass(Script.EXCHANGE);
+          assertThat(failing.running().orElseThrow().catchingUp().condition().isCurrent()).isTrue();
+        });
+  }
+
+  /** Starts hubs that know of each other from their member list. The third node is a leaf. */
+  private static List<Node> startWithMemberList(Script script, int hubs) {
+    World world = script.lifetime.world;
+    assertThatCode(
+            () -> {
+              var members =
+                  new Members(
+                      script.lifetime,
+                      () -> world.nodes.size() == 2 ? world.addLeaf() : world.add(false, 1));
+              var operators = new Operators(members);
+              Member office = members.machines.getFirst();
+              for (int i = 1; i <= hubs; i++) {
+                operators.join(
+                    i == 2
+                        ? operators.inviteLeaf(office, "shop")
+                        : operators.invite(office, "hub-" + i, 1));
+                script.pass(Script.EXCHANGE);
+              }
+            })
+        .doesNotThrowAnyException();
+    world.nodes.stream()
+        .filter(it -> world.messaging.readersOf(it).isEmpty())
+        .forEach(script.lifetime::connectApplications);
+    return world.nodes;
+  }
+
+  private static Node nodeLinkedTo(Script script, Node leaf) {
+    World world = script.lifetime.world;
+    return world.nodes.stream()
+        .filter(it -> world.network.areLinked(leaf, it, Duration.ZERO))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void alterIndex(Node node, String sql) {
+    try (Connection on = Database.connect(node.disk.folder.resolve(FileNames.TOPICS), false);
+        Statement statement = on.createStatement()) {
+      statement.execute(sql);
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static Collection<NodeCondition> staleHubsOf(Node leaf) {
+    return leaf.running().orElseThrow().catchingUp().staleHubs().values();
   }
 
   /** Collects what these nodes send from now on. */

@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HopState;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.Offence;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.boundary.Symbol;
@@ -99,6 +100,10 @@ final class LinkCodecTest {
           new Frame.Ping(0),
           new Frame.Ping(Long.MAX_VALUE),
           new Frame.Pong(Long.MIN_VALUE),
+          new Frame.Condition(NodeCondition.CURRENT),
+          new Frame.Condition(new NodeCondition(true, true, false, false)),
+          new Frame.Condition(new NodeCondition(true, false, true, false)),
+          new Frame.Condition(new NodeCondition(false, false, false, true)),
           new Frame.AskReach(TARGET),
           new Frame.Reach(TARGET, true),
           new Frame.Reach(TARGET, false),
