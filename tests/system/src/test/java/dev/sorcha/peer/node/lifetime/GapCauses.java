@@ -203,8 +203,10 @@ final class GapCauses {
 
   /** A hub cannot tell the topics of what it lacks, so it warns all its leaves. */
   private Optional<String> gapOfHub(Node leaf, Node hub, long knownUntil) {
-    if (hub.history.restoredAt > knownUntil
-        || justified.stream().anyMatch(it -> it.node() == hub && it.at() > knownUntil)) {
+    // A new index lists the gaps of its log again.
+    long toldUntil = indexLostAt.getOrDefault(hub, -1L) > knownUntil ? -1 : knownUntil;
+    if (hub.history.restoredAt > toldUntil
+        || justified.stream().anyMatch(it -> it.node() == hub && it.at() > toldUntil)) {
       return Optional.of("the hub has a gap");
     }
     if (knownUntil < 0 && hasMissedBeforeItsStart(hub, leaf)) {
