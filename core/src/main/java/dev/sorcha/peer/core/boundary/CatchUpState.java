@@ -27,6 +27,7 @@ import java.util.Map;
  *     restore or rollback has undone; the epoch if none has
  * @param idHolds the reads for which the store keeps displaced IDs
  * @param unserved the bodies behind the cursors that this node asks for again
+ * @param hubs on a leaf, the patterns for which its cursors hold
  */
 public record CatchUpState(
     Map<PeerId, Cursor> cursors,
@@ -41,7 +42,8 @@ public record CatchUpState(
     Instant untrackedUntil,
     Instant rolledBackAt,
     IdHolds idHolds,
-    List<Unserved> unserved) {
+    List<Unserved> unserved,
+    Map<PeerId, HubReading> hubs) {
 
   public CatchUpState {
     cursors = Collections.unmodifiableMap(new LinkedHashMap<>(cursors));
@@ -49,6 +51,7 @@ public record CatchUpState(
     copiedThrough = Collections.unmodifiableMap(new LinkedHashMap<>(copiedThrough));
     readers = Collections.unmodifiableMap(new LinkedHashMap<>(readers));
     leaves = Collections.unmodifiableMap(new LinkedHashMap<>(leaves));
+    hubs = Collections.unmodifiableMap(new LinkedHashMap<>(hubs));
     losses = List.copyOf(losses);
     unserved = List.copyOf(unserved);
   }
@@ -68,7 +71,8 @@ public record CatchUpState(
         Instant.EPOCH,
         Instant.EPOCH,
         IdHolds.NONE,
-        List.of());
+        List.of(),
+        Collections.emptyMap());
   }
 
   /**
@@ -190,6 +194,7 @@ public record CatchUpState(
         untrackedUntil,
         rolledBackAt,
         holds,
-        List.of());
+        List.of(),
+        Collections.emptyMap());
   }
 }

@@ -19,6 +19,7 @@ import java.util.Optional;
  *     cursor. The limit then applies only to transactions that the server stored late
  * @param joinedAge the time since the reader's first start
  * @param sentAt the reader's clock, which shows the server that its own has jumped ahead
+ * @param leaf present if the reader is a leaf of version 0.4.0 or later
  */
 public record LogQuery(
     long run,
@@ -30,9 +31,36 @@ public record LogQuery(
     Optional<Duration> startAge,
     boolean isCursorRecent,
     Duration joinedAge,
-    Instant sentAt) {
+    Instant sentAt,
+    Optional<LeafQuery> leaf) {
 
   public static final int MAX_PAGES = 12;
+
+  /** The query of a reader that names no patterns. */
+  public LogQuery(
+      long run,
+      int pages,
+      long agreedRound,
+      boolean wantsHistory,
+      boolean wantsCursors,
+      Optional<Duration> maxAge,
+      Optional<Duration> startAge,
+      boolean isCursorRecent,
+      Duration joinedAge,
+      Instant sentAt) {
+    this(
+        run,
+        pages,
+        agreedRound,
+        wantsHistory,
+        wantsCursors,
+        maxAge,
+        startAge,
+        isCursorRecent,
+        joinedAge,
+        sentAt,
+        Optional.empty());
+  }
 
   /** Returns the same query for a position of a run, and a number of pages. */
   public LogQuery of(long otherRun, int otherPages) {
@@ -46,6 +74,7 @@ public record LogQuery(
         startAge,
         isCursorRecent,
         joinedAge,
-        sentAt);
+        sentAt,
+        leaf);
   }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param omitted what the page cannot list, at most {@value #MAX_OMISSIONS}
  * @param losses the server's own gaps in this part of its log
  * @param firstContact present if the server does not know the reader's position
+ * @param scope present if the page answers a {@link LeafQuery}
  */
 public record PageDetails(
     long run,
@@ -24,7 +25,8 @@ public record PageDetails(
     Duration oldAge,
     List<Omission> omitted,
     List<Loss> losses,
-    Optional<FirstContact> firstContact) {
+    Optional<FirstContact> firstContact,
+    Optional<LeafScope> scope) {
 
   public static final int MAX_OMISSIONS = 16;
 
@@ -32,6 +34,23 @@ public record PageDetails(
     pruned = List.copyOf(pruned);
     omitted = List.copyOf(omitted);
     losses = List.copyOf(losses);
+  }
+
+  /** The details of a page that names no patterns. */
+  public PageDetails(
+      long run,
+      boolean isLast,
+      List<TxId> pruned,
+      Duration oldAge,
+      List<Omission> omitted,
+      List<Loss> losses,
+      Optional<FirstContact> firstContact) {
+    this(run, isLast, pruned, oldAge, omitted, losses, firstContact, Optional.empty());
+  }
+
+  /** The patterns that a hub applies, if they are not those that its leaf has asked for. */
+  public Optional<List<String>> changedPatterns() {
+    return scope.flatMap(LeafScope::changed);
   }
 
   /**

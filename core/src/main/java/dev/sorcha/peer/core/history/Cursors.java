@@ -71,6 +71,7 @@ public final class Cursors {
   private final ArrayDeque<CatchUpState.RecordedLoss> losses = new ArrayDeque<>();
   private final KeptIds kept = new KeptIds(() -> isDirty = true);
   private final UnservedBodies unserved = new UnservedBodies(() -> isDirty = true);
+  private final HubPositions hubs = new HubPositions(() -> isDirty = true);
   private Instant firstStartTime = Instant.EPOCH;
   private Instant completeSince = Instant.EPOCH;
   private Instant completeUntil = Instant.EPOCH;
@@ -112,6 +113,7 @@ public final class Cursors {
     rolledBackAt = Ages.earlier(saved.rolledBackAt(), now);
     memory = stored.memory();
     saved.unserved().forEach(unserved::add);
+    hubs.onStarted(saved.hubs());
     kept.onStarted(saved.idHolds(), now);
     if (completeUntil.isAfter(now.plus(TIME_RESOLUTION))) {
       onClockSetBack(now);
@@ -132,6 +134,7 @@ public final class Cursors {
   private void limitTimesTo(Instant latest) {
     completeUntil = Ages.earlier(completeUntil, latest);
     untrackedUntil = Ages.earlier(untrackedUntil, latest);
+    hubs.limitTimesTo(latest);
     cursors.replaceAll((_, it) -> it.withAsOf(Ages.earlier(it.asOf(), latest)));
     vouched.replaceAll((_, it) -> it.withAsOf(Ages.earlier(it.asOf(), latest)));
     isDirty = true;
@@ -167,10 +170,25 @@ public final class Cursors {
     return kept;
   }
 
+  public HubPositions hubs() {
+    return hubs;
+  }
+
+  /** A leaf's rights have grown, so its cursor at a hub no longer shows that nothing is missing. */
+  void rewind(PeerId hub) {
+    earlierKeys.apply(hub).forEach(cursors::remove);
+    keysOf(hub).forEach(vouched::remove);
+    cursors.computeIfPresent(
+        hub, (_, it) -> new Cursor(LogPosition.NONE, 0, 0, it.ownPosition(), Instant.EPOCH, true));
+  }
+
   /** Continues the log of a member that has changed its key where this node had left it. */
   void inherit(PeerId peer) {
     if (of(peer).isEmpty()) {
-      keysOf(peer)
+      // The patterns of a leaf belong to one cursor, which need not be the furthest.
+      hubs.inherit(earlierKeys.apply(peer), peer)
+          .map(Stream::of)
+          .orElseGet(() -> keysOf(peer))
           .flatMap(key -> of(key).stream())
           .reduce((one, other) -> other.supersedes(one) ? other : one)
           .ifPresent(cursor -> put(peer, cursor));
@@ -213,6 +231,7 @@ public final class Cursors {
   /** Whether this node has dealt with the part of a log in which a neighbour has a loss. */
   boolean covers(Loss loss, Instant reportedAt) {
     return isRecorded(loss)
+        || hubs.refutes(loss)
         || settle(new SkippedRange(loss.source(), loss.through(), reportedAt), -1, Instant.MIN);
   }
 
@@ -465,7 +484,9 @@ public final class Cursors {
 
   /** The saved position in a peer's log. */
   public Optional<LogPosition> savedAt(PeerId peer) {
-    return Optional.ofNullable(saved.cursors().get(peer)).map(CatchUpState.Cursor::position);
+    return Optional.ofNullable(saved.cursors().get(peer))
+        .filter(_ -> hubs.isCoveredBy(saved.hubs(), peer))
+        .map(CatchUpState.Cursor::position);
   }
 
   // The readers of this log.
@@ -529,7 +550,7 @@ public final class Cursors {
    * has no position, so no cursor covers it, and its constant ID lets the leaf report it only once.
    */
   Optional<Loss> passedOverSince(Instant leafJoinedAt) {
-    Instant until = Ages.later(completeSince, firstStartTime);
+    Instant until = passedOverUntil();
     boolean mayLack =
         until.isAfter(leafJoinedAt)
             && (completeSince.isAfter(leafJoinedAt)
@@ -539,6 +560,10 @@ public final class Cursors {
         ? Optional.of(
             new Loss(until.toEpochMilli(), self, new LogPosition(0, BEYOND_ALL), 0, BEYOND_ALL))
         : Optional.empty();
+  }
+
+  Instant passedOverUntil() {
+    return Ages.later(completeSince, firstStartTime);
   }
 
   void record(Loss loss, Instant now) {
@@ -678,7 +703,8 @@ public final class Cursors {
               untrackedUntil,
               rolledBackAt,
               kept.state(),
-              unserved.all());
+              unserved.all(),
+              hubs.state());
       ownEnds.put(now, memory.end());
       if (ownEnds.size() > MAX_OWN_ENDS) {
         ownEnds.pollFirstEntry();

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LeafPage;
+import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
@@ -125,7 +126,8 @@ public final class LeafPages {
 
   /** The index searches for the start of a first contact, and recounts behind an earlier cursor. */
   private boolean costsScan(PeerId leaf, LeafPage page) {
-    return page.details().firstContact().isPresent() || page.start() < cursorOf(leaf);
+    return page.details().changedPatterns().isEmpty()
+        && (page.details().firstContact().isPresent() || page.start() < cursorOf(leaf));
   }
 
   public void onListed(Input.ListedForLeaf listed, Instant now, Effects out) {
@@ -157,6 +159,11 @@ public final class LeafPages {
       Reader reader, Effect.ListForLeaf request, LeafPage page, Instant now, Effects out) {
     PeerId leaf = request.leaf();
     LogQuery query = request.query();
+    if (page.details().changedPatterns().isPresent()) {
+      reader.warningDueAt = Instant.MIN;
+      out.send(leaf, toFrame(request.after(), page, List.of(), page.details().scope()));
+      return;
+    }
     reader.listedThrough =
         Math.max(page.next(), reader.run == page.details().run() ? reader.listedThrough : 0);
     reader.run = page.details().run();
@@ -170,19 +177,24 @@ public final class LeafPages {
               new Effect.ListForLeaf(leaf, page.next(), query.of(reader.run, query.pages() - 1)));
     }
     List<Loss> losses = new ArrayList<>(page.details().losses());
+    Optional<LeafScope> scope = page.details().scope();
     if (!reader.warningDueAt.isAfter(now) && losses.size() < Loss.MAX) {
-      Instant joinedAt = Ages.earlier(now, query.sentAt()).minus(query.joinedAge());
-      cursors
-          .passedOverSince(joinedAt)
-          .ifPresent(loss -> {
-            losses.add(loss);
-            reader.warningDueAt = now.plus(POLL_INTERVAL);
-          });
+      Instant earlierClock = Ages.earlier(now, query.sentAt());
+      Optional<Loss> passedOver = cursors.passedOverSince(earlierClock.minus(query.joinedAge()));
+      if (passedOver.isPresent()) {
+        losses.add(passedOver.get());
+        reader.warningDueAt = now.plus(POLL_INTERVAL);
+        var doubt =
+            new LeafScope.Doubt(
+                passedOver.get().id(), Ages.of(cursors.passedOverUntil(), earlierClock));
+        scope = scope.map(it -> it.with(doubt));
+      }
     }
-    out.send(leaf, toFrame(request.after(), page, losses));
+    out.send(leaf, toFrame(request.after(), page, losses, scope));
   }
 
-  private Frame.History.Page toFrame(long after, LeafPage page, List<Loss> losses) {
+  private Frame.History.Page toFrame(
+      long after, LeafPage page, List<Loss> losses, Optional<LeafScope> scope) {
     List<Announcement> entries =
         page.entries().stream().filter(it -> !isRejected.test(it.id())).toList();
     // A reader fetches a recent long body through gossip, which would send it to all leaves at
@@ -197,7 +209,8 @@ public final class LeafPages {
             read.oldAge(),
             read.omitted(),
             losses,
-            read.firstContact());
+            read.firstContact(),
+            scope);
     return new Frame.History.Page(
         after,
         isOld ? entries : List.of(),

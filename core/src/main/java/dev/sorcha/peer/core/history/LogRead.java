@@ -102,6 +102,11 @@ final class LogRead {
     this.retriedAt = now;
   }
 
+  /** Returns a new read of the same log. */
+  LogRead from(LogPosition after, Instant now) {
+    return new LogRead(peer, kind, after, joinPosition, config, local, now);
+  }
+
   // Pages.
 
   /**

@@ -282,7 +282,7 @@ public final class LogReader {
 
   public void onPage(PeerId from, Frame.History.Page page, Instant now, Effects out) {
     Optional<LogRead> read = readOf(from).filter(it -> it.awaits(page));
-    if (read.isEmpty()) {
+    if (read.isEmpty() || !cursors.hubs().accepts(from, page)) {
       return;
     }
     if (page.details().isPresent()) {

@@ -114,7 +114,7 @@ final class LogSource {
     this.furthest = furthest;
     this.random = random;
     this.bodyRetries = new BodyRetries(peer, config, cursors);
-    this.reached = cursors.of(peer).map(CatchUpState.Cursor::position).orElse(LogPosition.NONE);
+    this.reached = cursor();
     this.joinPosition = cursors.of(peer).map(CatchUpState.Cursor::joinPosition).orElse(0L);
   }
 
@@ -257,6 +257,7 @@ final class LogSource {
           new Reading(
               new LogRead(peer, kind, reached, joinPosition, config, local, now), new Idle());
       wasUpToDate = cursors.completeUntil().isAfter(lastInterval);
+      cursors.hubs().onReadBegun(peer);
       fullRead.onReadBegun();
       bodyRetries.onReadBegun(now);
     }
@@ -281,7 +282,8 @@ final class LogSource {
         limits.startAge(now),
         cursors.isRecent(peer),
         Ages.of(cursors.firstStartTime(), now),
-        now);
+        now,
+        cursors.hubs().queryFor(peer, config));
   }
 
   /**
@@ -294,6 +296,11 @@ final class LogSource {
       current.lacksOldThrough().ifPresent(position -> cursors.onCopied(peer, position));
     }
     for (var page = current.takeComplete(); page.isPresent(); page = current.takeComplete()) {
+      Optional<List<String>> patterns = page.get().details().flatMap(PageDetails::changedPatterns);
+      if (patterns.isPresent()) {
+        onPatternsChanged(patterns.get(), now);
+        return false;
+      }
       ReadPage complete = page.get();
       complete
           .retried()
@@ -310,6 +317,23 @@ final class LogSource {
     if (isMember() && page.lackedSome() && page.unserved().size() < page.records()) {
       cursors.onCopied(peer, reached.position());
     }
+  }
+
+  /** The hub applies other patterns than this leaf has asked for, so the read begins again. */
+  private void onPatternsChanged(List<String> patterns, Instant now) {
+    if (cursors.hubs().onPatterns(peer, patterns, cursor())) {
+      cursors.rewind(peer);
+      reached = LogPosition.NONE;
+      acknowledged = LogPosition.NONE;
+      readAt = Optional.empty();
+    }
+    if (state instanceof Reading(var read, var then)) {
+      state = new Reading(read.from(reached, now), then);
+    }
+  }
+
+  private LogPosition cursor() {
+    return cursors.of(peer).map(CatchUpState.Cursor::position).orElse(LogPosition.NONE);
   }
 
   private void onComplete(ReadPage page, Instant now) {
@@ -352,6 +376,7 @@ final class LogSource {
   }
 
   private void noteDetails(ReadPage page, PageDetails details, Instant now) {
+    cursors.hubs().onPage(peer, details, cursor(), page.arrivedAt());
     details.firstContact().ifPresent(first -> onFirstContact(first, page, now));
     for (PageDetails.Omission omission : details.omitted()) {
       Instant newest = page.arrivedAt().minus(omission.age());
@@ -386,7 +411,12 @@ final class LogSource {
     // An unknown neighbour that began after this node was last up to date may lack transactions
     // that have no position in its log. Only the cursor of another neighbour ends that doubt.
     boolean isDoubted = cursors.of(peer).isEmpty() && since.isAfter(cursors.completeUntil());
-    long through = isDoubted ? Math.max(first.start(), joinPosition + 1) : first.start();
+    // After the join, a hub skips only what its leaf has read or was not yet granted.
+    long start =
+        page.details().flatMap(PageDetails::scope).isPresent()
+            ? Math.min(first.start(), joinPosition)
+            : first.start();
+    long through = isDoubted ? Math.max(start, joinPosition + 1) : start;
     if (through > 0) {
       skip(new SkippedRange(peer, reached.at(through), since), now);
     }
@@ -452,6 +482,7 @@ final class LogSource {
     cursors.kept().backlogs().end(peer);
     hasBacklog &= ended.lacksSome();
     moveCursor(ended.startedAt(), Long.MAX_VALUE);
+    followedAt().ifPresent(begunAt -> cursors.hubs().onFinished(peer, begunAt));
     if (kind == Kind.EARLIER_ARCHIVE) {
       plan(now.plus(config.cursorExchangeInterval()), 0);
     } else if (fullRead.isPending()) {

@@ -56,8 +56,8 @@ final class Shortfall {
     if (missing.size() > MAX_IDS - ids.size()) {
       add(page);
     }
+    count += missing.stream().filter(id -> !ids.contains(id)).count();
     missing.stream().limit(MAX_IDS - ids.size()).forEach(ids::add);
-    count += missing.size();
     through = page.through();
   }
 

@@ -75,6 +75,11 @@ public record LeafGrants(
                 .min(Comparator.naturalOrder()));
   }
 
+  /** The {@linkplain #firstGrantOf first grant} of a pattern, if it followed the admission. */
+  public Optional<Instant> addedAt(String pattern) {
+    return change.flatMap(_ -> firstGrantOf(pattern)).filter(joined::isBefore);
+  }
+
   private Optional<List<Instant>> dates() {
     return change.isPresent()
         ? change.get().granted()

@@ -58,6 +58,7 @@ public final class Members {
 
   private Map<PeerId, LeafRights> admittedLeaves = new LinkedHashMap<>();
   private Map<PeerId, Roster.Member> leavesByKey = new LinkedHashMap<>();
+  private Optional<LeafGrants> ownGrants = Optional.empty();
   private List<PeerId> hubs = List.of();
   private boolean isAloneWithLeaves;
   private long digest;
@@ -114,6 +115,11 @@ public final class Members {
     return Optional.ofNullable(admittedLeaves.get(peer));
   }
 
+  /** The statements about this node's rights, if it is a leaf. */
+  public Optional<LeafGrants> ownGrants() {
+    return ownGrants;
+  }
+
   void onLeafCertificate(PeerId peer) {
     certifiedLeaves.addLast(peer);
     if (certifiedLeaves.size() > 2 * MAX_VOUCHED) {
@@ -155,6 +161,7 @@ public final class Members {
     isAloneWithLeaves =
         hubs.contains(self) && !others.isEmpty() && others.stream().allMatch(Roster.Member::isLeaf);
     admittedLeaves = roster.leaves();
+    ownGrants = roster.grantsOf(self);
     leavesByKey = new LinkedHashMap<>();
     for (Roster.Member member : roster.members()) {
       if (member.isLeaf()) {

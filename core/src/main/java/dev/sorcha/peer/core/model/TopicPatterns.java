@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.model;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -47,6 +48,17 @@ public final class TopicPatterns {
       }
     }
     return false;
+  }
+
+  /** Whether the patterns select every topic of the others. */
+  public static boolean matchesAll(List<String> patterns, List<String> others) {
+    return others.stream().allMatch(it -> matches(patterns, it));
+  }
+
+  /** A short name for a sorted list of patterns, by which a hub and a leaf compare theirs. */
+  public static int digest(List<String> patterns) {
+    TxId hash = TxId.hash(String.join(",", patterns).getBytes(StandardCharsets.UTF_8));
+    return Integer.parseUnsignedInt(hash.hex(), 0, 2 * Integer.BYTES, 16);
   }
 
   /** Whether two patterns have a topic in common. One of them then includes the other. */

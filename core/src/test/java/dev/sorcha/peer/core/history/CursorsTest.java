@@ -95,7 +95,8 @@ final class CursorsTest {
             NOW,
             Instant.EPOCH,
             IdHolds.NONE,
-            List.of());
+            List.of(),
+            Map.of());
     Instant started = NOW.plus(Duration.ofHours(hours));
 
     cursors.onStarted(

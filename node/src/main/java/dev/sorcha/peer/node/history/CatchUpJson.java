@@ -35,6 +35,7 @@ final class CatchUpJson {
     json.put("leaves", writePositions(state.leaves()));
     json.put("losses", state.losses().stream().map(CatchUpJson::write).toList());
     json.put("idHolds", write(state.idHolds()));
+    json.put("hubs", LeafJson.writeReadings(state.hubs()));
     json.put("unserved", state.unserved().stream().map(CatchUpJson::write).toList());
     return json;
   }
@@ -150,7 +151,8 @@ final class CatchUpJson {
         time(json, json.has("untrackedUntil") ? "untrackedUntil" : "completeUntil"),
         Instant.ofEpochMilli(json.path("rolledBackAt").asLong(0)),
         idHolds(json.path("idHolds")),
-        json.path("unserved").valueStream().flatMap(row -> unserved(row).stream()).toList());
+        json.path("unserved").valueStream().flatMap(row -> unserved(row).stream()).toList(),
+        LeafJson.readReadings(json.path("hubs")));
   }
 
   private static Optional<CatchUpState.Unserved> unserved(JsonNode row) {
@@ -241,18 +243,18 @@ final class CatchUpJson {
     return positions;
   }
 
-  private static void eachPeer(JsonNode object, BiConsumer<PeerId, JsonNode> action) {
+  static void eachPeer(JsonNode object, BiConsumer<PeerId, JsonNode> action) {
     object
         .properties()
         .forEach(row ->
             PeerId.named(row.getKey()).ifPresent(peer -> action.accept(peer, row.getValue())));
   }
 
-  private static long number(JsonNode row, String name) {
+  static long number(JsonNode row, String name) {
     return row.path(name).asLong(0);
   }
 
-  private static Instant time(JsonNode row, String name) {
+  static Instant time(JsonNode row, String name) {
     return Instant.ofEpochMilli(number(row, name));
   }
 }

@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DiskFiles;
 import dev.sorcha.peer.node.store.engine.LogPages;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.leaves.LeafProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +56,7 @@ public final class HistoryFile implements LogPages.Identity {
   private Optional<CatchUpState> catchUp = Optional.empty();
 
   private Map<PeerId, CatchUpState.Cursor> earlierCursors = Map.of();
+  private Map<PeerId, LeafProgress> leafProgress = Map.of();
 
   /** The newest record of the log when the cursors were saved. They are void if it is gone. */
   private long cursorsThrough;
@@ -108,6 +110,7 @@ public final class HistoryFile implements LogPages.Identity {
       if (isLost) {
         return read;
       }
+      read.leafProgress = LeafJson.readProgress(root.path("leafProgress"));
       read.fetchedThrough = root.path("fetchedThrough").asLong(0);
       read.importingAfter = root.path("importingAfter").asLong(-1);
       read.contactAt = root.path("contactAt").asLong(0);
@@ -138,6 +141,15 @@ public final class HistoryFile implements LogPages.Identity {
   /** How far each leaf had read the topic index at the last save. */
   Map<PeerId, Long> leafCursors() {
     return catchUp.map(CatchUpState::leaves).orElse(Map.of());
+  }
+
+  Map<PeerId, LeafProgress> leafProgress() {
+    return leafProgress;
+  }
+
+  /** Returns whether the progress was saved. Blocks for the disk. */
+  boolean saveLeafProgress(Map<PeerId, LeafProgress> progress) {
+    return write(() -> leafProgress = progress);
   }
 
   boolean isArchive() {
@@ -206,6 +218,7 @@ public final class HistoryFile implements LogPages.Identity {
           withheld.asMap().entrySet().stream()
               .map(it -> List.of(it.getKey(), it.getValue()))
               .toList());
+      facts.put("leafProgress", LeafJson.writeProgress(leafProgress));
       facts.put("importingAfter", importingAfter);
       facts.put("contactAt", contactAt);
       Path draft = file.resolveSibling(NAME + ".new");
@@ -279,6 +292,9 @@ public final class HistoryFile implements LogPages.Identity {
       runs = runs.with(run, Math.max(last, store.lastSequence()), lastStoredAt, now);
       catchUp = Optional.of(state);
       cursorsThrough = last;
+      // A log that has lost its end may use those sequences again.
+      leafProgress = new LinkedHashMap<>(leafProgress);
+      leafProgress.values().removeIf(it -> it.sequence() > store.lastSequence());
     });
     store.holdAfter(state.heldAfter());
     store.displacedIds().keepSince(state.idHolds().keepsSince());
@@ -309,7 +325,8 @@ public final class HistoryFile implements LogPages.Identity {
         store.lastSequence() == 0 ? Instant.EPOCH : completeUntil,
         Instant.EPOCH,
         IdHolds.NONE,
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   private static Optional<Instant> receivedAfter(TransactionStore store, long sequence)

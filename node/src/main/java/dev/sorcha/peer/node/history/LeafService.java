@@ -14,11 +14,13 @@ import java.util.function.Function;
 /** Passes the core's work for leaves to the topics, which open after the core. Thread-safe. */
 public final class LeafService {
 
+  private final HistoryFile file;
   private final Consumer<Input> sink;
   private volatile Optional<Topics> topics = Optional.empty();
   private Map<PeerId, Long> cursors;
 
   public LeafService(HistoryFile file, Consumer<Input> sink) {
+    this.file = file;
     this.sink = sink;
     this.cursors = file.leafCursors();
   }
@@ -32,6 +34,7 @@ public final class LeafService {
   public synchronized void connect(Topics opened, Function<PeerId, Optional<LeafRights>> rights) {
     opened.leaves().connect(rights, leaf -> sink.accept(new Input.IndexedForLeaf(leaf)));
     opened.leaves().setCursors(cursors);
+    opened.leaves().evidence().connect(file.leafProgress(), file::saveLeafProgress);
     topics = Optional.of(opened);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState;
+import dev.sorcha.peer.core.boundary.HubReading;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.PeerId;
@@ -11,6 +12,7 @@ import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -48,7 +50,13 @@ final class CatchUpJsonTest {
                     List.of(new Announcement(new TxId(1, 2, 3, 4), 22)),
                     at(23),
                     at(24),
-                    25)));
+                    25)),
+            Map.of(
+                HUB,
+                HubReading.of(List.of("all.*", "news"))
+                    .finished(Optional.of(at(11)))
+                    .changedTo(List.of("news", "promo"), CURSOR.position())
+                    .withTimes(it -> it.plusMillis(1))));
 
     assertThat(CatchUpJson.read(JsonMapper.shared().valueToTree(CatchUpJson.write(state))))
         .isEqualTo(state);

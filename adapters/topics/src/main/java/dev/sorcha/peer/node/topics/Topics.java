@@ -175,7 +175,7 @@ public final class Topics implements AutoCloseable {
   /** Lists, looks up or compares envelopes for a leaf. Does not block, and never fails. */
   public CompletableFuture<Input> answer(Effect.OfLeafIndex request) {
     return indexer
-        .request(run -> run.hasCaughtUp() ? run.leaves.answer(request) : request.refusal())
+        .request(run -> run.servesLeaves() ? run.leaves.answer(request) : request.refusal())
         .exceptionally(_ -> request.refusal());
   }
 

@@ -6,11 +6,13 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LeafPage;
+import dev.sorcha.peer.core.boundary.LeafQuery;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
@@ -70,9 +72,30 @@ final class LeafAnswersTest {
     assertThat(read().entries()).extracting(Announcement::id).isEqualTo(ids.subList(0, 2));
     assertThat(lookUp(ids).orElseThrow()).extracting(Announcement::id).isEqualTo(ids.subList(0, 3));
     rights = Optional.of(LeafRights.NONE);
+    assertThat(lookUp(ids)).as("the bodies of a page that was listed under wider rights").isEmpty();
+    read();
     assertThat(lookUp(ids).orElseThrow()).extracting(Announcement::id).containsExactly(ids.get(2));
     rights = Optional.empty();
     assertThat(lookUp(ids)).isEmpty();
+  }
+
+  @Test
+  void pageLeavesOutWhatTheMarksOfALeafCover() throws Exception {
+    node.store("to.shop.a", "1:1");
+    node.store("to.shop.b", "1:1");
+    node.store("to.shop.a", "1:2");
+    node.arrive("1:1");
+    long run = read().details().run();
+    cursor = LogPosition.NONE;
+    var marks =
+        List.of(
+            new LeafQuery.Mark("to.shop.a", new LogPosition(run, 2), false),
+            new LeafQuery.Mark("stock", new LogPosition(run, 4), true));
+    int digest = TopicPatterns.digest(rights.orElseThrow().receive());
+
+    assertThat(read(Optional.of(new LeafQuery(digest, marks, Optional.empty()))).entries())
+        .extracting(Announcement::id)
+        .isEqualTo(storedIds().subList(1, 3));
   }
 
   @Test
@@ -287,6 +310,10 @@ final class LeafAnswersTest {
   }
 
   private LeafPage read() {
+    return read(Optional.empty());
+  }
+
+  private LeafPage read(Optional<LeafQuery> leaf) {
     var query =
         new LogQuery(
             cursor.run(),
@@ -298,7 +325,8 @@ final class LeafAnswersTest {
             Optional.empty(),
             true,
             Duration.ZERO,
-            Instant.ofEpochMilli(node.born));
+            Instant.ofEpochMilli(node.born),
+            leaf);
     LeafPage page = page(query);
     cursor = new LogPosition(page.details().run(), page.next());
     return page;

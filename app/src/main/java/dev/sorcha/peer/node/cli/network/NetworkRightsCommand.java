@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     description = "List the topics of all leaves, or change those of some.",
     footer =
         "Make changes on the authority. --receive and --publish replace a whole list, and ''"
-            + " empties it. A leaf may also get the stored messages of a new topic, and"
+            + " empties it. A leaf also gets the stored messages of a new topic, and"
             + " keeps what it has received.")
 final class NetworkRightsCommand extends AuthorityCommand {
   private static final String MEMBERS = "/api/v1/network/members";
@@ -66,7 +66,7 @@ final class NetworkRightsCommand extends AuthorityCommand {
   private void explain(NetworkJson.ChangedRights change) {
     change.differences().forEach(it -> console().say(Cells.text(it.name()) + ": " + describe(it)));
     if (change.differences().stream().anyMatch(it -> !it.added().receive().isEmpty())) {
-      console().say("stored messages of the added topics may arrive too, including old commands");
+      console().say("stored messages of the added topics will arrive too, including old commands");
     }
     for (InvitationJson.Invitation wider : change.widerInvitations()) {
       NetworkJson.Rights granted = Objects.requireNonNull(wider.rights());

@@ -20,6 +20,7 @@ import dev.sorcha.peer.core.history.LeafPages;
 import dev.sorcha.peer.core.history.LogReader;
 import dev.sorcha.peer.core.history.LogServer;
 import dev.sorcha.peer.core.history.StreamQuestions;
+import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -62,6 +63,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     boolean isArchive(PeerId peer);
 
     boolean isLeaf(PeerId peer);
+
+    Optional<LeafGrants> ownGrants();
 
     /** False for a leaf that is not known to have the right to a topic. */
     boolean mayReceive(PeerId peer, String topic);
@@ -143,6 +146,13 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     this.budgets = budgets;
     this.held = new HeldIds(gossip, config.gossip().seenCapacity(), config.history());
     this.cursors = new Cursors(config.self().id(), config.history(), peers::earlierKeysOf);
+    if (config.membership().isLeaf()) {
+      cursors
+          .hubs()
+          .enable(
+              peers::ownGrants,
+              hub -> peers.conditionOf(hub).filter(NodeCondition::isCurrent).isPresent());
+    }
     this.reader = new LogReader(config.history(), this, line, cursors, random);
     gossip.bodies().leaveBacklogsTo(reader::onSubmissionOf);
     gossip.pause().applyTo(reader.priority()::canReadLater, peers::waitsForBacklog);

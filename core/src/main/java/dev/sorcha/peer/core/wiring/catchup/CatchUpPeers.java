@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.health.OwnSummary;
 import dev.sorcha.peer.core.link.Links;
+import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
@@ -94,6 +95,11 @@ public record CatchUpPeers(
   @Override
   public boolean mayReceive(PeerId peer, String topic) {
     return !isLeaf(peer) || knownPeers.rightsOf(peer).orElse(LeafRights.NONE).mayReceive(topic);
+  }
+
+  @Override
+  public Optional<LeafGrants> ownGrants() {
+    return knownPeers.ownGrants();
   }
 
   @Override

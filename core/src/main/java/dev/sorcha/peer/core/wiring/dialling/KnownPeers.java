@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.wiring.dialling;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.link.Links;
+import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.NetGroup;
@@ -111,6 +112,10 @@ public final class KnownPeers implements PeerSnapshot {
   /** The rights of a leaf; empty until its admission is known. */
   public Optional<LeafRights> rightsOf(PeerId peer) {
     return members.rightsOf(peer);
+  }
+
+  public Optional<LeafGrants> ownGrants() {
+    return members.ownGrants();
   }
 
   /** Whether a peer may only fetch transactions, by its certificate or its own word. */

@@ -221,12 +221,7 @@ final class GapCauses {
             find(
                 hub,
                 "the hub's new index lacks",
-                it ->
-                    lostAt > knownUntil
-                        && it.endedAt <= lostAt
-                        && (!hasReadBeyond(leaf, it.storedAt)
-                            || WaitingTests.tolerates(
-                                "LeafFaultsTest#rebuildAtTheHubGivesACompleteLeafNoGap"))));
+                it -> lostAt > knownUntil && it.endedAt <= lostAt && it.storedAt >= knownUntil));
   }
 
   /** What a younger node lacks from the time between the first starts of the two. */
@@ -241,13 +236,21 @@ final class GapCauses {
   private boolean hasMissedBeforeItsStart(Node hub, Node leaf) {
     return leaf.history.joinedAt < hub.history.joinedAt
         && missedBeforeItsStart(hub, world.everyNode.getFirst()).findAny().isPresent()
-        && (!hasReadBeyond(leaf, hub.history.joinedAt)
-            || WaitingTests.tolerates("LeafFaultsTest#newHubGivesACompleteLeafNoGap"));
+        && world.everyNode.stream().noneMatch(older -> vouchesFor(hub, older, leaf));
   }
 
-  private boolean hasReadBeyond(Node leaf, long nanos) {
-    return world.everyNode.stream()
-        .anyMatch(hub -> hub != leaf && world.contacts.knownUntil(leaf, hub) > nanos);
+  /**
+   * Whether a leaf has read an older hub with its present rights, while that was in touch with the
+   * younger one.
+   */
+  private boolean vouchesFor(Node younger, Node older, Node leaf) {
+    long readAt = world.contacts.knownUntil(leaf, older);
+    return older.history.joinedAt < younger.history.joinedAt
+        && readAt > Math.max(younger.history.joinedAt, leaf.rights.changedAt())
+        && world
+            .contacts
+            .firstExchange(older, younger, readAt, readAt + Contacts.EXCHANGE_NANOS)
+            .isPresent();
   }
 
   /** Checks a gap that an application of a node is told of. */

@@ -120,6 +120,7 @@ final class LeafChecks {
     return leaf.isOwed(envelope.tracked)
         && world.holdings.copies(leaf, envelope.tracked).isEmpty()
         && world.messaging.indexOf(hub).holes.lossHere(envelope).isEmpty()
-        && !world.messaging.indexOf(leaf).holes.isTooOldToAskFor(envelope);
+        && !world.messaging.indexOf(leaf).holes.isTooOldToAskFor(envelope)
+        && world.leaves.follows(leaf, hub, envelope.tracked);
   }
 }

@@ -1,18 +1,19 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Announcement;
-import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Pushed;
-import dev.sorcha.peer.core.boundary.Statement;
+import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,56 +25,95 @@ final class Leaves {
 
   private static final Duration VALIDITY = Duration.ofDays(90);
 
+  /** A hub still sends what it had looked up this long before it learnt of a withdrawal. */
+  private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
+
   private final World world;
+  private final Map<Node, AssertedGrants> asserted = new HashMap<>();
+  private final Map<List<Node>, RightsHistory> known = new HashMap<>();
 
   Leaves(World world) {
     this.world = world;
   }
 
-  Optional<LeafRights> rightsOf(Node asker, PeerId key) {
+  Optional<LeafGrants> grantsOf(Node asker, PeerId key) {
     if (asker.member.isPresent()) {
-      return asker.member.get().node().member.roster().rightsOf(key);
+      return asker.member.get().node().member.roster().grantsOf(key);
     }
-    return world.nodes.stream()
-        .filter(it -> it.isLeaf && it.id.equals(key))
-        .findFirst()
-        .map(_ -> RIGHTS);
+    return leafWith(key).map(it -> assertedFor(it).grants());
+  }
+
+  Optional<LeafRights> rightsOf(Node asker, PeerId key) {
+    Optional<LeafRights> rights = grantsOf(asker, key).map(LeafGrants::rights);
+    rights.ifPresent(it ->
+        leafWith(key).ifPresent(leaf -> knownAt(asker, leaf).set(world.simulation.nanos(), it)));
+    return rights;
+  }
+
+  private Optional<Node> leafWith(PeerId key) {
+    return world.nodes.stream().filter(it -> it.isLeaf && it.id.equals(key)).findFirst();
+  }
+
+  /** The rights of a leaf by the statements that have reached a hub. */
+  RightsHistory knownAt(Node hub, Node leaf) {
+    return known.computeIfAbsent(List.of(hub, leaf), _ -> new RightsHistory(leaf.rights.first()));
+  }
+
+  /**
+   * Whether a leaf's cursor at a hub must account for a topic: it always has, or had time to go
+   * back.
+   */
+  boolean follows(Node leaf, Node hub, Tracked tracked) {
+    RightsHistory rights = knownAt(hub, leaf);
+    return rights.isUnbrokenSince(world.contacts.knownUntil(leaf, hub), tracked);
+  }
+
+  private AssertedGrants assertedFor(Node leaf) {
+    return asserted.computeIfAbsent(leaf, _ -> new AssertedGrants(leaf, VALIDITY));
+  }
+
+  /** Records a change of rights. Where membership is only asserted, this also makes it. */
+  void change(Node leaf, LeafRights rights) {
+    world.transcript.note("%s gets %s", leaf, rights);
+    leaf.rights.set(world.simulation.nanos(), rights);
+    if (leaf.member.isEmpty()) {
+      assertedFor(leaf).change(rights, Simulation.EPOCH.plusNanos(world.simulation.nanos()));
+      world.running().forEach(run -> tellOf(leaf, run));
+    }
   }
 
   /** Tells a core of a peer's role and of a leaf's admission, where membership is only asserted. */
   void introduce(Node peer, NodeRun to) {
     to.mailbox.put(vouchedFor(peer, VALIDITY));
     if (peer.isLeaf) {
-      var admission =
-          new Claim.Admission(
-              peer.id,
-              peer.id,
-              peer.name,
-              false,
-              Simulation.EPOCH,
-              "admin",
-              "",
-              Optional.empty(),
-              Simulation.EPOCH.plus(VALIDITY));
-      to.mailbox.put(
-          new Input.StatementsKnown(
-              List.of(new Statement(1, admission.asLeaf(RIGHTS), "admission of " + peer))));
+      tellOf(peer, to);
     }
+  }
+
+  private void tellOf(Node leaf, NodeRun to) {
+    to.mailbox.put(new Input.StatementsKnown(assertedFor(leaf).statements()));
   }
 
   static Input.Vouched vouchedFor(Node peer, Duration left) {
     return new Input.Vouched(peer.id, peer.isLeaf ? Roles.LEAF : Roles.DEFAULT, left, peer.isLeaf);
   }
 
-  void onSent(Node to, Frame frame) {
+  void onSent(Node from, Node to, Frame frame) {
     if (to.isLeaf) {
       idsIn(frame)
           .map(world.ledger::tracked)
-          .filter(it -> !to.isOwed(it) && !to.history.givenAt.containsKey(it.id()))
+          .filter(it -> !maySend(from, to, it) && !to.history.givenAt.containsKey(it.id()))
           .forEach(it ->
               world.transcript.violated(
                   Promise.LEAVES_GET_ONLY_THEIR_TOPICS, "%s is sent %s in %s", to, it, frame));
     }
+  }
+
+  private boolean maySend(Node hub, Node leaf, Tracked tracked) {
+    return leaf.rights.firstGrantOf(tracked) != Holdings.NEVER
+        && knownAt(hub, leaf)
+            .since(world.simulation.nanos() - IN_FLIGHT.toNanos())
+            .anyMatch(it -> RightsHistory.permits(it, tracked));
   }
 
   private static Stream<TxId> idsIn(Frame frame) {

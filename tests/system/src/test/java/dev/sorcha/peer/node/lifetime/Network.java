@@ -394,7 +394,7 @@ final class Network {
       }
       onSent.accept(run.node, frame);
       world.backlogCheck.onSent(run, frame);
-      world.leaves.onSent(end.peer.node, frame);
+      world.leaves.onSent(run.node, end.peer.node, frame);
       world.leafChecks.onSent(run, end.peer, frame);
       world.messaging.indexOf(end.peer.node).holes.onFrameFrom(run.node);
       world.transcript.reachedIf(

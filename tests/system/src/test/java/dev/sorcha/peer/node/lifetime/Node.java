@@ -46,8 +46,10 @@ final class Node {
   /** Whether it fetches the history although it is no archive node. */
   boolean wantsHistory;
 
-  /** Whether it is a leaf with {@link Leaves#RIGHTS}. */
   boolean isLeaf;
+
+  /** What the operator has granted it, if it is a leaf. */
+  final RightsHistory rights = new RightsHistory(Leaves.RIGHTS);
 
   /** Whether the authority has removed it. Its machine may still be running. */
   boolean isRemoved;
@@ -100,7 +102,9 @@ final class Node {
 
   /** Whether the network must bring this node a transaction. */
   boolean isOwed(Tracked tracked) {
-    return !isLeaf || tracked.topic.filter(Leaves.RIGHTS::mayReceive).isPresent();
+    return !isLeaf
+        || (RightsHistory.permits(rights.now(), tracked)
+            && tracked.acceptedAt >= rights.firstGrantOf(tracked));
   }
 
   boolean isHealthy() {

@@ -133,6 +133,7 @@ final class NodeRun implements SimulatedStore.Hardware {
           .connect(
               topics,
               key -> world.leaves.rightsOf(node, key).map(world.messaging.sabotage::change));
+      topics.leaves().connectGrants(key -> world.leaves.grantsOf(node, key));
       topics.start(indexer, publisher);
       neighbours.answerWith(topics);
       world.simulation.add(

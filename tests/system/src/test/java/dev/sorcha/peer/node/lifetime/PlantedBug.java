@@ -91,7 +91,8 @@ enum PlantedBug {
         limit.apply(query.startAge()),
         query.isCursorRecent() && this != READS_ONLY_THE_LAST_SECONDS,
         query.joinedAge(),
-        query.sentAt());
+        query.sentAt(),
+        query.leaf());
   }
 
   private Frame change(Frame.History.Page page, boolean isRoundAgreed) {
@@ -118,7 +119,8 @@ enum PlantedBug {
                     ? List.of(new PageDetails.Omission(Duration.ZERO, Optional.empty(), 0))
                     : details.omitted(),
                 this == LOSSES_ARE_NOT_PASSED_ON ? List.of() : details.losses(),
-                details.firstContact())));
+                details.firstContact(),
+                details.scope())));
   }
 
   private List<TxId> pruned(Frame.History.Page page, PageDetails details) {

@@ -43,6 +43,7 @@ final class LogCodec {
             .setCursorRecent(query.isCursorRecent())
             .setJoinedAge(query.joinedAge().toMillis())
             .setSentAt(query.sentAt().toEpochMilli());
+    query.leaf().ifPresent(leaf -> LeafReadCodec.encode(leaf, message));
     query.maxAge().ifPresent(age -> message.setMaxAge(age.toMillis()));
     query.startAge().ifPresent(age -> message.setStartAge(age.toMillis()));
     return message.build();
@@ -59,7 +60,8 @@ final class LogCodec {
         message.hasStartAge() ? Optional.of(age(message.getStartAge())) : Optional.empty(),
         message.getCursorRecent(),
         age(message.getJoinedAge()),
-        Instant.ofEpochMilli(message.getSentAt()));
+        Instant.ofEpochMilli(message.getSentAt()),
+        LeafReadCodec.decode(message));
   }
 
   static HistoryPageDetails encode(PageDetails details) {
@@ -76,6 +78,7 @@ final class LogCodec {
               .setSourceThrough(omission.sourceThrough())
               .setSource(omission.source().map(LogCodec::bytes).orElse(ByteString.EMPTY)));
     }
+    details.scope().ifPresent(scope -> LeafReadCodec.encode(scope, message));
     for (Loss loss : details.losses()) {
       message.addLosses(
           HistoryLoss.newBuilder()
@@ -131,7 +134,8 @@ final class LogCodec {
                     sequence("start", first.getStart()),
                     sequence("joined_at", first.getJoinedAt()),
                     age(first.getCompleteAge())))
-            : Optional.empty());
+            : Optional.empty(),
+        LeafReadCodec.decode(message));
   }
 
   static HistoryCursors encode(History.Cursors frame) {
@@ -175,8 +179,7 @@ final class LogCodec {
     return cursors;
   }
 
-  private static <T> List<T> limited(String field, List<T> list, int max)
-      throws MalformedMessageException {
+  static <T> List<T> limited(String field, List<T> list, int max) throws MalformedMessageException {
     if (list.size() > max) {
       throw new MalformedMessageException(
           field + ": " + list.size() + " (expected: <= " + max + ")");
@@ -184,7 +187,7 @@ final class LogCodec {
     return list;
   }
 
-  private static Duration age(long millis) throws MalformedMessageException {
+  static Duration age(long millis) throws MalformedMessageException {
     return Duration.ofMillis(Math.min(sequence("age", millis), MAX_AGE.toMillis()));
   }
 

@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.LeafQuery;
+import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
@@ -81,7 +83,12 @@ public final class LinkMessages implements FuzzTarget {
                     Optional.of(age),
                     true,
                     age,
-                    Instant.ofEpochMilli(8)))));
+                    Instant.ofEpochMilli(8),
+                    Optional.of(
+                        new LeafQuery(
+                            9,
+                            List.of(new LeafQuery.Mark("all.*", new LogPosition(1, 2), true)),
+                            Optional.of(age)))))));
     PageDetails details =
         new PageDetails(
             1,
@@ -90,7 +97,8 @@ public final class LinkMessages implements FuzzTarget {
             age,
             List.of(new PageDetails.Omission(age, Optional.of(source), 5)),
             List.of(new Loss(1, source, new LogPosition(7, 2), 3, 4)),
-            Optional.of(new PageDetails.FirstContact(4, 5, age)));
+            Optional.of(new PageDetails.FirstContact(4, 5, age)),
+            Optional.of(LeafScope.changedTo(List.of("all.*")).with(new LeafScope.Doubt(1, age))));
     frames.add(new Frame.History.Page(7, offered, offered, 9, 20, Optional.of(details)));
     frames.add(new Frame.History.Unavailable(List.of(id), List.of(id)));
     frames.add(new Frame.History.Ack(new LogPosition(1, 2)));

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** The queries that serve leaves. Their cost follows a leaf's topics, and not the other traffic. */
 public final class LeafRows {
@@ -29,11 +30,17 @@ public final class LeafRows {
     long time();
   }
 
+  /** An item whose topic is known. */
+  public sealed interface OfTopic extends Item {
+    String topic();
+  }
+
   /** A delivered envelope, with the time of its arrival. */
-  public record Stored(long position, long time, Announcement what) implements Item {}
+  public record Stored(long position, long time, String topic, Announcement what)
+      implements OfTopic {}
 
   /** The last of some pruned envelopes of a branch, with the latest of their arrivals. */
-  public record Pruned(long position, long time, TxId hash) implements Item {}
+  public record Pruned(long position, long time, String topic, TxId hash) implements OfTopic {}
 
   /** A gap of this node, or pruned envelopes that no hash stands for. */
   public record Unknown(long position, long time) implements Item {}
@@ -44,15 +51,20 @@ public final class LeafRows {
     this.file = file;
   }
 
-  /** The first items between two positions. A leaf without topics has none. */
-  public List<Item> between(List<String> patterns, long after, long through, int max)
+  /**
+   * The first items between two positions. A leaf without topics has none.
+   *
+   * @param except patterns whose topics are left out
+   */
+  public List<Item> between(
+      List<String> patterns, List<String> except, long after, long through, int max)
       throws StoreException {
-    return items(patterns, after, through, 0, max);
+    return items(patterns, except, after, through, 0, max);
   }
 
   /** The position before the first item of this time or later; {@code end} if there is none. */
   public long before(List<String> patterns, long millis, long end) throws StoreException {
-    List<Item> first = items(patterns, 0, end, millis, 1);
+    List<Item> first = items(patterns, List.of(), 0, end, millis, 1);
     return first.isEmpty() ? end : first.getFirst().position() - 1;
   }
 
@@ -66,14 +78,18 @@ public final class LeafRows {
     return file.query(on -> on.number(query, position));
   }
 
-  private List<Item> items(List<String> patterns, long after, long through, long since, int max)
+  private List<Item> items(
+      List<String> patterns, List<String> except, long after, long through, long since, int max)
       throws StoreException {
     if (patterns.isEmpty()) {
       return List.of();
     }
     String listings =
         "SELECT listing FROM listings WHERE last > ?1 AND "
-            + SelectedRows.conditionOf(selectionOf(patterns));
+            + SelectedRows.conditionOf(selectionOf(patterns))
+            + except.stream()
+                .map(it -> " AND NOT " + SelectedRows.conditionOf(selectionOf(List.of(it))))
+                .collect(Collectors.joining());
     String range = " AND last > ?1 AND last <= ?2 AND received_at >= ?3 ORDER BY last LIMIT ?4";
     String entries = "INDEXED BY entries_by_listing WHERE listing IN (" + listings + ")" + range;
     String pruned =
@@ -91,6 +107,7 @@ public final class LeafRows {
             new Stored(
                 entry.last(),
                 entry.receivedAt(),
+                entry.listing(),
                 new Announcement(entry.hash(), entry.sizeBytes())));
       }
       on.rows(pruned, after, through, since, max).forEach(row -> items.add(prunedOf(row)));
@@ -104,7 +121,7 @@ public final class LeafRows {
   private static Item prunedOf(Row row) {
     boolean isOfOneStream = row.bytes(3).length > 0 && !row.text(4).equals(IndexRows.FORGOTTEN);
     return isOfOneStream && row.bytes(2).length > 0
-        ? new Pruned(row.number(0), row.number(1), TxId.ofDigest(row.bytes(2)))
+        ? new Pruned(row.number(0), row.number(1), row.text(4), TxId.ofDigest(row.bytes(2)))
         : new Unknown(row.number(0), row.number(1));
   }
 

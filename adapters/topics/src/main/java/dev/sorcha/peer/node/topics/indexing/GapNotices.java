@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.topics.index.IndexWriter;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 
 /** Turns each gap of the log into one notice for the readers of topics. */
 final class GapNotices {
@@ -15,6 +16,10 @@ final class GapNotices {
 
   private final TransactionStore store;
   private Optional<Gap.Cause> due = Optional.empty();
+
+  /** Is told the position of the due notice, as long as that stands for a rebuild alone. */
+  private Optional<LongConsumer> rebuildListener = Optional.empty();
+
   private long scannedThrough;
 
   /** Whether the log is being read again for envelopes that have no row yet. */
@@ -70,7 +75,14 @@ final class GapNotices {
     }
   }
 
+  /** A new index cannot tell what the log has pruned. This must precede any other cause. */
+  void addRebuild(LongConsumer onWrittenAlone) {
+    add(Gap.Cause.PRUNED);
+    rebuildListener = Optional.of(onWrittenAlone);
+  }
+
   void add(Gap.Cause cause) {
+    rebuildListener = Optional.empty();
     due = due.filter(Gap.Cause::isCertain).or(() -> Optional.of(cause));
   }
 
@@ -82,6 +94,7 @@ final class GapNotices {
     if (due.isPresent()) {
       entries.addNotice(due.get(), wallClock.millis());
       due = Optional.empty();
+      rebuildListener.ifPresent(it -> it.accept(entries.last()));
     }
   }
 

@@ -30,10 +30,12 @@ import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import dev.sorcha.peer.node.topics.ordering.HoleJudge;
 import dev.sorcha.peer.node.topics.ordering.MessageOrder;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The work on an open index, from one start until an error or the node's stop.
@@ -98,7 +100,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
             new StreamTable(file, limits.maxStreams()),
             new WaitingTable(file),
             new EnvelopeCopies(file, limits.maxCopiedBytes()));
-    order = new MessageOrder(tables, store, shared.counter(), progress.knownSince());
+    order = new MessageOrder(tables, store, shared.counter(), this::knownSince);
     judge = new HoleJudge(context, tables, order, progress, shared.wake());
     Optional<IndexProgress> saved = Optional.of(progress).filter(_ -> start.isSaved());
     saver = new IndexSaver(store, file, tables, saved, shared.wake());
@@ -115,8 +117,11 @@ public final class IndexRun implements EnvelopeScanner.Listener {
         new LeafAnswers(
             context, shared.index(), tables.entries(), leafRows, shared.leaves(), comparison);
     notices = new GapNotices(store, progress);
-    if (start.mayLackMessages()) {
+    if (start.mayLackMessages() && start.isNewHistory()) {
       notices.add(Gap.Cause.PRUNED);
+    } else if (start.mayLackMessages()) {
+      notices.addRebuild(
+          notice -> shared.leaves().evidence().onRebuilt(notice, progress.gapsThrough()));
     }
     if (shared.index().newestEnvelope().isPresent()) {
       shared.check().onSeen();
@@ -152,8 +157,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     }
     shared.leaves().wake(shared.index(), leafRows);
     if (isTick) {
-      pruner.reviewSubscribers(
-          Math.min(saver.savedThrough(), shared.leaves().review(shared.index())));
+      pruner.reviewSubscribers(Math.min(saver.savedThrough(), reviewLeaves()));
     }
     if (isTick && !order.mayHaveReady()) {
       shared
@@ -162,6 +166,28 @@ public final class IndexRun implements EnvelopeScanner.Listener {
           .review(tables.streams(), scanner.cursor(), context.nanos().getAsLong());
     }
     return hasMore || isPruning;
+  }
+
+  /** Returns the sequence after which some leaf needs the log. */
+  private long reviewLeaves() throws StoreException {
+    OptionalLong settled =
+        servesLeaves()
+            ? OptionalLong.of(Math.min(scanner.cursor(), tables.waiting().firstSequence() - 1))
+            : OptionalLong.empty();
+    shared.leaves().wakeChanged();
+    return shared.leaves().review(shared.index(), settled, context.store().firstSequence() - 1);
+  }
+
+  /** Whether the index has caught up, and has a notice for every gap that it has found. */
+  public boolean servesLeaves() {
+    return hasCaughtUp() && !notices.isDue();
+  }
+
+  /** A topic begins with this node's log, or with its grant if that was added to a leaf later. */
+  private long knownSince(String topic) {
+    Optional<Instant> added =
+        shared.leaves().grantsOf(context.signer().id()).flatMap(it -> it.addedAt(topic));
+    return Math.max(start.progress().knownSince(), added.map(Instant::toEpochMilli).orElse(0L));
   }
 
   /** Delivers what is ready, and only then judges the next hole. */
@@ -289,6 +315,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
 
   /** Saves everything, so that the next start repeats nothing. Returns whether that has ended. */
   boolean finish() throws StoreException {
+    shared.leaves().evidence().save();
     saver.begin(true);
     return (notices.isDue() || saver.finish(progress()))
         && shared.lease().release(tables.entries().last());

@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param isSaved whether the progress is that of a commit; otherwise the file is empty
  * @param assigned the last position that any cursor can have
+ * @param isNewHistory whether the log has a restore or a loss that this index has yet to pass
  */
-record IndexStart(IndexProgress progress, boolean isSaved, long assigned) {
+record IndexStart(IndexProgress progress, boolean isSaved, long assigned, boolean isNewHistory) {
   private static final Logger log = LoggerFactory.getLogger(IndexStart.class);
 
   /** Reads the file, and replaces it if it is damaged or belongs to another log. */
@@ -46,10 +47,11 @@ record IndexStart(IndexProgress progress, boolean isSaved, long assigned) {
       log.warn("the topic index is being rebuilt; subscribers get the stored messages again");
     }
     IndexProgress progress = saved.isPresent() ? saved.get() : firstProgress(context);
-    if (isNewHistory(store, progress.gapsThrough())) {
+    boolean isNewHistory = isNewHistory(store, progress.gapsThrough());
+    if (isNewHistory) {
       assigned = RestoredHistory.after(assigned, context.wallClock().instant(), context.random());
     }
-    return new IndexStart(progress, saved.isPresent(), assigned);
+    return new IndexStart(progress, saved.isPresent(), assigned, isNewHistory);
   }
 
   private static IndexProgress firstProgress(TopicContext context) throws StoreException {

@@ -47,7 +47,7 @@ public final class LeafAnswers {
     this.rows = rows;
     this.readers = readers;
     this.comparison = comparison;
-    this.listing = new LeafListing(context, index, rows);
+    this.listing = new LeafListing(context, index, rows, readers);
   }
 
   public Input answer(Effect.OfLeafIndex request) throws StoreException {
@@ -57,15 +57,20 @@ public final class LeafAnswers {
     }
     return switch (request) {
       case Effect.ListForLeaf list -> {
-        LeafPage page = listing.page(list, rights.get().receive(), readers.cursors());
-        if (page.details().isLast()) {
-          readers.onAtEnd(list.leaf());
+        LeafPage page = listing.page(list, rights.get().receive());
+        if (page.details().changedPatterns().isEmpty()) {
+          readers.onListed(list.leaf(), rights.get().receive(), page.details().isLast());
         }
         yield new Input.ListedForLeaf(list, Optional.of(page));
       }
       case Effect.CompareStreams(var leaf, var peer, var task) ->
           new Input.StreamsCompared(
               peer, Optional.of(comparison.perform(task, leaf, rights.get())));
+      // The leaf would take a body whose topic was withdrawn since its listing for a loss.
+      case Effect.LookUpForLeaf lookUp
+          when lookUp.page().isPresent()
+              && readers.wasListedMoreThan(lookUp.leaf(), rights.get()) ->
+          lookUp.refusal();
       case Effect.LookUpForLeaf lookUp ->
           new Input.LookedUpForLeaf(lookUp, Optional.of(permitted(lookUp, rights.get())));
     };
@@ -78,7 +83,11 @@ public final class LeafAnswers {
     if (request.page().isPresent()) {
       for (LeafRows.Item item :
           rows.between(
-              rights.receive(), request.page().getAsLong(), entries.last(), LeafPage.MAX)) {
+              rights.receive(),
+              List.of(),
+              request.page().getAsLong(),
+              entries.last(),
+              LeafPage.MAX)) {
         if (item instanceof LeafRows.Stored stored) {
           found.put(stored.what().id(), stored.what());
         }

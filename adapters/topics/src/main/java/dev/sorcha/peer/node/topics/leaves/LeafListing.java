@@ -4,11 +4,14 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LeafPage;
+import dev.sorcha.peer.core.boundary.LeafQuery;
+import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
@@ -30,6 +33,7 @@ final class LeafListing {
   private final TopicContext context;
   private final TopicIndex index;
   private final LeafRows rows;
+  private final LeafReaders readers;
 
   /** The position after which this run of the index began. */
   private final long runStart;
@@ -37,10 +41,12 @@ final class LeafListing {
   /** The ID of this run; 0 until a leaf has read the file, so that other nodes write nothing. */
   private long run;
 
-  LeafListing(TopicContext context, TopicIndex index, LeafRows rows) throws StoreException {
+  LeafListing(TopicContext context, TopicIndex index, LeafRows rows, LeafReaders readers)
+      throws StoreException {
     this.context = context;
     this.index = index;
     this.rows = rows;
+    this.readers = readers;
     this.runStart = index.last();
     if (rows.hasRuns()) {
       beginRun();
@@ -52,44 +58,107 @@ final class LeafListing {
     rows.addRun(run, runStart);
   }
 
-  /**
-   * @param cursors how far each leaf has read, by its key
-   */
-  LeafPage page(Effect.ListForLeaf request, List<String> patterns, Map<PeerId, Long> cursors)
-      throws StoreException {
+  LeafPage page(Effect.ListForLeaf request, List<String> patterns) throws StoreException {
     if (run == 0) {
       beginRun();
     }
     LogQuery query = request.query();
-    long end = index.last();
+    if (query.leaf().filter(it -> it.digest() != TopicPatterns.digest(patterns)).isPresent()) {
+      var details =
+          new PageDetails(
+              run,
+              true,
+              List.of(),
+              Duration.ZERO,
+              List.of(),
+              List.of(),
+              Optional.empty(),
+              Optional.of(LeafScope.changedTo(patterns)));
+      return new LeafPage(request.after(), List.of(), request.after(), 0, details);
+    }
+    LeafInterest interest = interestOf(request, patterns);
     // If either clock is ahead, the earlier one lists more and excuses less.
     long now = Math.min(context.wallClock().millis(), query.sentAt().toEpochMilli());
     long joinedAt = now - query.joinedAge().toMillis();
     long oldest = query.maxAge().map(age -> now - age.toMillis()).orElse(0L);
-    // A machine that was rolled back with its memory keeps its run.
-    OptionalLong known =
-        rows.resolve(new LogPosition(query.run(), request.after())).stream()
-            .filter(position -> position <= end)
-            .findFirst();
+    boolean continuesAll = query.isCursorRecent() && marksOf(query).isEmpty();
+    OptionalLong known = resolve(new LogPosition(query.run(), request.after()));
     if (known.isPresent()) {
       return list(
-          patterns, known.getAsLong(), query.isCursorRecent() ? 0 : oldest, Optional.empty());
+          request, interest, known.getAsLong(), continuesAll ? 0 : oldest, Optional.empty());
     }
-    // Only what predates the leaf is skipped without a word.
-    long start = rows.before(patterns, Math.min(oldest, joinedAt), end);
+    long start = startOf(interest, oldest, joinedAt);
     // A new machine gets what was kept for the former one, unless it may have forgotten having it.
     long held =
-        query.run() == 0 && query.isCursorRecent()
-            ? inheritedCursor(request.leaf(), cursors)
+        query.run() == 0 && continuesAll
+            ? inheritedCursor(request.leaf(), readers.cursors())
             : Long.MAX_VALUE;
     if (held < start) {
       start = held;
       oldest = 0;
     }
+    long joinPosition = rows.before(patterns, joinedAt, index.last());
+    // A leaf of version 0.3.0 takes a start after its join for a gap.
+    start = query.leaf().isPresent() ? start : Math.min(start, joinPosition);
     var contact =
-        new PageDetails.FirstContact(
-            start, rows.before(patterns, joinedAt, end), Duration.ofMillis(Math.max(0, now)));
-    return list(patterns, start, oldest, Optional.of(contact));
+        new PageDetails.FirstContact(start, joinPosition, Duration.ofMillis(Math.max(0, now)));
+    return list(request, interest, start, oldest, Optional.of(contact));
+  }
+
+  /** A machine that was rolled back with its memory keeps its run, but not its last positions. */
+  private OptionalLong resolve(LogPosition cursor) throws StoreException {
+    return rows.resolve(cursor).stream().filter(position -> position <= index.last()).findFirst();
+  }
+
+  private static List<LeafQuery.Mark> marksOf(LogQuery query) {
+    return query.leaf().map(LeafQuery::marks).orElse(List.of());
+  }
+
+  private LeafInterest interestOf(Effect.ListForLeaf request, List<String> patterns)
+      throws StoreException {
+    List<LeafQuery.Mark> marks = new ArrayList<>();
+    for (LeafQuery.Mark mark : marksOf(request.query())) {
+      resolve(mark.position())
+          .ifPresent(it ->
+              marks.add(
+                  new LeafQuery.Mark(
+                      mark.pattern(), new LogPosition(run, it), mark.isContinuous())));
+    }
+    return new LeafInterest(
+        patterns,
+        marks,
+        readers.grantsOf(request.leaf()),
+        request.query().leaf().flatMap(LeafQuery::retention));
+  }
+
+  /** Only what the leaf has read, and what predates it or its grant, is skipped without a word. */
+  private long startOf(LeafInterest interest, long oldest, long joinedAt) throws StoreException {
+    long start = index.last();
+    for (String pattern : interest.patterns()) {
+      long read = interest.readThrough(pattern);
+      start =
+          read > 0
+              ? Math.min(start, read)
+              : rows.before(List.of(pattern), interest.startOf(pattern, oldest, joinedAt), start);
+    }
+    return start;
+  }
+
+  /** Each query ends at a mark, so that the topics which the leaf has read cost no time. */
+  private List<LeafRows.Item> unreadAfter(long start, LeafInterest interest) throws StoreException {
+    List<LeafRows.Item> items = new ArrayList<>();
+    for (long after = start; after < index.last() && items.size() < LeafPage.MAX; ) {
+      long through = interest.nextMark(after, index.last());
+      items.addAll(
+          rows.between(
+              interest.patterns(),
+              interest.readAt(through),
+              after,
+              through,
+              LeafPage.MAX - items.size()));
+      after = through;
+    }
+    return items;
   }
 
   /**
@@ -111,13 +180,22 @@ final class LeafListing {
    * @param oldest the leaf does not want, or cannot recognise, what arrived before this time
    */
   private LeafPage list(
-      List<String> patterns, long start, long oldest, Optional<PageDetails.FirstContact> contact)
+      Effect.ListForLeaf request,
+      LeafInterest interest,
+      long start,
+      long oldest,
+      Optional<PageDetails.FirstContact> contact)
       throws StoreException {
+    List<String> patterns = interest.patterns();
+    long waived =
+        contact.isPresent()
+            ? readers.evidence().waivedNotice(request.leaf(), patterns, request.after())
+            : 0;
     List<Announcement> entries = new ArrayList<>();
     List<TxId> pruned = new ArrayList<>();
     List<Loss> losses = new ArrayList<>();
     List<PageDetails.Omission> omitted = List.of();
-    List<LeafRows.Item> items = rows.between(patterns, start, index.last(), LeafPage.MAX);
+    List<LeafRows.Item> items = unreadAfter(start, interest);
     boolean isLast = items.size() < LeafPage.MAX;
     long next = start;
     long bytes = 0;
@@ -127,9 +205,15 @@ final class LeafListing {
         break;
       }
       next = item.position();
+      boolean isNew = request.query().isCursorRecent() && interest.isContinuous(item);
+      LeafInterest.Verdict verdict = interest.judge(item, isNew ? 0 : oldest);
+      if (verdict == LeafInterest.Verdict.SKIP
+          || (item instanceof LeafRows.Unknown && next == waived)) {
+        continue;
+      }
       if (item instanceof LeafRows.Unknown gap) {
         losses.add(lossOf(gap));
-      } else if (item.time() < oldest) {
+      } else if (verdict == LeafInterest.Verdict.OMIT) {
         Duration age = Duration.ofMillis(context.wallClock().millis() - oldest);
         omitted = List.of(new PageDetails.Omission(age, Optional.empty(), 0));
       } else if (item instanceof LeafRows.Stored stored) {
@@ -139,7 +223,16 @@ final class LeafListing {
         pruned.add(last.hash());
       }
     }
-    var details = new PageDetails(run, isLast, pruned, Duration.ZERO, omitted, losses, contact);
+    var details =
+        new PageDetails(
+            run,
+            isLast,
+            pruned,
+            Duration.ZERO,
+            omitted,
+            losses,
+            contact,
+            request.query().leaf().map(_ -> LeafScope.of(patterns)));
     if (isLast) {
       return new LeafPage(start, entries, index.last(), 0, details);
     }

@@ -1,7 +1,9 @@
 package dev.sorcha.peer.node.topics.leaves;
 
+import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.index.LeafRows;
 import dev.sorcha.peer.node.topics.index.TopicBacklog;
@@ -12,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,6 +26,7 @@ import java.util.function.Function;
 public final class LeafReaders {
 
   private volatile Function<PeerId, Optional<LeafRights>> rights = _ -> Optional.empty();
+  private volatile Function<PeerId, Optional<LeafGrants>> grants = _ -> Optional.empty();
   private volatile Consumer<PeerId> onNews = _ -> {};
   private volatile Map<PeerId, Long> cursors = Map.of();
   private volatile Map<PeerId, TopicBacklog> backlogs = Map.of();
@@ -30,6 +34,10 @@ public final class LeafReaders {
   /** The leaves that have read to the end and were not told of news since; at most all members. */
   private final Set<PeerId> waiting = new LinkedHashSet<>();
 
+  /** The patterns of each leaf's latest page; at most one row for each key in the member list. */
+  private final Map<PeerId, List<String>> listed = new LinkedHashMap<>();
+
+  private final RebuildEvidence evidence = new RebuildEvidence();
   private final UnrecoveredStreams unrecovered = new UnrecoveredStreams();
   private long checkedThrough;
 
@@ -44,6 +52,21 @@ public final class LeafReaders {
   public void connect(Function<PeerId, Optional<LeafRights>> rights, Consumer<PeerId> onNews) {
     this.rights = rights;
     this.onNews = onNews;
+  }
+
+  /**
+   * Connects the statements that date the rights. Without them, every right is as old as its leaf.
+   */
+  public void connectGrants(Function<PeerId, Optional<LeafGrants>> grants) {
+    this.grants = grants;
+  }
+
+  public Optional<LeafGrants> grantsOf(PeerId key) {
+    return grants.apply(key);
+  }
+
+  public RebuildEvidence evidence() {
+    return evidence;
   }
 
   /** Sets how far each leaf has read. What follows in its topics is kept beyond its age. */
@@ -74,9 +97,30 @@ public final class LeafReaders {
     return rights.apply(key);
   }
 
-  /** A leaf was listed everything up to the end of the index. */
-  void onAtEnd(PeerId leaf) {
-    waiting.add(leaf);
+  void onListed(PeerId leaf, List<String> patterns, boolean isAtEnd) {
+    listed.put(leaf, patterns);
+    if (isAtEnd) {
+      waiting.add(leaf);
+    }
+  }
+
+  /** Whether a leaf's latest page may have had topics beyond these rights. */
+  boolean wasListedMoreThan(PeerId leaf, LeafRights granted) {
+    return !TopicPatterns.matchesAll(granted.receive(), listed.getOrDefault(leaf, List.of()));
+  }
+
+  private List<String> patternsOf(PeerId leaf) {
+    return rightsOf(leaf).map(LeafRights::receive).orElse(List.of());
+  }
+
+  /** Tells the waiting leaves whose rights have changed since their last page. */
+  public void wakeChanged() {
+    for (PeerId leaf : List.copyOf(waiting)) {
+      if (!patternsOf(leaf).equals(listed.get(leaf))) {
+        waiting.remove(leaf);
+        onNews.accept(leaf);
+      }
+    }
   }
 
   /** Tells the waiting leaves that the index has grown in their topics, or by a gap. */
@@ -98,21 +142,35 @@ public final class LeafReaders {
     checkedThrough = index.last();
   }
 
-  /** Measures the backlogs, and returns the sequence after which some leaf needs the log. */
-  public long review(TopicIndex index) throws StoreException {
+  /**
+   * Measures the backlogs, and returns the sequence after which some leaf needs the log.
+   *
+   * @param settledThrough the sequence up to which all envelopes and gaps have positions; empty if
+   *     that is unknown
+   * @param prunedThrough the last sequence that the log has pruned
+   */
+  public long review(TopicIndex index, OptionalLong settledThrough, long prunedThrough)
+      throws StoreException {
     Map<PeerId, TopicBacklog> measured = new LinkedHashMap<>();
     long needed = Long.MAX_VALUE;
+    long lastNotice = index.notices().isEmpty() ? 0 : index.notices().getLast().through();
     for (Map.Entry<PeerId, Long> cursor : cursors.entrySet()) {
       PeerId leaf = cursor.getKey();
-      List<String> patterns = rightsOf(leaf).map(LeafRights::receive).orElse(List.of());
+      List<String> patterns = patternsOf(leaf);
       if (!patterns.isEmpty()) {
         TopicBacklog backlog =
             index.backlog("leaf " + leaf.hex(), LeafRows.selectionOf(patterns), cursor.getValue());
         measured.put(leaf, backlog);
         needed = Math.min(needed, backlog.needsFrom() - 1);
+        if (settledThrough.isPresent()
+            && Math.max(lastNotice, backlog.prunedThrough()) <= cursor.getValue()) {
+          long sequence = Math.min(settledThrough.getAsLong(), backlog.needsFrom() - 1);
+          evidence.onMeasured(leaf, new LeafProgress(patterns, cursor.getValue(), sequence, 0));
+        }
       }
     }
     backlogs = Collections.unmodifiableMap(measured);
+    evidence.saveIfOutdated(cursors.keySet(), prunedThrough);
     return needed;
   }
 }

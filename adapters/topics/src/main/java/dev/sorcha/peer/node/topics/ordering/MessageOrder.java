@@ -19,6 +19,7 @@ import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 
 /**
  * Gives an envelope its positions once those before it have theirs, and otherwise lets it wait.
@@ -38,14 +39,17 @@ public final class MessageOrder {
   private final EnvelopeCopies copies;
   private final TransactionStore store;
   private final MessageCounter counter;
-  private final long knownSince;
+  private final ToLongFunction<String> knownSince;
   private final LinkedHashSet<Advance> advances = new LinkedHashSet<>();
 
   /**
-   * @param knownSince messages from before this time, in Unix milliseconds, predate this node
+   * @param knownSince when this node began to receive a topic, in Unix milliseconds
    */
   public MessageOrder(
-      IndexTables tables, TransactionStore store, MessageCounter counter, long knownSince) {
+      IndexTables tables,
+      TransactionStore store,
+      MessageCounter counter,
+      ToLongFunction<String> knownSince) {
     this.entries = tables.entries();
     this.streams = tables.streams();
     this.waiting = tables.waiting();
@@ -82,9 +86,9 @@ public final class MessageOrder {
     return streams.read(envelope.stream(), stream -> stream.isReady(envelope));
   }
 
-  /** Whether the message before this envelope was published before this node's log began. */
+  /** Whether the message before this envelope was published before this node received its topic. */
   boolean followsEarlierHistory(VerifiedEnvelope envelope) {
-    return envelope.header().previousTime() < knownSince;
+    return envelope.header().previousTime() < knownSince.applyAsLong(envelope.stream().topic());
   }
 
   boolean isFirstOfStream(VerifiedEnvelope envelope) throws StoreException {

@@ -1,0 +1,198 @@
+package dev.sorcha.peer.core.history;
+
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.HubReading;
+import dev.sorcha.peer.core.boundary.LeafQuery;
+import dev.sorcha.peer.core.boundary.LeafScope;
+import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.PageDetails;
+import dev.sorcha.peer.core.members.LeafGrants;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TopicPatterns;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Knows for which patterns a leaf's cursor at each hub holds, and decides whether what the leaf has
+ * read refutes the doubt of a younger hub. It stays empty on any other node.
+ */
+public final class HubPositions {
+
+  /** A hub may lack what was published until a time. */
+  private record Doubt(long lossId, Instant until) {}
+
+  private final LinkedHashMap<PeerId, HubReading> readings = new LinkedHashMap<>();
+  private final LinkedHashMap<PeerId, Doubt> doubts = new LinkedHashMap<>();
+
+  /** The linked hubs that were up to date when their latest read began. */
+  private final LinkedHashSet<PeerId> upToDateAtStart = new LinkedHashSet<>();
+
+  private final Runnable onChanged;
+  private boolean isLeaf;
+  private Supplier<Optional<LeafGrants>> grants = Optional::empty;
+  private Predicate<PeerId> isUpToDate = _ -> false;
+
+  HubPositions(Runnable onChanged) {
+    this.onChanged = onChanged;
+  }
+
+  /**
+   * Declares this node a leaf.
+   *
+   * @param grants its own, once it knows them
+   * @param isUpToDate whether a hub says that it can store, and is neither behind nor cut off
+   */
+  public void enable(Supplier<Optional<LeafGrants>> grants, Predicate<PeerId> isUpToDate) {
+    this.isLeaf = true;
+    this.grants = grants;
+    this.isUpToDate = isUpToDate;
+  }
+
+  void onStarted(Map<PeerId, HubReading> saved) {
+    readings.putAll(saved);
+  }
+
+  Map<PeerId, HubReading> state() {
+    return Collections.unmodifiableMap(readings);
+  }
+
+  void limitTimesTo(Instant latest) {
+    readings.replaceAll((_, it) -> it.withTimes(time -> Ages.earlier(time, latest)));
+  }
+
+  /** Moves a reading to the new key of its hub, and returns the key that had it. */
+  Optional<PeerId> inherit(List<PeerId> earlierKeys, PeerId hub) {
+    Optional<PeerId> earlier = earlierKeys.stream().filter(readings::containsKey).findFirst();
+    earlier.ifPresent(doubts::remove);
+    earlier.map(readings::remove).ifPresent(it -> put(hub, it));
+    return earlier;
+  }
+
+  private Optional<HubReading> at(PeerId hub) {
+    return Optional.ofNullable(readings.get(hub));
+  }
+
+  private List<String> patternsAt(PeerId hub) {
+    return at(hub).map(HubReading::patterns).orElse(List.of());
+  }
+
+  private Optional<List<String>> ownPatterns() {
+    return grants.get().map(it -> it.rights().receive());
+  }
+
+  private Optional<Instant> addedAt(String pattern) {
+    return grants.get().flatMap(it -> it.addedAt(pattern));
+  }
+
+  private void put(PeerId hub, HubReading reading) {
+    readings.putLast(hub, reading);
+    if (readings.size() > Cursors.MAX_ROWS) {
+      doubts.remove(readings.pollFirstEntry().getKey());
+    }
+    onChanged.run();
+  }
+
+  /**
+   * Returns the leaf's part of a request. A cursor of version 0.3.0 counts for its present rights.
+   */
+  Optional<LeafQuery> queryFor(PeerId hub, HistoryConfig config) {
+    if (!isLeaf) {
+      return Optional.empty();
+    }
+    if (at(hub).isEmpty()) {
+      ownPatterns().ifPresent(patterns -> put(hub, HubReading.of(patterns)));
+    }
+    boolean mayHaveAddedTopics =
+        at(hub).filter(HubReading::isRewound).isPresent()
+            || patternsAt(hub).stream().anyMatch(it -> addedAt(it).isPresent());
+    return Optional.of(
+        new LeafQuery(
+            TopicPatterns.digest(patternsAt(hub)),
+            at(hub).map(HubReading::marksAhead).orElse(List.of()),
+            Optional.of(config.recent())
+                .filter(_ -> mayHaveAddedTopics && !config.wantsFullHistory())));
+  }
+
+  /** False for a page that an abandoned read had requested for other patterns. */
+  boolean accepts(PeerId hub, Frame.History.Page page) {
+    return page.details()
+        .flatMap(PageDetails::scope)
+        .map(it ->
+            isLeaf
+                && (it.changed().isPresent()
+                    || it.digest() == TopicPatterns.digest(patternsAt(hub))))
+        .orElse(true);
+  }
+
+  /** A hub has named other patterns. Returns whether the cursor must go back. */
+  boolean onPatterns(PeerId hub, List<String> patterns, LogPosition cursor) {
+    Optional<HubReading> before = at(hub);
+    put(hub, before.map(it -> it.changedTo(patterns, cursor)).orElse(HubReading.of(patterns)));
+    return before.filter(it -> it.needsRewindFor(patterns)).isPresent();
+  }
+
+  /** A page is about to move the cursor from this position. */
+  void onPage(PeerId hub, PageDetails page, LogPosition cursor, Instant arrivedAt) {
+    if (at(hub).isEmpty()) {
+      page.scope().ifPresent(_ -> put(hub, HubReading.of(List.of())));
+    } else if (page.scope().isEmpty()) {
+      // Version 0.3.0 names no patterns, so its pages count only for those that were never
+      // withdrawn.
+      List<String> own = ownPatterns().orElse(patternsAt(hub));
+      if (!TopicPatterns.matchesAll(own, patternsAt(hub))) {
+        var _ =
+            onPatterns(
+                hub,
+                patternsAt(hub).stream().filter(it -> TopicPatterns.matches(own, it)).toList(),
+                cursor);
+      }
+    }
+    page.scope()
+        .flatMap(LeafScope::doubt)
+        .ifPresent(it -> doubts.put(hub, new Doubt(it.lossId(), arrivedAt.minus(it.age()))));
+  }
+
+  void onReadBegun(PeerId hub) {
+    upToDateAtStart.add(hub);
+    upToDateAtStart.removeIf(isUpToDate.negate());
+  }
+
+  /** A read has reached the end and lacks nothing. This alone is no reason to write to the disk. */
+  void onFinished(PeerId hub, Instant begunAt) {
+    Optional<Instant> upToDateAt =
+        Optional.of(begunAt).filter(_ -> upToDateAtStart.contains(hub) && isUpToDate.test(hub));
+    readings.computeIfPresent(hub, (_, it) -> it.finished(upToDateAt));
+  }
+
+  /** Whether a cursor that was saved with these readings holds for the present patterns. */
+  boolean isCoveredBy(Map<PeerId, HubReading> saved, PeerId hub) {
+    return !saved.containsKey(hub) || !saved.get(hub).needsRewindFor(patternsAt(hub));
+  }
+
+  /** Whether a loss is only a hub's doubt about a time in which this leaf has missed nothing. */
+  boolean refutes(Loss loss) {
+    Doubt doubt = doubts.get(loss.source());
+    return doubt != null
+        && doubt.lossId() == loss.id()
+        && patternsAt(loss.source()).stream().allMatch(it -> lacksNothingUntil(doubt.until(), it));
+  }
+
+  private boolean lacksNothingUntil(Instant time, String pattern) {
+    return addedAt(pattern).filter(time::isBefore).isPresent()
+        || readings.entrySet().stream()
+            .anyMatch(it ->
+                beganBefore(time, it.getKey()) && it.getValue().wasCompleteAfter(time, pattern));
+  }
+
+  private boolean beganBefore(Instant time, PeerId hub) {
+    return !doubts.containsKey(hub) || doubts.get(hub).until().isBefore(time);
+  }
+}

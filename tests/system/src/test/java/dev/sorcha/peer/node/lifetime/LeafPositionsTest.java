@@ -1,0 +1,234 @@
+package dev.sorcha.peer.node.lifetime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import dev.sorcha.peer.core.model.LeafRights;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a shop gets when its rights change, and which of its hubs' warnings it must pass on. */
+@Tag("system")
+@ExtendWith(QuietNodes.class)
+final class LeafPositionsTest {
+  private static final Duration DAY = Duration.ofDays(1);
+
+  /** More transactions than a hub keeps bodies. */
+  private static final int BEYOND_RETENTION = 150;
+
+  @Test
+  void returnedRightResumesWhereItWasWithdrawn() {
+    live((script, hub, shop) -> {
+      script.publish(hub, 1);
+      receive(script, shop, "stock.*");
+      script.publish(hub, 1);
+      script.publish(hub, "stock.north", 0);
+      script.pass(Script.EXCHANGE);
+      script.restart(shop);
+      script.restart(hub);
+      script.pass(Script.EXCHANGE);
+      receive(script, shop, "stock,stock.*");
+
+      expect(script, shop, 0, "0", "2", "1");
+    });
+  }
+
+  @Test
+  void addedTopicBringsItsStoredMessages() {
+    live((script, hub, shop) -> {
+      script.publish(hub, "orders", 0);
+      script.publish(hub, 1);
+      receive(script, shop, "stock,orders");
+
+      expect(script, shop, 0, "1", "0");
+    });
+  }
+
+  @Test
+  void whatWasPrunedBeforeTheGrantIsNeitherAGapNorMissing() {
+    live((script, hub, shop) -> {
+      script.publish(hub, "orders", 0);
+      prune(script, hub);
+      receive(script, shop, "stock,orders");
+      script.publish(hub, "orders", 0);
+      script.pass(Script.EXCHANGE);
+
+      expect(script, shop, 0, "1");
+    });
+  }
+
+  @Test
+  void whatWasPrunedAfterTheGrantIsAGap() {
+    live((script, hub, shop) -> {
+      script.stop(shop);
+      receive(script, shop, "stock,orders");
+      script.publish(hub, "orders", 0);
+      prune(script, hub);
+      script.restart(shop);
+      script.publish(hub, "orders", 0);
+      script.pass(Script.EXCHANGE);
+
+      expect(script, shop, 1, "1 after 1 missing");
+    });
+  }
+
+  @Test
+  void whatWasPrunedDuringAWithdrawalIsAGap() {
+    live((script, hub, shop) -> {
+      receive(script, shop, "stock.*");
+      script.publish(hub, 1);
+      prune(script, hub);
+      receive(script, shop, "stock,stock.*");
+
+      expect(script, shop, 1);
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void rebuildIsAGapForAnAbsentLeafOnlyIfItMissedWhatIsPruned(int missed) {
+    live((script, hub, shop) -> {
+      script.stop(shop);
+      script.publish(hub, missed == 0 ? "orders" : "stock", 0);
+      prune(script, hub);
+      script.restartWithoutIndex(hub);
+      script.pass(Script.EXCHANGE);
+      script.restart(hub);
+      script.restart(shop);
+      script.pass(Script.EXCHANGE);
+
+      expect(script, shop, missed);
+    });
+  }
+
+  @Test
+  void rebuildIsAGapForALeafThatWasRolledBack() {
+    live((script, hub, shop) -> {
+      script.takeSnapshot(shop);
+      script.publish(hub, 1);
+      prune(script, hub);
+      script.cutOff(shop);
+      script.rollBack(shop);
+      script.restartWithoutIndex(hub);
+      script.reconnect(shop);
+
+      expect(script, shop, 1);
+    });
+  }
+
+  @Test
+  void restoreIsAGapEvenIfTheHubAlsoRebuildsItsIndex() {
+    live((script, hub, shop) -> {
+      script.publish(hub, 1);
+      prune(script, hub);
+      script.stop(shop);
+      script.takeSnapshot(hub);
+      script.lifetime.faults.restore(hub);
+      script.restartWithoutIndex(hub);
+      script.restart(shop);
+      script.pass(Script.EXCHANGE);
+
+      assertThat(shop.running().orElseThrow().catchingUp().losses()).isNotEmpty();
+      // The log reports the restore itself with its next delivery.
+      script.submit(hub, 1);
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void newHubIsAGapOnlyIfTheLeafReadTheOlderOneWithFewerRights(int withdrawn) {
+    live((script, hub, shop) -> {
+      receive(script, shop, withdrawn == 0 ? "stock" : "stock.*");
+      script.publish(hub, 1);
+      prune(script, hub);
+      Node younger = script.start();
+      script.pass(Script.EVICTION);
+      script.stop(shop);
+      script.changeHub(shop, younger);
+      receive(script, shop, "stock");
+      script.restart(shop);
+      script.pass(Script.EVICTION);
+
+      assertThat(shop.running().orElseThrow().catchingUp().losses()).hasSize(withdrawn);
+    });
+  }
+
+  @Test
+  void newHubIsAGapIfTheOlderOneWasCutOff() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> assertThatCode(() -> readCutOffHub(script)).doesNotThrowAnyException());
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  /** Only a real member list tells a hub that there are others. */
+  private static void readCutOffHub(Script script) throws Exception {
+    World world = script.lifetime.world;
+    var members =
+        new Members(
+            script.lifetime, () -> world.nodes.size() == 3 ? world.addLeaf() : world.add(false, 1));
+    var operators = new Operators(members);
+    Member authority = members.machines.getFirst();
+    operators.join(operators.invite(authority, "second", 1));
+    Node older = operators.join(operators.invite(authority, "older", 1)).host;
+    Node shop = operators.join(operators.inviteLeaf(authority, "shop")).host;
+    script.pass(Script.EXCHANGE);
+    script.cutOff(older, shop);
+    script.publish(authority.host, 1);
+    prune(script, authority.host);
+    Node younger = operators.join(operators.invite(authority, "younger", 1)).host;
+    script.pass(Script.EVICTION);
+    script.stop(shop);
+    script.changeHub(shop, younger);
+    script.moveTo(shop, younger);
+    script.restart(shop);
+    script.pass(Script.EVICTION);
+
+    expect(script, shop, 1);
+    script.stop(older);
+    world.remove(older);
+  }
+
+  private static void receive(Script script, Node shop, String patterns) {
+    script.lifetime.world.leaves.change(
+        shop, shop.rights.now().with(LeafRights.Kind.RECEIVE, LeafRights.split(patterns)));
+    script.pass(Duration.ofSeconds(10));
+  }
+
+  private static void prune(Script script, Node hub) {
+    script.submit(hub, BEYOND_RETENTION);
+    script.skip(DAY);
+    assertThat(script.envelopes()).noneMatch(it -> hub.holds(it.id()));
+  }
+
+  private static void expect(Script script, Node shop, int losses, String... deliveries) {
+    World world = script.lifetime.world;
+    assertThat(world.messaging.readersOf(shop).getFirst().deliveries.values())
+        .containsExactly(deliveries);
+    assertThat(shop.running().orElseThrow().catchingUp().losses()).hasSize(losses);
+  }
+
+  private interface Steps {
+    void play(Script script, Node hub, Node shop);
+  }
+
+  /** The shop reaches only the first of two hubs. */
+  private static void live(Steps steps) {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node hub = script.start();
+              script.start();
+              steps.play(script, hub, script.startLeaf(hub));
+            });
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+}
