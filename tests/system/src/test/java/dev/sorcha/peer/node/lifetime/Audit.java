@@ -178,7 +178,9 @@ final class Audit {
   }
 
   private boolean needsWarning(Tracked tracked, Cause cause) {
-    return cause != Cause.DEAD_LETTER && !isDestroyedAtItsOrigin(tracked);
+    return cause != Cause.DEAD_LETTER
+        && cause != Cause.AWAITS_A_LOST_ORIGIN
+        && !isDestroyedAtItsOrigin(tracked);
   }
 
   private void checkComplete(Application application, Map<Tracked, Cause> lacking) {

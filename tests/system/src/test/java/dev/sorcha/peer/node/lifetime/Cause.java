@@ -18,6 +18,8 @@ enum Cause {
   MISDATED,
   /** It predates a hub, and only the leaf that published it has it, after a member passed it. */
   PASSED_BEFORE_A_NEW_HUB,
+  /** It is not lost, but waits at a leaf's hub; see {@link MessageExcuse#AWAITS_A_LOST_ORIGIN}. */
+  AWAITS_A_LOST_ORIGIN,
   DEAD_LETTER,
   REPEATED_AFTER_DESTRUCTION,
   /** An application, an import or an outbox offered it after the node had forgotten it. */

@@ -7,10 +7,12 @@ import dev.sorcha.peer.node.lifetime.Holdings.Copy;
 import dev.sorcha.peer.node.lifetime.Holdings.Fate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,6 +33,8 @@ final class GapCauses {
 
   /** When each hub last lost the index that knew which topics it had pruned. */
   private final Map<Node, Long> indexLostAt = new HashMap<>();
+
+  private final Set<Map.Entry<Node, Node>> warnedByYoungerHubs = new HashSet<>();
 
   GapCauses(World world) {
     this.world = world;
@@ -209,7 +213,9 @@ final class GapCauses {
         || justified.stream().anyMatch(it -> it.node() == hub && it.at() > toldUntil)) {
       return Optional.of("the hub has a gap");
     }
-    if (knownUntil < 0 && hasMissedBeforeItsStart(hub, leaf)) {
+    // The warning travels with the next page, which may come long after the first contact.
+    if (hasMissedBeforeItsStart(hub, leaf)
+        && (warnedByYoungerHubs.add(Map.entry(leaf, hub)) || knownUntil < 0)) {
       return Optional.of("the hub is younger");
     }
     long lostAt = indexLostAt.getOrDefault(hub, -1L);

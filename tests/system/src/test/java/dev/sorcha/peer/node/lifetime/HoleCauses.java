@@ -184,6 +184,18 @@ final class HoleCauses {
             .anyMatch(it -> it == envelope || envelope.precedes(it));
   }
 
+  /**
+   * Whether an envelope must wait here: the node lacks an earlier one, no member has got past it,
+   * and its origin is lost but still listed.
+   */
+  boolean awaitsALostOrigin(SignedEnvelope envelope) {
+    return !world.nodes.contains(envelope.origin())
+        && !envelope.origin().isRemoved
+        && envelope.ancestors().anyMatch(it -> !isInTheLog(it) && !index.hasStanding(it))
+        && world.nodes.stream()
+            .noneMatch(it -> !it.isLeaf && world.messaging.indexOf(it).hasStanding(envelope));
+  }
+
   private boolean heldSince(Node holder, SignedEnvelope envelope, long since) {
     return world.holdings.copies(holder, envelope.tracked).stream()
         .anyMatch(it -> it.isHeld() && it.storedAt <= since);

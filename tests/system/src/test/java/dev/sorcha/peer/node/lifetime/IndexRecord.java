@@ -101,6 +101,10 @@ final class IndexRecord {
     return Optional.ofNullable(latest.get(envelope));
   }
 
+  boolean hasStanding(SignedEnvelope envelope) {
+    return slotOf(envelope).filter(Slot::isStanding).isPresent();
+  }
+
   /** The envelopes that have ever had a position here. */
   Stream<SignedEnvelope> envelopes() {
     return latest.keySet().stream();

@@ -85,6 +85,14 @@ final class LossCauses {
             .isPresent()) {
       return Optional.of(Cause.PASSED_BEFORE_A_NEW_HUB);
     }
+    if (node.isLeaf
+        && world
+            .messaging
+            .envelopeOf(copy.tracked.id())
+            .filter(world.messaging.indexOf(copy.node).holes::awaitsALostOrigin)
+            .isPresent()) {
+      return Optional.of(Cause.AWAITS_A_LOST_ORIGIN);
+    }
     long soughtFrom =
         Math.min(chance.from(), world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
     if (isOlderThanMemory(node, copy.tracked, soughtFrom)

@@ -13,6 +13,8 @@ enum MessageExcuse {
   LOST_AT_THE_NEIGHBOURS,
   /** The stream is the node's own or a removed member's, and no neighbour had the envelope. */
   NO_ORIGIN_TO_ASK,
+  /** It waits for an earlier one until an operator removes its origin, which is lost for good. */
+  AWAITS_A_LOST_ORIGIN,
   /** The envelope was older than anything that the node asks its neighbours for. */
   TOO_OLD_TO_ASK_FOR,
   /** The wait of an open network was over. */

@@ -234,6 +234,9 @@ final class ReaderRecord {
           ? Optional.empty()
           : index.holes.lossHere(envelope).or(() -> Optional.of(MessageExcuse.NEVER_STORED_HERE));
     }
+    if (index.holes.awaitsALostOrigin(envelope) && !index.hasStanding(envelope)) {
+      return Optional.of(MessageExcuse.AWAITS_A_LOST_ORIGIN);
+    }
     boolean isTold =
         world.holdings.copies(node, tracked).stream().anyMatch(it -> it.endedAt <= toldAt)
             || index.slotOf(envelope).filter(this::isInAGap).isPresent();
