@@ -32,6 +32,13 @@ public final class OriginStream {
   public record Head(long epoch, long number, long time, int clockSetbacks) {
     public static final Head NONE = new Head(0, 0, 0, 0);
 
+    /** Times are comparable only between two setbacks of the origin's clock. */
+    public boolean isSignedAfter(Head other) {
+      return clockSetbacks == other.clockSetbacks
+          ? time > other.time
+          : clockSetbacks > other.clockSetbacks;
+    }
+
     /** The last of an envelope's messages. */
     public static Head lastOf(EnvelopeHeader header, int count) {
       return new Head(

@@ -102,7 +102,7 @@ final class OwnHeads {
             ? indexed.number() > head.number()
             : indexed.number() > 0
                 && indexed.epoch() != stored.follows().epoch()
-                && indexed.time() > head.time();
+                && indexed.isSignedAfter(head);
     return isIndexAhead ? indexed : head;
   }
 

@@ -187,6 +187,21 @@ final class PublicationHistoryTest {
   }
 
   @Test
+  void indexedMessageFromBeforeASetbackOfTheClockIsNotFollowed() throws Exception {
+    Head old = new Head(pay("").epoch(), 1, node.wallTime.toEpochMilli(), 0);
+    restart();
+    node.wallTime = node.wallTime.minusSeconds(3_600);
+    pay("");
+    restart();
+    node.wallTime = node.wallTime.minusSeconds(3_600);
+    long latest = pay("").epoch();
+    restart();
+    node.indexed = old;
+
+    assertNextFollows(latest, 1);
+  }
+
+  @Test
   void setbacksOfTheClockAreCountedAcrossRestarts() throws Exception {
     pay("");
     node.wallTime = node.wallTime.minusSeconds(3_600);
