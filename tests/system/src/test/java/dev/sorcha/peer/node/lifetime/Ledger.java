@@ -376,7 +376,7 @@ final class Ledger {
     Optional<Node> sender =
         nodes.stream().filter(it -> delivery.from().equals(Optional.of(it.id))).findFirst();
     repeats
-        .of(node, earlier, sender)
+        .of(node, earlier, sender, simulation.nanos())
         .ifPresentOrElse(
             cause -> node.history.repeats.put(earlier.tracked, cause),
             () ->

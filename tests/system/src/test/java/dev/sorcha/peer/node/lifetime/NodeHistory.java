@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import org.jspecify.annotations.Nullable;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -76,6 +77,9 @@ final class NodeHistory {
     /** Whether a power cut or a restore has taken it out of the log. */
     boolean isUndone;
 
+    /** The delivery of the same transaction before this one. */
+    private @Nullable Entry earlier;
+
     Entry(long sequence, Tracked tracked, int position, int ledgerSize, long storedAt) {
       this.storedAt = storedAt;
       this.sequence = sequence;
@@ -97,7 +101,7 @@ final class NodeHistory {
     Entry entry = new Entry(sequence, tracked, bySequence.size(), ledgerSize, nanos);
     entry.isRepeat = hasStanding(tracked);
     bySequence.put(sequence, entry);
-    latest.put(tracked.id(), entry);
+    entry.earlier = latest.put(tracked.id(), entry);
   }
 
   /** Forgets the deliveries after a sequence, which the node will use again. */
@@ -114,7 +118,10 @@ final class NodeHistory {
 
   boolean hasStanding(Tracked tracked) {
     Entry entry = latest.get(tracked.id());
-    return entry != null && !entry.isUndone;
+    while (entry != null && entry.isUndone) {
+      entry = entry.earlier;
+    }
+    return entry != null;
   }
 
   /** The deliveries that should be in the log unless they were pruned. */

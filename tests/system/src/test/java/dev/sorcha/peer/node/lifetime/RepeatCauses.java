@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import java.time.Duration;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,8 @@ import java.util.stream.Stream;
  * cases.
  */
 final class RepeatCauses {
+  private static final Duration RELAY_TIME = Duration.ofSeconds(2);
+
   private final Scenario scenario;
   private final Holdings holdings;
   private final List<Tracked> all;
@@ -24,7 +27,7 @@ final class RepeatCauses {
   }
 
   /** Why a node may repeat a delivery; empty if it may not. */
-  Optional<Cause> of(Node node, NodeHistory.Entry earlier, Optional<Node> sender) {
+  Optional<Cause> of(Node node, NodeHistory.Entry earlier, Optional<Node> sender, long now) {
     if (earlier.isUndone || isSince(node.history.destroyedAt, earlier)) {
       return Optional.of(Cause.REPEATED_AFTER_DESTRUCTION);
     }
@@ -35,7 +38,7 @@ final class RepeatCauses {
         || sender.filter(it -> isSince(it.history.reimportedAt, earlier)).isPresent()) {
       return Optional.of(Cause.REPEATED_ON_REQUEST);
     }
-    if (sender.filter(it -> wasFarBehind(it, node, earlier)).isPresent()) {
+    if (sender.filter(it -> wasFarBehind(it, node, earlier, now)).isPresent()) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
     }
     return Stream.concat(Stream.of(node), sender.stream())
@@ -64,11 +67,15 @@ final class RepeatCauses {
    * Whether the sender has stored the transaction much later than it spread, or lacks much of what
    * has made the receiver forget it. A backlog that the sender already had does not count.
    */
-  private boolean wasFarBehind(Node sender, Node receiver, NodeHistory.Entry earlier) {
+  private boolean wasFarBehind(Node sender, Node receiver, NodeHistory.Entry earlier, long now) {
     int farBehind = scenario.ids() * 2 / 5;
-    if (sender.history.saving.contains(earlier.tracked.id())) {
-      // A node relays a transaction before its own commit.
-      return all.size() - earlier.tracked.number > farBehind;
+    // A node relays a transaction before its own commit, which may show that it was known.
+    boolean isRelaying =
+        sender.history.saving.contains(earlier.tracked.id())
+            || sender.history.savedAt.getOrDefault(earlier.tracked.id(), -1L)
+                > now - RELAY_TIME.toNanos();
+    if (isRelaying && all.size() - earlier.tracked.number > farBehind) {
+      return true;
     }
     NodeHistory.Entry sent = sender.history.latest.get(earlier.tracked.id());
     if (sent == null) {
