@@ -49,8 +49,12 @@ public final class Reconcile {
     /** Whether the outbox is sending a backlog, which a round must not overtake. */
     boolean isSendingBacklog();
 
-    /** Whether what a peer names in a round is left to the read of its log that follows. */
-    boolean mayHaveForgottenClaimsOf(PeerId peer, Instant now);
+    /**
+     * Takes over what a peer has named in a round, if this node may have had and forgotten it.
+     *
+     * @return false if gossip is to fetch it at once
+     */
+    boolean takeOverClaims(PeerId peer, List<Announcement> claims, Instant now);
 
     /** Reads a peer's log, and ends in {@link #onLogRead}. */
     void read(PeerId peer, Instant now);

@@ -344,7 +344,7 @@ final class Rounds {
         lacking.add(entry);
       }
     }
-    if (logs.mayHaveForgottenClaimsOf(partner.id, now)) {
+    if (logs.takeOverClaims(partner.id, lacking, now)) {
       return List.of();
     }
     partner.claims(lacking.stream().map(Announcement::id).toList());

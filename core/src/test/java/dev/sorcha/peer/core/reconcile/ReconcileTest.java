@@ -536,7 +536,7 @@ final class ReconcileTest {
     }
 
     @Override
-    public boolean mayHaveForgottenClaimsOf(PeerId peer, Instant now) {
+    public boolean takeOverClaims(PeerId peer, List<Announcement> claims, Instant now) {
       return false;
     }
 

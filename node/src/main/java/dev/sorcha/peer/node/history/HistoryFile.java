@@ -68,6 +68,9 @@ public final class HistoryFile implements LogPages.Identity {
    */
   private long fetchedThrough;
 
+  /** The store keeps further IDs until it has forgotten this position. */
+  private long idsHeldThrough;
+
   /** Imported transactions that were too old to be offered. */
   private final SequenceRanges withheld = new SequenceRanges();
 
@@ -112,6 +115,7 @@ public final class HistoryFile implements LogPages.Identity {
       }
       read.leafProgress = LeafJson.readProgress(root.path("leafProgress"));
       read.fetchedThrough = root.path("fetchedThrough").asLong(0);
+      read.idsHeldThrough = root.path("idsHeldThrough").asLong(0);
       read.importingAfter = root.path("importingAfter").asLong(-1);
       read.contactAt = root.path("contactAt").asLong(0);
       root.path("withheld")
@@ -135,6 +139,7 @@ public final class HistoryFile implements LogPages.Identity {
       catchUp = Optional.of(request.state());
       cursorsThrough = through;
       fetchedThrough = request.hasFetchedOld() ? through : fetchedThrough;
+      idsHeldThrough = request.holdsIds() ? through : idsHeldThrough;
     });
   }
 
@@ -210,6 +215,7 @@ public final class HistoryFile implements LogPages.Identity {
       facts.put("archive", archive);
       facts.put("history", wantsHistory);
       facts.put("fetchedThrough", fetchedThrough);
+      facts.put("idsHeldThrough", idsHeldThrough);
       facts.put("runs", runs.toJson());
       catchUp.ifPresent(state -> facts.put("catchUp", CatchUpJson.write(state)));
       facts.put("cursorsThrough", cursorsThrough);
@@ -251,7 +257,7 @@ public final class HistoryFile implements LogPages.Identity {
       throws StoreException {
     long savedThrough = cursorsThrough;
     begin(store, run, now);
-    store.holdIdsThrough(fetchedThrough);
+    store.holdIdsThrough(Math.max(fetchedThrough, idsHeldThrough));
     if (importingAfter >= 0) {
       // The node stopped during an import.
       endOldImport(store.lastSequence());

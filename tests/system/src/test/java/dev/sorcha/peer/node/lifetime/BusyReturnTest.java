@@ -97,6 +97,41 @@ final class BusyReturnTest {
     });
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void laterNeighbourDoesNotBringBackWhatABacklogHasDisplaced(boolean isPrivate) {
+    Script.check(
+        Scenario.small(isPrivate, 0).with(Mode.ABOVE_MESH_LIMIT),
+        script -> {
+          Node archive = script.startArchive();
+          Node absent = script.startArchive();
+          script.startArchive();
+          List<Tracked> history = script.submit(archive, 3 * IDS);
+          script.stop(absent);
+          script.pass(Script.EXCHANGE);
+          Node newcomer = script.lifetime.world.add(false, 1);
+          script.lifetime.world.start(newcomer);
+          script.submit(newcomer, 3, Duration.ZERO);
+          script.awaitAll(newcomer, history);
+          script.pass(Script.EXCHANGE);
+          script.restart(newcomer);
+
+          script.connectOnly(archive, absent);
+          script.restart(absent);
+          script.pass(Script.EXCHANGE);
+          script.connectOnly(absent, newcomer);
+          script.submit(absent, 3, Script.EXCHANGE);
+          assertThat(script.lifetime.world.network.areLinked(absent, newcomer, Duration.ZERO))
+              .isTrue();
+          script.expectNoRepeat(newcomer);
+
+          script.connectAll();
+          script.submit(archive, IDS);
+          script.pass(Script.EVICTION);
+          assertThat(DisplacedRows.count(newcomer)).isZero();
+        });
+  }
+
   @Test
   void interruptedBacklogContinuesAfterMuchLiveTrafficAndARestart() {
     Script.check(

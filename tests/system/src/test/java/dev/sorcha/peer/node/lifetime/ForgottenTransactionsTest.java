@@ -14,6 +14,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ForgottenTransactionsTest {
 
   @Test
+  void furtherIdsOfALargeOpenNetworkSurviveARestart() {
+    Script.check(
+        Scenario.small(false, 0).with(Mode.ABOVE_MESH_LIMIT),
+        script -> {
+          Node sender = script.start();
+          Node reader = script.start();
+          List<Tracked> all = script.submit(sender, 300);
+          script.expectRemembered(reader, all);
+
+          script.restart(reader);
+
+          script.expectRemembered(reader, all);
+        });
+  }
+
+  @Test
   void backlogOfANewMemberKeepsItsAge() {
     Script.check(script -> {
       Node reader = script.start();

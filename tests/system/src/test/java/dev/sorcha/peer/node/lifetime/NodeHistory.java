@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.lifetime;
 
-import org.jspecify.annotations.Nullable;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Everything that one node has ever delivered, and what faults have done to it since. */
 final class NodeHistory {

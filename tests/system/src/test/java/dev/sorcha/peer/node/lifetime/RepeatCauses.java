@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
-import java.time.Duration;
 import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
