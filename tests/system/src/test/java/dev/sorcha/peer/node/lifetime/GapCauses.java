@@ -74,7 +74,7 @@ final class GapCauses {
   private Optional<String> causeOf(Node node, Node log, NodeEvent.TransactionsLost lost) {
     long knownUntil =
         node == log || isReadAgain(node, log, lost) ? -1 : world.contacts.knownUntil(node, log);
-    Predicate<Copy> isNews = it -> it.storedAt > knownUntil || isUnannounced(it);
+    Predicate<Copy> isNews = it -> it.storedAt > knownUntil || isUnannounced(it) || wasWithheld(it, node);
     return find(log, "it cannot get", it -> isOutOfReach(node, it))
         .or(() ->
             find(
@@ -88,7 +88,7 @@ final class GapCauses {
                 isNews.and(it -> lost.count() == 0 && isBeyondComparing(node, it))))
         .or(() ->
             node.isLeaf
-                ? gapOfHub(node, log, knownUntil)
+                ? gapOfHub(node, log, world.leaves.knownAt(log, node).hasGrownSince(knownUntil) ? -1 : knownUntil)
                 : Optional.of("the log is younger")
                     .filter(_ ->
                         knownUntil < 0
@@ -150,13 +150,25 @@ final class GapCauses {
 
   /** Whether a node lacks a transaction that it is owed, and cannot have this copy of it. */
   private boolean isOutOfReach(Node node, Copy copy) {
-    if (!node.isOwed(copy.tracked) || !lacks(node, copy.tracked) || predates(copy, node)) {
+    if (!concerns(copy, node) || !lacks(node, copy.tracked) || predates(copy, node)) {
       return false;
     }
     return copy.isHeld()
         ? world.lossCauses.isOlderThanMemory(node, copy.tracked, now())
             || world.lossCauses.isMisdated(node, copy)
         : copy.fate != Fate.EXPIRED || !mustKeepFor(node, copy);
+  }
+
+  /** A leaf accounts for a topic from its first grant on, which only right clocks can date. */
+  private boolean concerns(Copy copy, Node node) {
+    long granted = node.isLeaf ? node.rights.firstGrantOf(copy.tracked) : RightsHistory.ALWAYS;
+    return copy.storedAt >= granted
+        || (granted != Holdings.NEVER && world.everyNode.stream().anyMatch(it -> !it.isLeaf && it.clock.wasEverWrong()));
+  }
+
+  /** A hub neither lists nor keeps a message for a leaf while that lacks the right. */
+  private boolean wasWithheld(Copy copy, Node node) {
+    return node.isLeaf && concerns(copy, node) && !world.leaves.knownAt(copy.node, node).isUnbrokenSince(copy.storedAt, copy.tracked);
   }
 
   private boolean lacks(Node node, Tracked tracked) {
@@ -174,6 +186,7 @@ final class GapCauses {
   /** A member keeps what a neighbour has not read beyond its age. */
   private boolean mustKeepFor(Node node, Copy copy) {
     return world.scenario.isPrivate()
+        && !wasWithheld(copy, node)
         && node.onlyHub == null
         && copy.node.onlyHub == null
         && node.history.restoredAt < copy.storedAt
@@ -188,7 +201,7 @@ final class GapCauses {
 
   /** Whether the log or the node no longer reaches back to a record, which is a possible gap. */
   private boolean isBeyondComparing(Node node, Copy copy) {
-    return node.isOwed(copy.tracked)
+    return concerns(copy, node)
         && !predates(copy, node)
         && (copy.forgottenAt != Holdings.NEVER
             || world.lossCauses.hasStoredSince(node, copy.tracked, now(), COMPARED)

@@ -126,6 +126,11 @@ final class HoleCauses {
       return Optional.of(MessageExcuse.TIMED_OUT)
           .filter(_ -> world.simulation.since(overtakenAt).compareTo(timeout) > 0);
     }
+    if (lacking.tracked.wasDeadLetter
+        && lacking.origin().isLeaf
+        && !lacking.origin().rights.mayPublishSince(lacking.signedAt, lacking.tracked)) {
+      return Optional.of(MessageExcuse.RIGHT_TO_PUBLISH_WITHDRAWN);
+    }
     return isTooOldToAskFor(lacking)
         ? Optional.of(MessageExcuse.TOO_OLD_TO_ASK_FOR)
         : causeAtNeighbours(lacking, overtakenAt);
@@ -162,7 +167,7 @@ final class HoleCauses {
   private boolean couldSupply(Node neighbour, SignedEnvelope envelope, long since) {
     boolean isOffered =
         node.isLeaf
-            ? node.isOwed(envelope.tracked)
+            ? world.leaves.knownAt(neighbour, node).isUnbrokenSince(since, envelope.tracked)
                 && world
                     .messaging
                     .indexOf(neighbour)
@@ -219,7 +224,7 @@ final class HoleCauses {
     long retention = world.scenario.ownAge().multipliedBy(node.retentionFactor).toNanos();
     if (!node.isArchive
         && !node.wantsHistory
-        && envelope.signedAt < node.history.joinedAt - retention) {
+        && envelope.signedAt < node.beginOf(envelope.tracked) - retention) {
       return true;
     }
     List<Holdings.Copy> copies = world.holdings.copies(envelope.tracked);

@@ -117,7 +117,7 @@ final class LeafChecks {
 
   /** Whether a leaf has never had an envelope that it wants, and that the hub has always kept. */
   private boolean lacks(Node leaf, Node hub, SignedEnvelope envelope) {
-    return leaf.isOwed(envelope.tracked)
+    return RightsHistory.permits(leaf.rights.now(), envelope.tracked)
         && world.holdings.copies(leaf, envelope.tracked).isEmpty()
         && world.messaging.indexOf(hub).holes.lossHere(envelope).isEmpty()
         && !world.messaging.indexOf(leaf).holes.isTooOldToAskFor(envelope)

@@ -109,6 +109,20 @@ final class Leaves {
     }
   }
 
+  /** Notes which changes of rights an envelope has come through on its way to a node. */
+  void onStored(Node node, SignedEnvelope envelope) {
+    if (node == envelope.origin()) {
+      return;
+    }
+    world.transcript.reachedIf(!RIGHTS.mayPublish(envelope.header.topic()) && envelope.origin().isLeaf, Situation.MESSAGE_UNDER_A_NEW_RIGHT_TO_PUBLISH);
+    if (node.isLeaf && !RightsHistory.permits(node.rights.since(envelope.signedAt).findFirst().orElseThrow(), envelope.tracked)) {
+      world.transcript.reached(
+          envelope.signedAt < node.rights.firstGrantOf(envelope.tracked)
+              ? Situation.LEAF_GETS_WHAT_PREDATES_ITS_GRANT
+              : Situation.LEAF_GETS_WHAT_WAS_PUBLISHED_DURING_A_WITHDRAWAL);
+    }
+  }
+
   private boolean maySend(Node hub, Node leaf, Tracked tracked) {
     return leaf.rights.firstGrantOf(tracked) != Holdings.NEVER
         && knownAt(hub, leaf)

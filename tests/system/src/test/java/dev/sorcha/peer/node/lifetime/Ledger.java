@@ -181,6 +181,7 @@ final class Ledger {
           () -> {
             if (!peer.history.latest.containsKey(tracked.id())
                 && isCalm.getAsBoolean()
+                && (!origin.isLeaf || origin.rights.mayPublishSince(calmSince, tracked))
                 && !isInLongBacklog(peer, origin, readingSince)) {
               transcript.violated(
                   Promise.SPREADS_AT_ONCE,
@@ -284,6 +285,8 @@ final class Ledger {
         node.history.saving.add(keep.transaction().id());
       } else if (effect instanceof Effect.Save(Change.Release release)) {
         released(node, tracked(release.id()));
+      } else if (effect instanceof Effect.Publish(NodeEvent.DeadLettered(var letter))) {
+        tracked(letter.id()).wasDeadLetter = true;
       } else if (effect instanceof Effect.Publish(NodeEvent.Offended offence)) {
         transcript.violated(Promise.NODES_WORK, "%s blames an honest peer: %s", node, offence);
       }

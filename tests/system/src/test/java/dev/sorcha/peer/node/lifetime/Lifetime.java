@@ -39,6 +39,7 @@ final class Lifetime {
   private final List<Application> applications;
   private Optional<MemberChanges> memberChanges = Optional.empty();
   private Optional<BadDays> badDays = Optional.empty();
+ private Optional<RightsChanges> rightsChanges = Optional.empty();
 
   private Lifetime(World world) {
     this.world = world;
@@ -76,7 +77,7 @@ final class Lifetime {
             random -> Scenario.draw(random, chosen).withLeavesIf(seed % 4 == 0, random),
             bug,
             Optional.of(topicBug)),
-        Lifetime::live);
+        lifetime -> lifetime.live(seed));
   }
 
   /** What operators do to a private network of four members. */
@@ -123,7 +124,7 @@ final class Lifetime {
     return lifetime.world.transcript;
   }
 
-  private void live() {
+  private void live(long seed) {
     Scenario scenario = world.scenario;
     world.transcript.note("%s", scenario);
     if (scenario.has(Mode.MEMBERSHIP_CHANGES)) {
@@ -138,11 +139,15 @@ final class Lifetime {
     world.simulation.run(Duration.ofSeconds(2));
     if (scenario.has(Mode.LEAVES)) {
       badDays = Optional.of(new BadDays(this, memberChanges));
+ if (RightsChanges.areDrawnBy(seed)) {
+ rightsChanges = Optional.of(new RightsChanges(world, memberChanges, seed));
+}
     }
     for (int round = 0; round < ROUNDS && world.transcript.broken().isEmpty(); round++) {
       boolean isFirst = round == 0;
       badDays.ifPresent(it -> it.begin(isFirst));
       storm(scenario.has(Mode.LARGE_BODIES) && isFirst);
+      rightsChanges.ifPresent(RightsChanges::returnAll);
       badDays.ifPresent(this::finish);
       if (world.transcript.broken().isEmpty()) {
         settleAndAudit();
@@ -202,6 +207,7 @@ final class Lifetime {
       world.messaging.tick();
       memberChanges.ifPresent(MemberChanges::tick);
       badDays.ifPresent(BadDays::tick);
+ rightsChanges.ifPresent(RightsChanges::tick);
       // Faults often strike while the submissions are still on their way.
       Duration early =
           Duration.ofNanos(
@@ -250,6 +256,11 @@ final class Lifetime {
   private void settle() {
     faults.recoverAll();
     world.transcript.note("all faults have ended");
+    if (rightsChanges.isPresent()) {
+      // A restored authority can return a right only once it has heard of the withdrawal again.
+      world.simulation.run(CALM);
+      rightsChanges.get().returnAll();
+    }
     for (int i = 0; i < 4; i++) {
       memberChanges.ifPresent(MemberChanges::maintain);
       world.simulation.run(CALM.dividedBy(4));

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.Issuer;
 import java.io.IOException;
@@ -102,6 +104,12 @@ final class MemberChanges {
       world.transcript.note("%s is removed", hub);
       world.transcript.reached(Situation.LOST_HUB_REMOVED);
     });
+  }
+
+  /** Sets the rights of a leaf, and returns whether that was possible. */
+  boolean changeRights(Node leaf, LeafRights rights) {
+    return world.nodes.contains(authority.host)
+        && atTheAuthority(() -> authority.node().member.issuer().changeRights(leaf.firstId().hex(), RightsEdit.to(rights)));
   }
 
   private interface Command {

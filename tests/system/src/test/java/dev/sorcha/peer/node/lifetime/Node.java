@@ -107,6 +107,12 @@ final class Node {
             && tracked.acceptedAt >= rights.firstGrantOf(tracked));
   }
 
+  /** When it joined, or was first granted the topic of a transaction if that was later. */
+  long beginOf(Tracked tracked) {
+    long granted = rights.firstGrantOf(tracked);
+    return granted == Holdings.NEVER ? history.joinedAt : Math.max(history.joinedAt, granted);
+  }
+
   boolean isHealthy() {
     return running().isPresent() && !disk.isLow && !disk.isFailing;
   }

@@ -54,6 +54,17 @@ final class RightsHistory {
     return since(nanos).allMatch(it -> permits(it, tracked));
   }
 
+  /** The same for the right to publish it. */
+  boolean mayPublishSince(long nanos, Tracked tracked) {
+    return since(nanos).allMatch(it -> tracked.topic.filter(it::mayPublish).isPresent());
+  }
+
+  /** Whether a topic to receive was added or returned after a time. */
+  boolean hasGrownSince(long nanos) {
+    return changes.tailMap(Math.max(ALWAYS, nanos), false).entrySet().stream()
+        .anyMatch(it -> !it.getValue().beyond(changes.lowerEntry(it.getKey()).getValue()).receive().isEmpty());
+  }
+
   static boolean permits(LeafRights rights, Tracked tracked) {
     return tracked.topic.filter(rights::mayReceive).isPresent();
   }

@@ -19,6 +19,8 @@ final class Tracked {
   /** Whether every submission of it was refused with a code that promises that nothing is kept. */
   boolean isRefused;
 
+  boolean wasDeadLetter;
+
   int submissions;
 
   /** Its topic, if it is a genuine envelope. */
