@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.history;
 
+import java.util.function.Function;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HubReading;
 import dev.sorcha.peer.core.boundary.LeafQuery;
@@ -7,7 +8,6 @@ import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.PageDetails;
-import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import java.time.Instant;
@@ -37,7 +37,8 @@ public final class HubPositions {
 
   private final Runnable onChanged;
   private boolean isLeaf;
-  private Supplier<Optional<LeafGrants>> grants = Optional::empty;
+  private Supplier<Optional<List<String>>> ownPatterns = Optional::empty;
+  private Function<String, Optional<Instant>> addedAt = _ -> Optional.empty();
   private Predicate<PeerId> isUpToDate = _ -> false;
 
   HubPositions(Runnable onChanged) {
@@ -47,12 +48,14 @@ public final class HubPositions {
   /**
    * Declares this node a leaf.
    *
-   * @param grants its own, once it knows them
+   * @param ownPatterns those that it may receive, once it knows them
+   * @param addedAt the first grant of a pattern, if that followed its admission
    * @param isUpToDate whether a hub says that it can store, and is neither behind nor cut off
    */
-  public void enable(Supplier<Optional<LeafGrants>> grants, Predicate<PeerId> isUpToDate) {
+  public void enable(Supplier<Optional<List<String>>> ownPatterns, Function<String, Optional<Instant>> addedAt, Predicate<PeerId> isUpToDate) {
     this.isLeaf = true;
-    this.grants = grants;
+    this.ownPatterns = ownPatterns;
+ this.addedAt = addedAt;
     this.isUpToDate = isUpToDate;
   }
 
@@ -84,14 +87,6 @@ public final class HubPositions {
     return at(hub).map(HubReading::patterns).orElse(List.of());
   }
 
-  private Optional<List<String>> ownPatterns() {
-    return grants.get().map(it -> it.rights().receive());
-  }
-
-  private Optional<Instant> addedAt(String pattern) {
-    return grants.get().flatMap(it -> it.addedAt(pattern));
-  }
-
   private void put(PeerId hub, HubReading reading) {
     readings.putLast(hub, reading);
     if (readings.size() > Cursors.MAX_ROWS) {
@@ -108,11 +103,11 @@ public final class HubPositions {
       return Optional.empty();
     }
     if (at(hub).isEmpty()) {
-      ownPatterns().ifPresent(patterns -> put(hub, HubReading.of(patterns)));
+      ownPatterns.get().ifPresent(patterns -> put(hub, HubReading.of(patterns)));
     }
     boolean mayHaveAddedTopics =
         at(hub).filter(HubReading::isRewound).isPresent()
-            || patternsAt(hub).stream().anyMatch(it -> addedAt(it).isPresent());
+            || patternsAt(hub).stream().anyMatch(it -> addedAt.apply(it).isPresent());
     return Optional.of(
         new LeafQuery(
             TopicPatterns.digest(patternsAt(hub)),
@@ -146,7 +141,7 @@ public final class HubPositions {
     } else if (page.scope().isEmpty()) {
       // Version 0.3.0 names no patterns, so its pages count only for those that were never
       // withdrawn.
-      List<String> own = ownPatterns().orElse(patternsAt(hub));
+      List<String> own = ownPatterns.get().orElse(patternsAt(hub));
       if (!TopicPatterns.matchesAll(own, patternsAt(hub))) {
         var _ =
             onPatterns(
@@ -186,7 +181,7 @@ public final class HubPositions {
   }
 
   private boolean lacksNothingUntil(Instant time, String pattern) {
-    return addedAt(pattern).filter(time::isBefore).isPresent()
+    return addedAt.apply(pattern).filter(time::isBefore).isPresent()
         || readings.entrySet().stream()
             .anyMatch(it ->
                 beganBefore(time, it.getKey()) && it.getValue().wasCompleteAfter(time, pattern));

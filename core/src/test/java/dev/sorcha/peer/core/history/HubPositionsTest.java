@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 final class HubPositionsTest {
   private static final PeerId OLDER = new PeerId("a".repeat(64));
   private static final PeerId YOUNGER = new PeerId("b".repeat(64));
-  private static final PeerId SHOP = new PeerId("c".repeat(64));
   private static final Instant STARTED = Instant.parse("2026-03-01T10:00:00Z");
   private static final List<String> BOTH = List.of("all.*", "news");
   private static final Loss DOUBT = new Loss(7, YOUNGER, LogPosition.NONE, 0, 1);
@@ -30,16 +29,7 @@ final class HubPositionsTest {
   private boolean isUpToDate = true;
 
   HubPositionsTest() {
-    positions.enable(
-        () ->
-            Optional.of(
-                new LeafGrants(
-                    SHOP,
-                    Instant.EPOCH,
-                    new LeafRights(granted, List.of()),
-                    Optional.empty(),
-                    List.of())),
-        _ -> isUpToDate);
+    positions.enable(() -> Optional.of(granted), _ -> Optional.empty(), _ -> isUpToDate);
     query(OLDER);
   }
 
