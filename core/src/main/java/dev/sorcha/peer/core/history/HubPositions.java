@@ -1,6 +1,5 @@
 package dev.sorcha.peer.core.history;
 
-import java.util.function.Function;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HubReading;
 import dev.sorcha.peer.core.boundary.LeafQuery;
@@ -17,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -52,10 +52,13 @@ public final class HubPositions {
    * @param addedAt the first grant of a pattern, if that followed its admission
    * @param isUpToDate whether a hub says that it can store, and is neither behind nor cut off
    */
-  public void enable(Supplier<Optional<List<String>>> ownPatterns, Function<String, Optional<Instant>> addedAt, Predicate<PeerId> isUpToDate) {
+  public void enable(
+      Supplier<Optional<List<String>>> ownPatterns,
+      Function<String, Optional<Instant>> addedAt,
+      Predicate<PeerId> isUpToDate) {
     this.isLeaf = true;
     this.ownPatterns = ownPatterns;
- this.addedAt = addedAt;
+    this.addedAt = addedAt;
     this.isUpToDate = isUpToDate;
   }
 

@@ -7,8 +7,6 @@ import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.PageDetails;
-import dev.sorcha.peer.core.members.LeafGrants;
-import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import java.time.Duration;

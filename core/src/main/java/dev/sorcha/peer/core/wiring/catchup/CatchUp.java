@@ -152,7 +152,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       cursors
           .hubs()
           .enable(
-              () -> peers.ownGrants().map(it -> it.rights().receive()), pattern -> peers.ownGrants().flatMap(it -> it.addedAt(pattern)),
+              () -> peers.ownGrants().map(it -> it.rights().receive()),
+              pattern -> peers.ownGrants().flatMap(it -> it.addedAt(pattern)),
               hub -> peers.conditionOf(hub).filter(NodeCondition::isCurrent).isPresent());
     }
     this.reader = new LogReader(config.history(), this, line, cursors, random);

@@ -74,7 +74,8 @@ final class GapCauses {
   private Optional<String> causeOf(Node node, Node log, NodeEvent.TransactionsLost lost) {
     long knownUntil =
         node == log || isReadAgain(node, log, lost) ? -1 : world.contacts.knownUntil(node, log);
-    Predicate<Copy> isNews = it -> it.storedAt > knownUntil || isUnannounced(it) || wasWithheld(it, node);
+    Predicate<Copy> isNews =
+        it -> it.storedAt > knownUntil || isUnannounced(it) || wasWithheld(it, node);
     return find(log, "it cannot get", it -> isOutOfReach(node, it))
         .or(() ->
             find(
@@ -88,7 +89,10 @@ final class GapCauses {
                 isNews.and(it -> lost.count() == 0 && isBeyondComparing(node, it))))
         .or(() ->
             node.isLeaf
-                ? gapOfHub(node, log, world.leaves.knownAt(log, node).hasGrownSince(knownUntil) ? -1 : knownUntil)
+                ? gapOfHub(
+                    node,
+                    log,
+                    world.leaves.knownAt(log, node).hasGrownSince(knownUntil) ? -1 : knownUntil)
                 : Optional.of("the log is younger")
                     .filter(_ ->
                         knownUntil < 0
@@ -163,12 +167,15 @@ final class GapCauses {
   private boolean concerns(Copy copy, Node node) {
     long granted = node.isLeaf ? node.rights.firstGrantOf(copy.tracked) : RightsHistory.ALWAYS;
     return copy.storedAt >= granted
-        || (granted != Holdings.NEVER && world.everyNode.stream().anyMatch(it -> !it.isLeaf && it.clock.wasEverWrong()));
+        || (granted != Holdings.NEVER
+            && world.everyNode.stream().anyMatch(it -> !it.isLeaf && it.clock.wasEverWrong()));
   }
 
   /** A hub neither lists nor keeps a message for a leaf while that lacks the right. */
   private boolean wasWithheld(Copy copy, Node node) {
-    return node.isLeaf && concerns(copy, node) && !world.leaves.knownAt(copy.node, node).isUnbrokenSince(copy.storedAt, copy.tracked);
+    return node.isLeaf
+        && concerns(copy, node)
+        && !world.leaves.knownAt(copy.node, node).isUnbrokenSince(copy.storedAt, copy.tracked);
   }
 
   private boolean lacks(Node node, Tracked tracked) {

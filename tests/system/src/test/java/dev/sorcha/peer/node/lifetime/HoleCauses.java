@@ -23,6 +23,9 @@ final class HoleCauses {
   /** An envelope can reach the log between a decision and the time slice that carries it out. */
   private static final Duration DECISION_TIME = Duration.ofMillis(100);
 
+  /** The evidence for a decision can be this old. */
+  private static final Duration INQUIRY_TIME = Duration.ofSeconds(5);
+
   private final World world;
   private final Node node;
   private final IndexRecord index;
@@ -126,11 +129,6 @@ final class HoleCauses {
       return Optional.of(MessageExcuse.TIMED_OUT)
           .filter(_ -> world.simulation.since(overtakenAt).compareTo(timeout) > 0);
     }
-    if (lacking.tracked.wasDeadLetter
-        && lacking.origin().isLeaf
-        && !lacking.origin().rights.mayPublishSince(lacking.signedAt, lacking.tracked)) {
-      return Optional.of(MessageExcuse.RIGHT_TO_PUBLISH_WITHDRAWN);
-    }
     return isTooOldToAskFor(lacking)
         ? Optional.of(MessageExcuse.TOO_OLD_TO_ASK_FOR)
         : causeAtNeighbours(lacking, overtakenAt);
@@ -152,6 +150,9 @@ final class HoleCauses {
             .filter(it -> it.getValue() >= overtakenAt)
             .map(Map.Entry::getKey)
             .toList();
+    if (isDeclined(lacking) && suppliers.stream().allMatch(it -> it == origin)) {
+      return Optional.of(MessageExcuse.RIGHT_TO_PUBLISH_WITHDRAWN);
+    }
     if (suppliers.isEmpty() && (origin.firstId().equals(node.firstId()) || origin.isRemoved)) {
       return Optional.of(MessageExcuse.NO_ORIGIN_TO_ASK);
     }
@@ -161,6 +162,20 @@ final class HoleCauses {
       return Optional.of(MessageExcuse.LOST_AT_THE_NEIGHBOURS);
     }
     return Optional.empty();
+  }
+
+  /**
+   * Whether a leaf may not publish an envelope now, or has given it up while it was not allowed to.
+   */
+  private boolean isDeclined(SignedEnvelope envelope) {
+    Node leaf = envelope.origin();
+    long since =
+        envelope.tracked.wasDeadLetter
+            ? envelope.signedAt
+            : world.simulation.nanos() - INQUIRY_TIME.toNanos();
+    return leaf.isLeaf
+        && !(leaf.rights.mayPublishSince(since, envelope.tracked)
+            && world.leaves.knownAt(node, leaf).mayPublishSince(since, envelope.tracked));
   }
 
   /** Whether a neighbour has been linked, and has had an envelope for this node, since a time. */

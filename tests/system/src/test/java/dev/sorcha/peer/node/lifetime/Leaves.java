@@ -114,8 +114,12 @@ final class Leaves {
     if (node == envelope.origin()) {
       return;
     }
-    world.transcript.reachedIf(!RIGHTS.mayPublish(envelope.header.topic()) && envelope.origin().isLeaf, Situation.MESSAGE_UNDER_A_NEW_RIGHT_TO_PUBLISH);
-    if (node.isLeaf && !RightsHistory.permits(node.rights.since(envelope.signedAt).findFirst().orElseThrow(), envelope.tracked)) {
+    world.transcript.reachedIf(
+        !RIGHTS.mayPublish(envelope.header.topic()) && envelope.origin().isLeaf,
+        Situation.MESSAGE_UNDER_A_NEW_RIGHT_TO_PUBLISH);
+    if (node.isLeaf
+        && !RightsHistory.permits(
+            node.rights.since(envelope.signedAt).findFirst().orElseThrow(), envelope.tracked)) {
       world.transcript.reached(
           envelope.signedAt < node.rights.firstGrantOf(envelope.tracked)
               ? Situation.LEAF_GETS_WHAT_PREDATES_ITS_GRANT

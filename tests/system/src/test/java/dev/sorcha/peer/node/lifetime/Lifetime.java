@@ -39,7 +39,7 @@ final class Lifetime {
   private final List<Application> applications;
   private Optional<MemberChanges> memberChanges = Optional.empty();
   private Optional<BadDays> badDays = Optional.empty();
- private Optional<RightsChanges> rightsChanges = Optional.empty();
+  private Optional<RightsChanges> rightsChanges = Optional.empty();
 
   private Lifetime(World world) {
     this.world = world;
@@ -139,9 +139,9 @@ final class Lifetime {
     world.simulation.run(Duration.ofSeconds(2));
     if (scenario.has(Mode.LEAVES)) {
       badDays = Optional.of(new BadDays(this, memberChanges));
- if (RightsChanges.areDrawnBy(seed)) {
- rightsChanges = Optional.of(new RightsChanges(world, memberChanges, seed));
-}
+      if (RightsChanges.areDrawnBy(seed)) {
+        rightsChanges = Optional.of(new RightsChanges(world, memberChanges, seed));
+      }
     }
     for (int round = 0; round < ROUNDS && world.transcript.broken().isEmpty(); round++) {
       boolean isFirst = round == 0;
@@ -207,7 +207,7 @@ final class Lifetime {
       world.messaging.tick();
       memberChanges.ifPresent(MemberChanges::tick);
       badDays.ifPresent(BadDays::tick);
- rightsChanges.ifPresent(RightsChanges::tick);
+      rightsChanges.ifPresent(RightsChanges::tick);
       // Faults often strike while the submissions are still on their way.
       Duration early =
           Duration.ofNanos(

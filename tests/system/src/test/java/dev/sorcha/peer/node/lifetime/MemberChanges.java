@@ -109,7 +109,12 @@ final class MemberChanges {
   /** Sets the rights of a leaf, and returns whether that was possible. */
   boolean changeRights(Node leaf, LeafRights rights) {
     return world.nodes.contains(authority.host)
-        && atTheAuthority(() -> authority.node().member.issuer().changeRights(leaf.firstId().hex(), RightsEdit.to(rights)));
+        && atTheAuthority(() ->
+            authority
+                .node()
+                .member
+                .issuer()
+                .changeRights(leaf.firstId().hex(), RightsEdit.to(rights)));
   }
 
   private interface Command {

@@ -17,7 +17,7 @@ enum MessageExcuse {
   AWAITS_A_LOST_ORIGIN,
   /** The envelope was older than anything that the node asks its neighbours for. */
   TOO_OLD_TO_ASK_FOR,
-  /** The envelope became a dead letter at a leaf that had lost the right to publish it. */
+  /** Only a leaf had the envelope, and it had lost the right to publish it. */
   RIGHT_TO_PUBLISH_WITHDRAWN,
   /** The wait of an open network was over. */
   TIMED_OUT,

@@ -163,7 +163,7 @@ final class Messaging {
     SignedEnvelope stored = envelopes.get(id);
     if (stored != null) {
       indexOf(node).onStored(stored);
- world.leaves.onStored(node, stored);
+      world.leaves.onStored(node, stored);
       world.recoveryCheck.onStored(node, stored);
       world.transcript.reachedIf(
           stored.tracked.transaction.size() > Frame.MAX_PUSHED_BYTES

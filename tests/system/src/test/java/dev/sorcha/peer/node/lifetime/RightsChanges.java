@@ -1,11 +1,15 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.model.LeafRights;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.ArrayList;
 import java.util.SplittableRandom;
-import dev.sorcha.peer.core.model.LeafRights;
-/** Withdraws, returns and newly grants the rights of leaves in a drawn life, from a random stream of its own. */
+
+/**
+ * Withdraws, returns and newly grants the rights of leaves in a drawn life, from a random stream of
+ * its own.
+ */
 final class RightsChanges {
   private static final int TICKS_PER_CHANGE = 20;
   private static final int TICKS_PER_MESSAGE = 12;
@@ -13,7 +17,8 @@ final class RightsChanges {
   /** No leaf may publish or receive this topic at first. */
   private static final String NEW_TOPIC = "returns";
 
-  private static final List<String> PATTERNS = List.of("stock", "stock.*", "stock.north", "orders", NEW_TOPIC);
+  private static final List<String> PATTERNS =
+      List.of("stock", "stock.*", "stock.north", "orders", NEW_TOPIC);
 
   private final World world;
   private final Optional<MemberChanges> members;
@@ -56,7 +61,14 @@ final class RightsChanges {
     for (Node leaf : leaves()) {
       LeafRights all = leaf.rights.now();
       for (LeafRights.Kind kind : LeafRights.Kind.values()) {
-        all = all.with(kind, leaf.rights.since(RightsHistory.ALWAYS).flatMap(it -> it.patterns(kind).stream()).distinct().toList());
+        all =
+            all.with(
+                kind,
+                leaf.rights
+                    .since(RightsHistory.ALWAYS)
+                    .flatMap(it -> it.patterns(kind).stream())
+                    .distinct()
+                    .toList());
       }
       change(leaf, all);
     }

@@ -62,7 +62,8 @@ final class RightsHistory {
   /** Whether a topic to receive was added or returned after a time. */
   boolean hasGrownSince(long nanos) {
     return changes.tailMap(Math.max(ALWAYS, nanos), false).entrySet().stream()
-        .anyMatch(it -> !it.getValue().beyond(changes.lowerEntry(it.getKey()).getValue()).receive().isEmpty());
+        .anyMatch(it ->
+            !it.getValue().beyond(changes.lowerEntry(it.getKey()).getValue()).receive().isEmpty());
   }
 
   static boolean permits(LeafRights rights, Tracked tracked) {
