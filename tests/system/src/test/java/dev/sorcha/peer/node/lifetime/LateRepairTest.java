@@ -61,6 +61,34 @@ final class LateRepairTest {
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
 
+  @Test
+  void indexThatPassedItBeforeARestartReadsItAfterTheRepair() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node node = script.start();
+              Node origin = script.start();
+              script.publish(origin, 2);
+              script.submit(origin, 3);
+              script.pass(Script.EXCHANGE);
+              script.stop(origin);
+              script.damage(node, script.envelopes().get(1));
+              script.restartWithoutIndex(node);
+              script.pass(Script.EXCHANGE);
+              script.restart(node);
+              script.restart(origin);
+              script.pass(Script.EXCHANGE);
+              script.publish(origin, 1);
+              script.pass(Script.EXCHANGE);
+
+              var application = script.lifetime.world.messaging.readersOf(node).getFirst();
+              assertThat(application.deliveries.values()).last().isEqualTo("2");
+            });
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
   private static void readWhileDamaged(
       Script script, Node origin, Node hub, Node reader, Tracked damaged) {
     script.pass(Script.EVICTION);

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics.indexing;
 
+import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -39,14 +40,23 @@ final class GapNotices {
     this.store = store;
     this.scannedThrough = saved.gapsThrough();
     this.endNoticedAt = saved.endNoticedAt();
+    // An earlier run may have passed damage that is still to be repaired.
+    store.gaps().all().stream()
+        .map(KnownGaps.Entry::gap)
+        .filter(gap -> gap.after() < saved.indexedThrough())
+        .forEach(this::noteDamage);
   }
 
-  /** The scan passes a gap. A second scan reports only what may have taken an envelope. */
-  void onGap(Gap gap) {
+  private void noteDamage(Gap gap) {
     if (gap.cause() == Gap.Cause.DAMAGED && damagedFrom == NONE) {
       damagedFrom = gap.after() + 1;
       repairs = store.gaps().repairs();
     }
+  }
+
+  /** The scan passes a gap. A second scan reports only what may have taken an envelope. */
+  void onGap(Gap gap) {
+    noteDamage(gap);
     boolean isNew = gap.through() > scannedThrough || gap.after() == scannedThrough;
     if ((isNew && !wasNoticedAtEnd(gap)) || (seeksEnvelopes && gap.cause().isCertain())) {
       add(gap.cause());
