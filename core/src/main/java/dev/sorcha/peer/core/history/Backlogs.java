@@ -118,7 +118,24 @@ final class Backlogs {
             .toList();
   }
 
-  /** The cursor in a log has passed its backlog, or the log is gone. */
+  /**
+   * The cursor in a log has passed its backlog. If that fills this node's memory, the hold lasts
+   * until the overtakers are no longer recent: any new neighbour could list them until then.
+   */
+  void onPassed(PeerId log, LogMemory memory) {
+    Backlog backlog = backlogs.get(log);
+    if (backlog != null
+        && (backlog.overtakers >= memory.capacity() / 2
+            || memory.horizon().filter(it -> fills(backlog, it)).isEmpty())) {
+      end(log);
+    }
+  }
+
+  private static boolean fills(Backlog backlog, LogMemory.Horizon horizon) {
+    return horizon.firstSeen().isBefore(horizon.stored())
+        && backlog.since.isBefore(horizon.stored());
+  }
+
   void end(PeerId log) {
     if (backlogs.remove(log) != null) {
       onChanged.run();

@@ -406,7 +406,7 @@ public final class Cursors {
             offered.asOf(),
             own.filter(Cursor::isDirect).isPresent()));
     if (isRecent) {
-      kept.backlogs().end(log);
+      kept.backlogs().onPassed(log, memory);
     }
     return true;
   }

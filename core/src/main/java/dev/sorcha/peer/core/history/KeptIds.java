@@ -21,9 +21,6 @@ final class KeptIds {
   private Optional<Unneeded> unneeded = Optional.empty();
   private long releasedThrough;
 
-  /** The highest number of displaced IDs since there were none. */
-  private long mostDisplaced;
-
   KeptIds(Runnable onChanged) {
     this.onChanged = onChanged;
     this.searches = new LossSearches(onChanged);
@@ -57,26 +54,12 @@ final class KeptIds {
     onChanged.run();
   }
 
-  /**
-   * Whether so little has followed the IDs that were displaced by a time that other nodes take them
-   * for recent. A log that this node has yet to meet could then list them as new.
-   */
-  private boolean areStillRecent(LogMemory memory, Instant displacedBy) {
-    return mostDisplaced > 0
-        && mostDisplaced <= memory.capacity() / 2
-        && memory.beginsWithBacklog()
-        && memory.horizon().orElseThrow().firstSeen().isBefore(displacedBy);
-  }
-
   /** Releases the IDs that no log can list again. */
   void release(LogMemory memory, Predicate<Instant> areNeighboursReadSince, Instant now) {
-    mostDisplaced = memory.displaced() == 0 ? 0 : Math.max(mostDisplaced, memory.displaced());
     long through = Math.min(memory.forgottenThrough(), state().neededAfter());
     if (unneeded.isEmpty() && through > releasedThrough) {
       unneeded = Optional.of(new Unneeded(through, now));
-    } else if (unneeded.isPresent()
-        && !areStillRecent(memory, unneeded.get().since())
-        && areNeighboursReadSince.test(unneeded.get().since())) {
+    } else if (unneeded.isPresent() && areNeighboursReadSince.test(unneeded.get().since())) {
       releasedThrough = unneeded.get().through();
       unneeded = Optional.empty();
       onChanged.run();

@@ -479,7 +479,7 @@ final class LogSource {
     // A newer offer would report the same ranges again.
     offer = offer.filter(CursorOffer::isJudged).or(ended::offer).or(() -> offer);
     isFirstRead &= shortfall.isPresent();
-    cursors.kept().backlogs().end(peer);
+    cursors.kept().backlogs().onPassed(peer, cursors.memory());
     hasBacklog &= ended.lacksSome();
     moveCursor(ended.startedAt(), Long.MAX_VALUE);
     followedAt().ifPresent(begunAt -> cursors.hubs().onFinished(peer, begunAt));

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.topics.indexing;
 
-import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.index.IndexProgress;
