@@ -15,8 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +54,7 @@ public final class Cursors {
 
   private final LinkedHashMap<PeerId, Cursor> cursors = new LinkedHashMap<>();
   private final LinkedHashMap<PeerId, Long> copiedThrough = new LinkedHashMap<>();
-  private final LinkedHashMap<PeerId, Long> readers = new LinkedHashMap<>();
-  private final LinkedHashMap<PeerId, Long> leaves = new LinkedHashMap<>();
+  private final ReaderHolds holds = new ReaderHolds(() -> isDirty = true);
 
   /** See {@link CatchUpState#vouched}. A row goes when the own cursor has overtaken it. */
   private final LinkedHashMap<PeerId, Cursor> vouched = new LinkedHashMap<>();
@@ -103,8 +100,7 @@ public final class Cursors {
     cursors.putAll(saved.cursors());
     vouched.putAll(saved.vouched());
     copiedThrough.putAll(saved.copiedThrough());
-    readers.putAll(saved.readers());
-    leaves.putAll(saved.leaves());
+    holds.onStarted(saved);
     losses.addAll(saved.losses());
     firstStartTime = saved.firstStartTime();
     completeSince = saved.completeSince();
@@ -360,7 +356,7 @@ public final class Cursors {
                 it.ownPosition(),
                 it.asOf(),
                 false));
-    release(peer);
+    holds.release(peer);
     kept.backlogs().end(peer);
   }
 
@@ -422,52 +418,10 @@ public final class Cursors {
     return end == null ? memory.end() : end.getValue();
   }
 
-  /**
-   * Returns the saved cursors for a reader. A stranger gets only the newest ones. Those come last,
-   * because version 0.2.0 heeds only the last frame.
-   *
-   * @param areAdoptable false if this node's log leaves out transactions that the reader may want
-   */
+  /** See {@link CursorFrames#forReader}. */
   List<Frame.History.Cursors> shared(boolean isMember, boolean areAdoptable, Instant now) {
-    List<Frame.History.SharedCursor> adoptable = new ArrayList<>();
-    List<Frame.History.SharedCursor> others = new ArrayList<>();
-    saved
-        .cursors()
-        .forEach((log, it) ->
-            share(
-                log,
-                it,
-                areAdoptable && it.asOf().isAfter(Instant.EPOCH) ? adoptable : others,
-                now));
-    saved.vouched().forEach((log, it) -> share(log, it, others, now));
-    adoptable.sort(Comparator.comparing(Frame.History.SharedCursor::age));
-    List<Frame.History.Cursors> frames = new ArrayList<>();
-    do {
-      frames.addFirst(
-          new Frame.History.Cursors(
-              memory.end(),
-              Ages.of(completeSince, now),
-              take(adoptable),
-              isMember ? take(others) : List.of()));
-    } while (isMember && !(adoptable.isEmpty() && others.isEmpty()));
-    return frames;
-  }
-
-  private static void share(
-      PeerId log, Cursor cursor, List<Frame.History.SharedCursor> to, Instant now) {
-    if (cursor.position().run() != 0) {
-      to.add(
-          new Frame.History.SharedCursor(
-              log, cursor.position(), cursor.passedOver(), Ages.of(cursor.asOf(), now)));
-    }
-  }
-
-  /** Removes and returns as many cursors as fit into a frame. */
-  private static List<Frame.History.SharedCursor> take(List<Frame.History.SharedCursor> all) {
-    var first = all.subList(0, Math.min(all.size(), Frame.History.Cursors.MAX));
-    var taken = List.copyOf(first);
-    first.clear();
-    return taken;
+    return new CursorFrames(saved, memory.end(), completeSince)
+        .forReader(isMember, areAdoptable, now);
   }
 
   /** This node fetches records late, up to a position of a member's log. */
@@ -502,45 +456,8 @@ public final class Cursors {
     isDirty = true;
   }
 
-  /** A member has read this node's log up to a position. It may go back after its own restore. */
-  public void hold(PeerId member, long position) {
-    isDirty |= !Objects.equals(readers.remove(member), position);
-    readers.put(member, position);
-    if (readers.size() > maxRows) {
-      readers.pollFirstEntry();
-    }
-  }
-
-  /** A member no longer holds retention back. */
-  public void release(PeerId member) {
-    isDirty |= readers.remove(member) != null;
-    isDirty |= leaves.remove(member) != null;
-  }
-
-  /** How far each member has read this node's log. */
-  public Map<PeerId, Long> readers() {
-    return Collections.unmodifiableMap(readers);
-  }
-
-  /** A leaf has read this node's topic index up to a position. */
-  void holdForLeaf(PeerId leaf, long position) {
-    isDirty |= !Objects.equals(leaves.putLast(leaf, position), position);
-    if (leaves.size() > MAX_ROWS) {
-      leaves.pollFirstEntry();
-    }
-  }
-
-  /** Passes a leaf's hold to its newest key, unless that has a cursor of its own. */
-  public void moveLeafHold(PeerId retired, PeerId newest) {
-    if (!retired.equals(newest)) {
-      Optional.ofNullable(leaves.get(retired)).ifPresent(it -> leaves.putIfAbsent(newest, it));
-      release(retired);
-    }
-  }
-
-  /** How far each leaf has read this node's topic index. */
-  public Map<PeerId, Long> leaves() {
-    return Collections.unmodifiableMap(leaves);
+  public ReaderHolds holds() {
+    return holds;
   }
 
   // Losses.
@@ -694,8 +611,8 @@ public final class Cursors {
               cursors,
               vouched,
               copiedThrough,
-              readers,
-              leaves,
+              holds.readers(),
+              holds.leaves(),
               losses(),
               firstStartTime,
               completeSince,
@@ -734,7 +651,7 @@ public final class Cursors {
     Check.invariant(
         cursors.size() <= MAX_ROWS
             && vouched.size() <= MAX_ROWS
-            && readers.size() <= MAX_ROWS
+            && holds.readers().size() <= MAX_ROWS
             && losses.size() <= Loss.MAX,
         "the tables of catching up are within their limits");
   }

@@ -121,7 +121,7 @@ public final class LeafPages {
   }
 
   private long cursorOf(PeerId leaf) {
-    return cursors.leaves().getOrDefault(leaf, 0L);
+    return cursors.holds().leaves().getOrDefault(leaf, 0L);
   }
 
   /** The index searches for the start of a first contact, and recounts behind an earlier cursor. */
@@ -168,8 +168,8 @@ public final class LeafPages {
         Math.max(page.next(), reader.run == page.details().run() ? reader.listedThrough : 0);
     reader.run = page.details().run();
     // A new or restored leaf holds retention back before its first acknowledgement.
-    if (page.start() < cursors.leaves().getOrDefault(leaf, Long.MAX_VALUE)) {
-      cursors.holdForLeaf(leaf, page.start());
+    if (page.start() < cursors.holds().leaves().getOrDefault(leaf, Long.MAX_VALUE)) {
+      cursors.holds().holdForLeaf(leaf, page.start());
     }
     if (!page.details().isLast() && query.pages() > 1) {
       reader.asked =
@@ -235,7 +235,7 @@ public final class LeafPages {
         && reader.run != 0
         && reader.run == cursor.run()
         && cursor.position() >= cursorOf(from)) {
-      cursors.holdForLeaf(from, cursor.position());
+      cursors.holds().holdForLeaf(from, cursor.position());
     }
   }
 

@@ -163,8 +163,8 @@ public final class LogServer {
       }
       // A new or restored member holds retention back before its first acknowledgement.
       if (local.isMember(to)
-          && listed.start() < cursors.readers().getOrDefault(to, Long.MAX_VALUE)) {
-        cursors.hold(to, listed.start());
+          && listed.start() < cursors.holds().readers().getOrDefault(to, Long.MAX_VALUE)) {
+        cursors.holds().hold(to, listed.start());
       }
       if (details.isLast() && query.wantsCursors()) {
         cursors
@@ -185,7 +185,7 @@ public final class LogServer {
   public void onAck(PeerId from, LogPosition cursor) {
     Reader reader = readers.get(from);
     if (reader != null && reader.run != 0 && reader.run == cursor.run() && local.isMember(from)) {
-      cursors.hold(from, cursor.position());
+      cursors.holds().hold(from, cursor.position());
     }
   }
 

@@ -55,7 +55,7 @@ final class LogServerTest implements LogServer.Local {
       server.onAck(reader, new LogPosition(log.run(), 1));
     }
 
-    assertThat(cursors.readers()).containsOnly(Map.entry(MEMBER, 1L));
+    assertThat(cursors.holds().readers()).containsOnly(Map.entry(MEMBER, 1L));
   }
 
   @Test
@@ -74,7 +74,7 @@ final class LogServerTest implements LogServer.Local {
 
     server.onAck(MEMBER, new LogPosition(log.run() + 1, 2));
 
-    assertThat(cursors.readers()).containsOnly(Map.entry(MEMBER, 0L));
+    assertThat(cursors.holds().readers()).containsOnly(Map.entry(MEMBER, 0L));
   }
 
   @Test

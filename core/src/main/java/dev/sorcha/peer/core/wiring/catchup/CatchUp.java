@@ -371,8 +371,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   /** A member that follows another node's log is held by that node. */
   private void releaseHolds(Instant now) {
-    List<PeerId> holders = new ArrayList<>(cursors.readers().keySet());
-    holders.addAll(cursors.leaves().keySet());
+    List<PeerId> holders = new ArrayList<>(cursors.holds().readers().keySet());
+    holders.addAll(cursors.holds().leaves().keySet());
     if (holders.isEmpty()) {
       return;
     }
@@ -383,13 +383,13 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
         peers
             .newestKeyOfLeaf(member)
             .ifPresentOrElse(
-                key -> cursors.moveLeafHold(member, key), () -> cursors.remove(member));
+                key -> cursors.holds().moveLeafHold(member, key), () -> cursors.remove(member));
       } else if (away.contains(member)
           && elsewhere
               .computeIfAbsent(member, _ -> now)
               .plus(config.history().stallTimeout())
               .isBefore(now)) {
-        cursors.release(member);
+        cursors.holds().release(member);
       }
     }
   }
@@ -424,7 +424,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   }
 
   public NodeStatus.CatchingUp status(Instant now) {
-    return new NodeStatus.CatchingUp(reader.backlog(now), cursors.readers(), cursors.losses());
+    return new NodeStatus.CatchingUp(
+        reader.backlog(now), cursors.holds().readers(), cursors.losses());
   }
 
   public void checkInvariants() {
