@@ -32,7 +32,7 @@ public final class MembershipControl {
     void cutOff(PeerId peer, CloseReason why, String reason, Instant now, Effects out);
 
     /** The authority has removed a member, so nothing of it counts. */
-    void onRemoved(PeerId peer, Instant now, Effects out);
+    void onRemoved(Removal removal, Instant now, Effects out);
 
     /** Closes every connection of this node for good. */
     void retire(String reason, Instant now, Effects out);
@@ -207,7 +207,7 @@ public final class MembershipControl {
         removal.successor().ifPresent(_ -> changingKeyUntil = now.plus(KEY_CHANGE_TIMEOUT));
         connections.retire("this node is removed from the network", now, out);
       } else {
-        connections.onRemoved(removal.peer(), now, out);
+        connections.onRemoved(removal, now, out);
       }
     }
   }

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.membership.MembershipConfig;
@@ -527,6 +528,31 @@ public final class PeerDirectory {
   /** All bootstrap nodes except this node and the skipped addresses. */
   public List<BootstrapNode> bootstrapsToDial(Predicate<PeerAddress> skipped) {
     return bootstraps.all(address -> skipped.test(address) || rules.isOwn(address));
+  }
+
+  /**
+   * Forgets a removed key. A leaf keeps the address for the key's successor, because no hub dials
+   * it, and it may have no other hub to ask.
+   */
+  public void onRemoved(Removal removal, Instant now, Effects out) {
+    Optional<PeerInfo> known =
+        table.find(removal.peer()).map(row -> row.info).filter(PeerInfo::hasAddress);
+    remove(removal.peer(), out);
+    Optional<PeerId> successor = removal.successor().filter(key -> table.find(key).isEmpty());
+    if (config.isLeaf() && known.isPresent() && successor.isPresent()) {
+      PeerInfo old = known.get();
+      var info =
+          new PeerInfo(
+              successor.get(),
+              old.host(),
+              old.port(),
+              old.protocols(),
+              old.capabilities(),
+              old.path());
+      table
+          .met(info, AddressRules.tellerOf(old.host(), old.address()), now, checks.nextCheck(now))
+          .ifPresent(row -> checks.onReached(row, now, out));
+    }
   }
 
   /** Forgets a peer for the operator. The peer may connect again. */
