@@ -389,6 +389,7 @@ public final class Cursors {
       vouch(log, offered);
       return false;
     }
+    kept.searches().onIncomplete(log);
     boolean isRecent =
         offered.asOf().isAfter(now.minus(config.cursorExchangeInterval().multipliedBy(2)));
     put(

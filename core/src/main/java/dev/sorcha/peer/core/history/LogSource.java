@@ -458,6 +458,7 @@ final class LogSource {
     if (relation != Relation.TRANSIENT || !wasUpToDate) {
       cursors.kept().searches().onShortfall(cursors.memory(), cursors.completeUntil(), now);
     }
+    cursors.kept().searches().onIncomplete(peer);
     shortfall = shortfall.or(() -> Optional.of(new Shortfall(peer, now)));
     return shortfall.get();
   }

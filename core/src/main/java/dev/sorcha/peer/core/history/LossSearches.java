@@ -122,7 +122,7 @@ final class LossSearches {
     }
   }
 
-  /** A page of a log has left something out, so that log cannot show that a loss is recovered. */
+  /** A part of a log is missing or was skipped, so that log cannot show that a loss is recovered. */
   void onIncomplete(PeerId log) {
     searches.stream().filter(it -> it.isComplete(log)).forEach(it -> it.incomplete.add(log));
   }

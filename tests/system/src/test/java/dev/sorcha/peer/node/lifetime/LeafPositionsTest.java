@@ -191,8 +191,10 @@ final class LeafPositionsTest {
     script.pass(Script.EVICTION);
 
     expect(script, shop, 1);
-    script.stop(older);
-    world.remove(older);
+    script.reconnect(older);
+    assertThat(older.running().orElseThrow().catchingUp().losses())
+        .as("the losses of the older hub, which the younger one cannot have supplied")
+        .isNotEmpty();
   }
 
   private static void receive(Script script, Node shop, String patterns) {
