@@ -346,7 +346,10 @@ final class LogRead {
   /** Asks again for what neither gossip nor the neighbour's outbox has brought, or gives it up. */
   void onTick(Instant now, Effects out) {
     // A check also renews the progress of a large body, and so must come before the stall timeout.
-    Duration pause = Duration.ofSeconds(Math.min(1L << Math.min(retries, MAX_DOUBLINGS), config.stallTimeout().toSeconds() / 2));
+    Duration pause =
+        Duration.ofSeconds(
+            Math.min(
+                1L << Math.min(retries, MAX_DOUBLINGS), config.stallTimeout().toSeconds() / 2));
     if (Ages.later(progressAt, retriedAt).plus(pause).isAfter(now)) {
       return;
     }

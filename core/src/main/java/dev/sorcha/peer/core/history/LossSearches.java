@@ -122,7 +122,9 @@ final class LossSearches {
     }
   }
 
-  /** A part of a log is missing or was skipped, so that log cannot show that a loss is recovered. */
+  /**
+   * A part of a log is missing or was skipped, so that log cannot show that a loss is recovered.
+   */
   void onIncomplete(PeerId log) {
     searches.stream().filter(it -> it.isComplete(log)).forEach(it -> it.incomplete.add(log));
   }

@@ -20,6 +20,8 @@ enum Cause {
   PASSED_BEFORE_A_NEW_HUB,
   /** It is not lost, but waits at a leaf's hub; see {@link MessageExcuse#AWAITS_A_LOST_ORIGIN}. */
   AWAITS_A_LOST_ORIGIN,
+  /** A neighbour had pruned it, and got it back with an old backup, behind the node's cursor. */
+  RESTORED_BEHIND_THE_CURSOR,
   DEAD_LETTER,
   REPEATED_AFTER_DESTRUCTION,
   /** An application, an import or an outbox offered it after the node had forgotten it. */

@@ -218,6 +218,7 @@ final class HoleCauses {
 
   private boolean heldSince(Node holder, SignedEnvelope envelope, long since) {
     return world.holdings.copies(holder, envelope.tracked).stream()
+        .filter(it -> !world.lossCauses.isRestoredBehindTheCursor(node, it))
         .anyMatch(it -> it.isHeld() && it.storedAt <= since);
   }
 

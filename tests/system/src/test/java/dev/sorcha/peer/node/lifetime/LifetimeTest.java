@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ExtendWith(QuietNodes.class)
 final class LifetimeTest {
-  /** Together, these lives have every mode. The first three have leaves. */
-  private static final int[] FURTHER_SEEDS = {28, 16, 24, 27, 37, 2, 3, 17};
+  /** Together, these lives have every mode. The first four have leaves. */
+  private static final int[] FURTHER_SEEDS = {28, 16, 24, 32, 27, 37, 2, 3, 17};
 
   @Test
   @Tag("random")

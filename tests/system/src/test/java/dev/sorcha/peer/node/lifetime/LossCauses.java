@@ -99,10 +99,22 @@ final class LossCauses {
         || hasStoredSince(node, copy.tracked, chance.from() + Contacts.EXCHANGE_NANOS, SEARCHED)) {
       return Optional.of(Cause.OLDER_THAN_MEMORY);
     }
+    if (isRestoredBehindTheCursor(node, copy)) {
+      return Optional.of(Cause.RESTORED_BEHIND_THE_CURSOR);
+    }
     if (isMisdated(node, copy)) {
       return Optional.of(Cause.MISDATED);
     }
     return Optional.empty();
+  }
+
+  /** Whether a node has passed the place of a copy between its pruning and a restore. */
+  boolean isRestoredBehindTheCursor(Node node, Copy copy) {
+    return copy.node.history.wasRestored
+        && world.holdings.copies(copy.node, copy.tracked).stream()
+            .filter(
+                it -> it.position == copy.position && it.isPruned() && it.endedAt < copy.storedAt)
+            .anyMatch(it -> world.contacts.met(node, copy.node, it.endedAt, copy.storedAt));
   }
 
   /** Whether a node could not tell at some time if it has ever had a transaction. */
