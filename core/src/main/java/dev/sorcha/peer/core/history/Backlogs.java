@@ -62,8 +62,8 @@ final class Backlogs {
     return state;
   }
 
-  /** A page of a log is complete. */
-  void onPage(PeerId log, ReadPage page, LogMemory memory) {
+  /** A page may show a backlog long before it is complete, because a large body takes time. */
+  void onOpenPage(PeerId log, ReadPage page, LogMemory memory) {
     if (page.lackedOld() && !backlogs.containsKey(log) && backlogs.size() < Cursors.MAX_ROWS) {
       backlogs.put(
           log,
@@ -71,6 +71,11 @@ final class Backlogs {
               new IdHolds.Backlog(memory.forgottenThrough(), page.oldAt(), Instant.EPOCH, 0)));
       onChanged.run();
     }
+  }
+
+  /** A page of a log is complete. */
+  void onPage(PeerId log, ReadPage page, LogMemory memory) {
+    onOpenPage(log, page, memory);
     Backlog backlog = backlogs.get(log);
     if (backlog == null || page.records() == 0) {
       return;

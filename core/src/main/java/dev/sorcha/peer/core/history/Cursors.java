@@ -158,7 +158,10 @@ public final class Cursors {
 
   /** The pages that this node may ask a log for again. Those that have expired are dropped. */
   List<CatchUpState.Unserved> unservedBy(PeerId log, Instant now) {
-    unserved.expire(config.wantsFullHistory() ? Instant.MIN : now.minus(config.recent()), memory);
+    unserved.expire(
+        config.wantsFullHistory() ? Instant.MIN : now.minus(config.recent()),
+        memory,
+        kept.searches().keptAfter());
     return unserved.all().stream().filter(it -> keysOf(log).anyMatch(it.log()::equals)).toList();
   }
 

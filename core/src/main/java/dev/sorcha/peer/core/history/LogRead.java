@@ -208,6 +208,11 @@ final class LogRead {
         : Optional.empty();
   }
 
+  /** The oldest open page, unless it only repeats an earlier request. */
+  Optional<ReadPage> firstPage() {
+    return Optional.ofNullable(pages.peek()).filter(it -> it.retried().isEmpty());
+  }
+
   boolean isFinished() {
     return isAtEnd && pages.isEmpty();
   }

@@ -295,6 +295,9 @@ final class LogSource {
     if (relation == Relation.MEMBER) {
       current.lacksOldThrough().ifPresent(position -> cursors.onCopied(peer, position));
     }
+    current
+        .firstPage()
+        .ifPresent(it -> cursors.kept().backlogs().onOpenPage(peer, it, cursors.memory()));
     for (var page = current.takeComplete(); page.isPresent(); page = current.takeComplete()) {
       Optional<List<String>> patterns = page.get().details().flatMap(PageDetails::changedPatterns);
       if (patterns.isPresent()) {

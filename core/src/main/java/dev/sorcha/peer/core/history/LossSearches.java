@@ -148,6 +148,11 @@ final class LossSearches {
     return searches.stream().anyMatch(it -> !it.losses.isEmpty());
   }
 
+  /** The position of this node's log after which every ID is kept; the maximum without a search. */
+  long keptAfter() {
+    return searches.stream().mapToLong(it -> it.after).min().orElse(Long.MAX_VALUE);
+  }
+
   /** Moves the limit of a request back, as far as the searches have kept the IDs. */
   Instant widen(Instant limit, boolean hasCursor) {
     return searches.stream()

@@ -62,14 +62,18 @@ final class UnservedBodies {
   /**
    * Drops the pages that were listed before a time, and those whose bodies this node could have
    * stored and forgotten since. A tenth of the memory is a reserve, as for any read.
+   *
+   * @param keptAfter see {@link LossSearches#keptAfter}
    */
-  void expire(Instant listedBefore, LogMemory memory) {
+  void expire(Instant listedBefore, LogMemory memory, long keptAfter) {
     long recognisedFrom =
         memory.forgottenThrough() == 0 && memory.horizon().isEmpty()
             ? 0
             : memory.forgottenThrough() + memory.capacity() / 10;
     if (pages.removeIf(
-        it -> it.listedAt().isBefore(listedBefore) || it.ownPosition() < recognisedFrom)) {
+        it ->
+            it.listedAt().isBefore(listedBefore)
+                || it.ownPosition() < Math.min(recognisedFrom, keptAfter))) {
       onChanged.run();
     }
   }

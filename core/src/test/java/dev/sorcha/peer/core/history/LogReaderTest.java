@@ -151,6 +151,31 @@ final class LogReaderTest implements LogReader.Local {
   }
 
   @Test
+  void idsAreKeptWhileTheFirstPageOfABacklogIsStillOpen() {
+    link(HUB);
+    pageOfLongLog(HUB, 0, BODY);
+    pass(1);
+
+    assertThat(cursors.kept().state().keepsSince()).isPresent();
+  }
+
+  @Test
+  void unservedBodyIsAskedForAsLongAsTheSearchKeepsEveryId() {
+    link(HUB);
+    page(HUB, List.of(has(BODY)), List.of());
+    reader.onUnavailable(HUB, new Frame.History.Unavailable(List.of(BODY.id()), List.of()));
+    pass(5);
+    cursors.onLogGrown();
+    cursors.save(now, out);
+    cursors.onSaved(Optional.of(new LogMemory(1_500, 1_000, Optional.empty(), 500, 1_000, 500)));
+    assertThat(cursors.unservedBy(HUB, now)).hasSize(1);
+
+    cursors.kept().searches().endAll();
+
+    assertThat(cursors.unservedBy(HUB, now)).isEmpty();
+  }
+
+  @Test
   void peerThatSendsNoPageDelaysNobody() {
     link(HUB);
     link(OTHER);

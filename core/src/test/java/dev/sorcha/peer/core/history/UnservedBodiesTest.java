@@ -19,7 +19,8 @@ final class UnservedBodiesTest {
   void dropsWhatTheStoreMayHaveStoredAndForgottenSince() {
     table.add(page(149, 1));
     table.add(page(150, 1));
-    table.expire(Instant.MIN, new LogMemory(1_050, 550, Optional.empty(), 50, 1_000, 0));
+    table.expire(
+        Instant.MIN, new LogMemory(1_050, 550, Optional.empty(), 50, 1_000, 0), Long.MAX_VALUE);
 
     assertThat(table.all()).containsExactly(page(150, 1));
   }
