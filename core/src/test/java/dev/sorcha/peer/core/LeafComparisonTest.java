@@ -158,6 +158,23 @@ final class LeafComparisonTest {
     assertThat(sent(MEMBER, Frame.History.Get.class).isEmpty()).isEqualTo(!isLeaf);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 100", "true, 2000000", "false, 100", "false, 2000000"})
+  void withheldBodyStopsTheTimeoutForHolesOnlyIfAMemberOwesIt(boolean isLeaf, int bytes) {
+    memberLog = Optional.of(List.of());
+    linkMember();
+    link(2, _ -> Optional.empty());
+    pass(5);
+    var withheld = new Announcement(tx("withheld").id(), bytes);
+    hub.sends(isLeaf ? SHOP : MEMBER, new Frame.Announce(List.of(withheld), true));
+    pass(5);
+
+    hub.happens(new Input.NeighboursAsked(new ReplyTo<>(1)));
+
+    var report = (Report.Neighbours) only(Effect.Tell.class, hub.written()).getLast().report();
+    assertThat(report.isUpToDate()).isEqualTo(isLeaf);
+  }
+
   @Test
   void lowRateKeepsAHoleOpenUntilTheLastSaleIsBack() {
     List<Transaction> sales =

@@ -407,8 +407,9 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   }
 
   /**
-   * Small bodies count only if a member is slow to send them: a busy node always has some on their
-   * way, and a stranger could announce them for ever.
+   * Small bodies count only if a full member is slow to send them: a busy node always has some on
+   * their way, and a stranger or a leaf could announce them for ever. Holes in a linked leaf's own
+   * streams have no timeout.
    */
   private boolean isFetching(Instant now) {
     Instant before = now.minus(TICK);
@@ -416,7 +417,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
         || reader.isSuspended()
         || large.isAnyArriving()
         || reader.isFetchingFromMember(before)
-        || gossip.pulls().isFetchingFrom(peers::isMember, before);
+        || gossip.pulls().isFetchingFrom(it -> peers.isMember(it) && !peers.isLeaf(it), before);
   }
 
   public NodeStatus.History history() {
