@@ -642,8 +642,18 @@ public sealed interface Input {
     }
   }
 
-  /** The store has looked up which of some transactions are missing here. */
-  record MissingFound(PeerId peer, long through, List<TxId> missing) implements OfHistory {
+  /**
+   * The store has looked up which of some transactions are missing here.
+   *
+   * @param hasFailed whether {@code missing} may name delivered ones that a save would not
+   *     recognise
+   */
+  record MissingFound(PeerId peer, long through, List<TxId> missing, boolean hasFailed)
+      implements OfHistory {
+
+    public MissingFound(PeerId peer, long through, List<TxId> missing) {
+      this(peer, through, missing, false);
+    }
 
     public MissingFound {
       missing = List.copyOf(missing);

@@ -48,10 +48,10 @@ public final class ClaimLookups {
     return found.through() == LOOKUP;
   }
 
-  /** Returns the claims that this node has never stored. */
+  /** Returns the claims that this node has never stored. A failure leaves all to the next round. */
   public List<Announcement> onChecked(Input.MissingFound found) {
     isLookingUp = false;
-    Set<TxId> missing = new LinkedHashSet<>(found.missing());
+    Set<TxId> missing = new LinkedHashSet<>(found.hasFailed() ? List.of() : found.missing());
     return waiting.remove().entries().stream().filter(it -> missing.contains(it.id())).toList();
   }
 }

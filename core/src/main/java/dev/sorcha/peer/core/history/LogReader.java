@@ -318,8 +318,14 @@ public final class LogReader {
 
   public void onChecked(Input.MissingFound found, Instant now, Effects out) {
     if (found.through() != LossDetector.LOOKUP) {
-      readOf(found.peer())
-          .ifPresent(read -> read.onChecked(found.through(), found.missing(), now, out));
+      Optional<LogRead> read = readOf(found.peer());
+      if (read.isPresent() && found.hasFailed()) {
+        LogSource source = Objects.requireNonNull(sources.get(found.peer()));
+        source.onSaveFailed(now);
+        end(source, "the store cannot be read", now, out);
+      } else {
+        read.ifPresent(it -> it.onChecked(found.through(), found.missing(), now, out));
+      }
       return;
     }
     if (losses.onChecked(found.missing(), now, out)) {

@@ -59,6 +59,7 @@ final class LogReaderTest implements LogReader.Local {
   private final List<TxId> withGossip = new ArrayList<>();
   private long maxBytes = 1_000_000;
   private int handled;
+  private boolean canLookUp = true;
   private boolean isLargeNetwork;
   private boolean isPrivate = true;
   private Instant now = START;
@@ -85,6 +86,21 @@ final class LogReaderTest implements LogReader.Local {
     link(HUB);
 
     assertThat(reader.onBodies(HUB, List.of(BODY), now, out)).isEmpty();
+  }
+
+  @Test
+  void pageWhoseLookUpFailsIsReadAgainBeforeAnythingIsFetched() {
+    link(HUB);
+    canLookUp = false;
+    page(HUB, List.of(has(BODY)), List.of());
+    pass(10);
+    assertThat(sent(Frame.History.Get.class)).isZero();
+    assertThat(hasCursorAt(HUB, 1)).isFalse();
+
+    canLookUp = true;
+    page(HUB, List.of(has(BODY)), List.of());
+
+    assertThat(sent(Frame.History.Get.class)).isOne();
   }
 
   @Test
@@ -780,7 +796,11 @@ final class LogReaderTest implements LogReader.Local {
     for (; handled < out.written().size(); handled++) {
       if (out.written().get(handled) instanceof Effect.FindMissing find) {
         reader.onChecked(
-            (Input.MissingFound) new ListedLog(saved, now).handle(find, now), now, out);
+            canLookUp
+                ? (Input.MissingFound) new ListedLog(saved, now).handle(find, now)
+                : new Input.MissingFound(find.peer(), find.through(), find.ids(), true),
+            now,
+            out);
       }
     }
     reader.onBatchEnded(now, out);

@@ -112,35 +112,42 @@ public final class LogPages {
   }
 
   /**
-   * Looks up which transactions the log lacks. After a failure it names all of them, and recognises
-   * the others when they are saved. Never blocks.
+   * Looks up which transactions the log lacks. If the log cannot be read, a save still recognises
+   * its duplicates. That is not so for displaced IDs, so the look-up fails without them. Never
+   * blocks.
    *
    * @param needsBodies whether a transaction whose body is pruned counts as lacking
    */
   public void findMissing(Effect.FindMissing request, boolean needsBodies, Consumer<Input> then) {
     reader.readAsync(
         () -> {
-          Set<TxId> candidates = records.candidates(request.ids());
-          List<TxId> missing = new ArrayList<>();
-          for (TxId id : request.ids()) {
-            if (!candidates.contains(id)
-                || records
-                    .known(id)
-                    .filter(it -> it.sequence() <= lastCommitted.getAsLong())
-                    .filter(it -> it.hasBody() || !needsBodies)
-                    .isEmpty()) {
-              missing.add(id);
-            }
-          }
-          return needsBodies || missing.isEmpty() ? missing : withoutDisplaced(missing);
+          List<TxId> absent =
+              StoreReader.orElse(() -> notInLog(request.ids(), needsBodies), request.ids());
+          List<TxId> missing =
+              needsBodies || absent.isEmpty()
+                  ? absent
+                  : reader.queryOnThisThread(on -> DisplacedIds.unknown(on, absent));
+          return new Input.MissingFound(request.peer(), request.through(), missing);
         },
-        request.ids(),
-        missing -> then.accept(new Input.MissingFound(request.peer(), request.through(), missing)));
+        new Input.MissingFound(
+            request.peer(), request.through(), request.ids(), /* hasFailed= */ true),
+        then);
   }
 
-  private List<TxId> withoutDisplaced(List<TxId> ids) {
-    return StoreReader.orElse(
-        () -> reader.queryOnThisThread(on -> DisplacedIds.unknown(on, ids)), ids);
+  private List<TxId> notInLog(List<TxId> ids, boolean needsBodies) throws IOException {
+    Set<TxId> candidates = records.candidates(ids);
+    List<TxId> absent = new ArrayList<>();
+    for (TxId id : ids) {
+      if (!candidates.contains(id)
+          || records
+              .known(id)
+              .filter(it -> it.sequence() <= lastCommitted.getAsLong())
+              .filter(it -> it.hasBody() || !needsBodies)
+              .isEmpty()) {
+        absent.add(id);
+      }
+    }
+    return absent;
   }
 
   /** Measures how far back the log recognises duplicates. */

@@ -5,6 +5,8 @@ import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.engine.OpenStore;
@@ -13,6 +15,7 @@ import java.sql.Connection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +43,21 @@ final class DisplacedIdsTest {
 
       assertThat(notInTable(open, ids(40))).isEqualTo(ids(15));
       assertThat(open.store.displacedIds().count()).isEqualTo(25);
+    }
+  }
+
+  @Test
+  void lookUpFailsWhileTheTableCannotBeRead() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, CONFIG);
+        Connection shell = open.shell()) {
+      open.store.displacedIds().keepSince(Optional.of(Instant.MIN));
+      store(open, 30);
+      OpenStore.run(shell, "ALTER TABLE displaced_ids RENAME COLUMN hash TO unreadable");
+      assertThat(findMissing(open, ids(30)).hasFailed()).isTrue();
+
+      OpenStore.run(shell, "ALTER TABLE displaced_ids RENAME COLUMN unreadable TO hash");
+
+      assertThat(findMissing(open, ids(30))).isEqualTo(new Input.MissingFound(ALICE, 1, List.of()));
     }
   }
 
@@ -125,6 +143,12 @@ final class DisplacedIdsTest {
 
   private static List<TxId> ids(int count) {
     return IntStream.range(0, count).mapToObj(i -> transaction("peer " + i).id()).toList();
+  }
+
+  private static Input.MissingFound findMissing(OpenStore open, List<TxId> ids) {
+    CompletableFuture<Input> found = new CompletableFuture<>();
+    open.store.pages().findMissing(new Effect.FindMissing(ALICE, 1, ids), false, found::complete);
+    return (Input.MissingFound) found.join();
   }
 
   private static List<TxId> notInTable(OpenStore open, List<TxId> ids) throws Exception {
