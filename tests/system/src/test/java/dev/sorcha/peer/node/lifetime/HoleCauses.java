@@ -219,6 +219,7 @@ final class HoleCauses {
   private boolean heldSince(Node holder, SignedEnvelope envelope, long since) {
     return world.holdings.copies(holder, envelope.tracked).stream()
         .filter(it -> !world.lossCauses.isRestoredBehindTheCursor(node, it))
+        .filter(it -> !(node.isLeaf && world.lossCauses.hasReturned(it)))
         .anyMatch(it -> it.isHeld() && it.storedAt <= since);
   }
 

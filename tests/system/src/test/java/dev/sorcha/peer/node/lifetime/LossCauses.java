@@ -44,9 +44,23 @@ final class LossCauses {
   }
 
   /** A leaf passes on only its own messages. */
-  private static boolean maySupply(Copy copy, Node to) {
+  private boolean maySupply(Copy copy, Node to) {
     return copy.node != to
+        && !(to.isLeaf && hasReturned(copy))
         && (!copy.node.isLeaf || copy.node.history.givenAt.containsKey(copy.tracked.id()));
+  }
+
+  /**
+   * Bytes that return while the log still has their pruned record keep its sequence. The topic
+   * index does not deliver them again, either to applications or to leaves.
+   */
+  boolean hasReturned(Copy copy) {
+    return world.holdings.copies(copy.node, copy.tracked).stream()
+        .anyMatch(first ->
+            first.isPruned()
+                && first.position < copy.position
+                && first.endedAt <= copy.storedAt
+                && copy.storedAt < first.forgottenAt);
   }
 
   private Stream<Chance> chances(Node node, Tracked tracked) {
