@@ -18,6 +18,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a network works around a node that is linked but makes no progress. */
 @Tag("system")
@@ -134,6 +136,59 @@ final class NodeConditionsTest {
           hub.disk.isLow = false;
           script.pass(Script.EXCHANGE);
           assertThat(staleHubsOf(shop)).isEmpty();
+        });
+  }
+
+  @Test
+  void hubTellsItsLeafThatItIsBehindUntilItHasItsBacklog() {
+    check(
+        CHAIN,
+        script -> {
+          List<Node> nodes = startWithMemberList(script, 2);
+          Node hub = nodes.get(1);
+          script.cutOff(hub, nodes.get(2));
+          List<Tracked> backlog = script.submit(nodes.getFirst(), 50);
+          script.pass(Script.EXCHANGE);
+          List<NodeCondition> told = new ArrayList<>();
+          List<NodeCondition> toldWhileLacking = new ArrayList<>();
+          script.lifetime.world.network.onSent =
+              (from, frame) -> {
+                if (from == hub && frame instanceof Frame.Condition(var condition)) {
+                  (backlog.stream().allMatch(hub.history::hasStanding) ? told : toldWhileLacking)
+                      .add(condition);
+                }
+              };
+          script.reconnect(hub, nodes.get(2));
+          script.awaitAll(hub, backlog);
+          script.pass(Script.EXCHANGE);
+
+          assertThat(toldWhileLacking).last().matches(NodeCondition::isBehind);
+          assertThat(told).last().matches(NodeCondition::isCurrent);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "false, true", "false, false"})
+  void messageOutlastsItsRetentionOnlyWhileAReaderCannotStore(boolean isLeaf, boolean isLow) {
+    check(
+        CHAIN,
+        script -> {
+          Node hub = script.start();
+          script.start();
+          Node reader = isLeaf ? script.startLeaf(null) : script.start();
+          script.publish(hub, 1);
+          script.pass(Script.EXCHANGE);
+          reader.disk.isLow = isLow;
+          script.pass(Script.EXCHANGE);
+          script.publish(hub, 1);
+          script.skip(CHAIN.ownAge().multipliedBy(2));
+          script.skip(CHAIN.ownAge().multipliedBy(2));
+
+          script.expectEmptyOutbox(hub);
+          assertThat(hub.holds(script.envelopes().getLast().id())).isEqualTo(isLow);
+          reader.disk.isLow = false;
+          script.pass(Script.EXCHANGE);
+          assertThat(messagesAt(script, reader)).containsExactly("0", "1");
         });
   }
 
