@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * Answers the requests of leaves for pages and bodies. Whatever the topic index does not permit is
@@ -56,20 +57,16 @@ final class LeafReads {
           lookUp(
               leaf, ids, (permitted, next) -> sendWhole(leaf, ids, servable(permitted), next), out);
       case Frame.Large.AskContents(var id) ->
-          lookUp(
+          lookUpLarge(
               leaf,
-              List.of(id),
-              (permitted, next) ->
-                  large.server().onAskContents(leaf, id, !servable(permitted).isEmpty(), next),
+              id,
+              (isServed, next) -> large.server().onAskContents(leaf, id, isServed, next),
               out);
       case Frame.Large.AskPieces(var id, var chunks) ->
-          lookUp(
+          lookUpLarge(
               leaf,
-              List.of(id),
-              (permitted, next) ->
-                  large
-                      .server()
-                      .onAskPieces(leaf, id, chunks, !servable(permitted).isEmpty(), next),
+              id,
+              (isServed, next) -> large.server().onAskPieces(leaf, id, chunks, isServed, next),
               out);
       default -> {
         return false;
@@ -80,6 +77,20 @@ final class LeafReads {
 
   private void lookUp(PeerId leaf, List<TxId> ids, LeafLookups.Answer answer, Effects out) {
     lookups.add(new Effect.LookUpForLeaf(leaf, OptionalLong.empty(), ids), answer, out);
+  }
+
+  /** A refusal also ends the leaf's read, which would wait for the body and then report a loss. */
+  private void lookUpLarge(PeerId leaf, TxId id, BiConsumer<Boolean, Effects> answer, Effects out) {
+    lookUp(
+        leaf,
+        List.of(id),
+        (permitted, next) -> {
+          if (permitted.isEmpty()) {
+            next.send(leaf, new Frame.History.Refused());
+          }
+          answer.accept(!servable(permitted).isEmpty(), next);
+        },
+        out);
   }
 
   private List<Announcement> servable(Optional<List<Announcement>> permitted) {

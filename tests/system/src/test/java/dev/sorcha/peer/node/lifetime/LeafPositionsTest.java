@@ -3,8 +3,11 @@ package dev.sorcha.peer.node.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.LeafRights;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -15,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 @ExtendWith(QuietNodes.class)
 final class LeafPositionsTest {
+  private static final Scenario CHAIN = Scenario.small(true, 0);
   private static final Duration DAY = Duration.ofDays(1);
 
   /** More transactions than a hub keeps bodies. */
@@ -34,6 +38,72 @@ final class LeafPositionsTest {
       receive(script, shop, "stock,stock.*");
 
       expect(script, shop, 0, "0", "2", "1");
+    });
+  }
+
+  @Test
+  void withdrawalDuringTheFetchOfALargeEnvelopeIsNoLossAndDelaysNoOtherTopic() {
+    live(
+        CHAIN.with(Mode.LARGE_BODIES),
+        1,
+        (script, hub, shop) -> {
+          World world = script.lifetime.world;
+          var isRequested = new AtomicBoolean();
+          world.network.onSent =
+              (from, frame) ->
+                  isRequested.compareAndSet(
+                      false, from == shop && frame instanceof Frame.Large.AskPieces);
+          world.messaging.publish(hub.running().orElseThrow(), "stock", Frame.MAX_WHOLE);
+          world.simulation.runUntil(isRequested::get, Script.EXCHANGE);
+          assertThat(isRequested).isTrue();
+          receive(script, shop, "stock.*");
+          script.publish(hub, "stock.north", 0);
+          script.pass(Script.EXCHANGE);
+          expect(script, shop, 0, "1");
+
+          script.pass(Script.EVICTION);
+          receive(script, shop, "stock,stock.*");
+          script.pass(Script.EXCHANGE);
+          expect(script, shop, 0, "1", "0");
+        });
+  }
+
+  @Test
+  void addedTopicStartsAtTheRetentionOfTheLeaf() {
+    live(
+        CHAIN,
+        10,
+        (script, hub, shop) -> {
+          Duration retention = CHAIN.ownAge();
+          script.publish(hub, "orders", 0);
+          script.skip(retention.dividedBy(2));
+          script.publish(hub, "orders", 0);
+          script.skip(retention.multipliedBy(3).dividedBy(4));
+          receive(script, shop, "stock,orders");
+
+          assertThat(script.envelopes()).allMatch(it -> hub.holds(it.id()));
+          expect(script, shop, 0, "1");
+        });
+  }
+
+  @Test
+  void envelopeWhoseBytesReturnAfterPruningStaysAGap() {
+    live((script, hub, shop) -> {
+      World world = script.lifetime.world;
+      script.stop(shop);
+      script.publish(hub, 1);
+      script.submit(hub, BEYOND_RETENTION);
+      script.pass(Script.EXCHANGE);
+      Tracked envelope = script.envelopes().getFirst();
+      assertThat(hub.holds(envelope.id())).isFalse();
+      script.importOld(hub, world.nodes.get(1), List.of(envelope));
+      script.restart(shop);
+      script.pass(Script.EVICTION);
+
+      assertThat(world.holdings.holds(hub, envelope)).isTrue();
+      expect(script, hub, 0, "0");
+      expect(script, shop, 1);
+      assertThat(world.lossCauses.of(shop, envelope)).contains(Cause.PRUNED_BEFORE_FETCHING);
     });
   }
 
@@ -161,7 +231,7 @@ final class LeafPositionsTest {
   void newHubIsAGapIfTheOlderOneWasCutOff() {
     Transcript transcript =
         Script.runWithTopics(
-            Scenario.small(true, 0),
+            CHAIN,
             Messaging.Bug.NONE,
             script -> assertThatCode(() -> readCutOffHub(script)).doesNotThrowAnyException());
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
@@ -222,12 +292,16 @@ final class LeafPositionsTest {
 
   /** The shop reaches only the first of two hubs. */
   private static void live(Steps steps) {
+    live(CHAIN, 1, steps);
+  }
+
+  private static void live(Scenario scenario, int hubRetentionFactor, Steps steps) {
     Transcript transcript =
         Script.runWithTopics(
-            Scenario.small(true, 0),
+            scenario,
             Messaging.Bug.NONE,
             script -> {
-              Node hub = script.start();
+              Node hub = script.startWithRetention(hubRetentionFactor);
               script.start();
               steps.play(script, hub, script.startLeaf(hub));
             });

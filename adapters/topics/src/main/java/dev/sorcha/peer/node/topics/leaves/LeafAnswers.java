@@ -66,13 +66,14 @@ public final class LeafAnswers {
       case Effect.CompareStreams(var leaf, var peer, var task) ->
           new Input.StreamsCompared(
               peer, Optional.of(comparison.perform(task, leaf, rights.get())));
-      // The leaf would take a body whose topic was withdrawn since its listing for a loss.
-      case Effect.LookUpForLeaf lookUp
-          when lookUp.page().isPresent()
-              && readers.wasListedMoreThan(lookUp.leaf(), rights.get()) ->
-          lookUp.refusal();
-      case Effect.LookUpForLeaf lookUp ->
-          new Input.LookedUpForLeaf(lookUp, Optional.of(permitted(lookUp, rights.get())));
+      case Effect.LookUpForLeaf lookUp -> {
+        List<Announcement> found = permitted(lookUp, rights.get());
+        // The leaf would take a body whose topic was withdrawn since its listing for a loss.
+        yield (lookUp.page().isPresent() || found.isEmpty())
+                && readers.wasListedMoreThan(lookUp.leaf(), rights.get())
+            ? lookUp.refusal()
+            : new Input.LookedUpForLeaf(lookUp, Optional.of(found));
+      }
     };
   }
 
