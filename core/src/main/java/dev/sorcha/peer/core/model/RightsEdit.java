@@ -50,7 +50,13 @@ public record RightsEdit(
     List<String> removed = remove.forName(name).patterns(kind);
     List<String> kept =
         start.patterns(kind).stream().filter(it -> !TopicPatterns.matches(removed, it)).toList();
+    List<String> added = add.forName(name).patterns(kind);
     for (String pattern : removed) {
+      if (added.contains(pattern)) {
+        throw new IllegalArgumentException(
+            "the right to %s '%s' is both removed and added: leave out one of the two"
+                .formatted(kind.word(), pattern));
+      }
       for (String wider : kept) {
         if (TopicPatterns.overlap(wider, pattern)) {
           throw new IllegalArgumentException(
@@ -59,7 +65,8 @@ public record RightsEdit(
         }
       }
     }
-    return Stream.concat(kept.stream(), add.forName(name).patterns(kind).stream())
+    return Stream.concat(
+            kept.stream(), added.stream().filter(it -> !TopicPatterns.matches(kept, it)))
         .distinct()
         .toList();
   }

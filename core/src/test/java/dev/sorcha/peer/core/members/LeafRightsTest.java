@@ -104,6 +104,23 @@ final class LeafRightsTest {
   }
 
   @Test
+  void removalThatAnAdditionWouldUndoIsRefused() {
+    var edit = RightsEdit.of(LeafRights.parse("wages", ""), LeafRights.parse("wages", ""));
+
+    assertThatThrownBy(() -> edit.applyTo(FIRST, "shop"))
+        .hasMessageContaining("'wages' is both removed and added");
+  }
+
+  @Test
+  void patternWithinAWiderOneIsAddedOnlyIfThatIsRemoved() {
+    LeafRights wide = LeafRights.parse("all.*", "");
+    LeafRights narrow = LeafRights.parse("all.prices", "");
+
+    assertThat(RightsEdit.of(LeafRights.NONE, narrow).applyTo(wide, "shop")).isEqualTo(wide);
+    assertThat(RightsEdit.of(wide, narrow).applyTo(wide, "shop")).isEqualTo(narrow);
+  }
+
+  @Test
   void noDateIsInventedAfterAChangeWithoutDates() {
     LeafGrants grants =
         roster(leaf(1, SHOP, FIRST), statement(2, new Claim.Rights(SHOP, LeafRights.NONE)))
