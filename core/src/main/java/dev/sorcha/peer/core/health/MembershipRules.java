@@ -54,9 +54,10 @@ final class MembershipRules {
         FindingCode.AUTHORITY_UNREACHABLE,
         "the authority %s %s; this node's certificate %s"
             .formatted(
-                name,
-                absence,
-                left.isNegative() ? "has expired" : "expires in " + Text.span(left)));
+                name, absence, left.isNegative() ? "has expired" : "expires in " + Text.span(left)),
+        facts.isLeaf()
+            ? "start that node again; if it is lost for good, let a full member take over"
+            : FindingCode.AUTHORITY_UNREACHABLE.remedy());
   }
 
   /**
@@ -79,9 +80,12 @@ final class MembershipRules {
     if (authority.removed()) {
       return Optional.of("was removed from the network");
     }
-    // The loss of a link shows minutes before the next periodic check does.
+    // The loss of a link shows minutes before the next periodic check does. But a leaf with all its
+    // links dials nobody, so it would not see the authority return.
+    boolean seesReturn =
+        !facts.isLeaf() || facts.status().reachable() < facts.settings().maxLinks();
     for (Absent peer : facts.status().network().absent()) {
-      if (peer.info().id().equals(authority.id())) {
+      if (seesReturn && peer.info().id().equals(authority.id())) {
         String span = Text.span(Duration.between(peer.since(), facts.now()));
         return Optional.of(
             peer.presence() == Presence.LEFT

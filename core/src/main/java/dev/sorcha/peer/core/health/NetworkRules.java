@@ -117,7 +117,10 @@ final class NetworkRules {
             "start the other members, or " + invite)
         : new Finding(
             FindingCode.NET_STANDALONE,
-            "this node is the only hub; leaves get its messages, but do not count as copies",
+            (facts.membership().get().hubs().size() > 1
+                    ? "no other hub is connected"
+                    : "this node is the only hub")
+                + "; leaves get its messages, but do not count as copies",
             "start a second full member, or " + invite);
   }
 

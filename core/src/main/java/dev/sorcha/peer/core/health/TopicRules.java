@@ -20,7 +20,7 @@ public final class TopicRules {
 
   private TopicRules() {}
 
-  static List<Finding> of(TopicFacts facts) {
+  static List<Finding> of(TopicFacts facts, boolean isDiskLow) {
     List<Finding> found = new ArrayList<>();
     unready(facts).ifPresent(found::add);
     if (!facts.isRebuilding() && !facts.damage().isEmpty()) {
@@ -47,7 +47,8 @@ public final class TopicRules {
     facts
         .origins()
         .retention()
-        .filter(it -> it.isOtherLeaf() && it.percent() >= DOMINANT_PERCENT)
+        // A low disk leaves no room, so even a single message can take a large share.
+        .filter(it -> !isDiskLow && it.isOtherLeaf() && it.percent() >= DOMINANT_PERCENT)
         .ifPresent(it -> found.add(new Finding(FindingCode.LEAF_FILLS_RETENTION, describe(it))));
     excluded(facts.origins().excluded()).ifPresent(found::add);
     nearlyFull(FindingCode.RETRY_KEYS_NEARLY_FULL, "idempotency keys", facts.retryKeyShare())

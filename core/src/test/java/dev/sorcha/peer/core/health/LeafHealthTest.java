@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.SharedSummary;
+import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import java.time.Duration;
@@ -295,6 +296,32 @@ final class LeafHealthTest {
     assertThat(NetworkRules.of(world.facts()))
         .map(Finding::code)
         .doesNotContain(FindingCode.BOOTSTRAP_FAILING);
+  }
+
+  @Test
+  void lowDiskIsNotBlamedOnALeaf() {
+    var shop = Optional.of(new OriginFacts.Share("shop", true, 0.25));
+    world.origins = new OriginFacts(shop, Optional.empty(), List.of());
+    world.diskLow = true;
+
+    assertThat(Rules.findings(world.facts()))
+        .map(Finding::code)
+        .contains(FindingCode.DISK_LOW)
+        .doesNotContain(FindingCode.LEAF_FILLS_RETENTION);
+  }
+
+  @Test
+  void hubDoesNotCallItselfTheOnlyOneWhileAnotherIsListed() {
+    List<PeerId> hubs = List.of(world.facts().status().self(), HUB);
+    world.membership =
+        Optional.of(
+            new MembershipFacts(
+                Optional.empty(), Instant.MAX, Map.of(), List.of(), List.of(SHOP), hubs));
+    world.state = NetworkState.STANDALONE;
+
+    assertThat(NetworkRules.of(world.facts()))
+        .map(Finding::cause)
+        .anyMatch(it -> it.startsWith("no other hub is connected"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.NodeStatus.Presence;
 import dev.sorcha.peer.core.model.NetworkState;
+import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,24 @@ final class MembershipRulesTest {
                   words);
           assertThat(finding.remedy()).contains("take-over").doesNotContain("peers rm");
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false, 0", "1, true, 1", "2, false, 1"})
+  void leafWithAllItsLinksMissesTheAuthorityOnlyIfACheckFails(
+      int maxLinks, boolean hasCheckFailed, int findings) {
+    world.authorityUnreachableSince = Optional.of(world.now).filter(_ -> hasCheckFailed);
+    world.isMember(YEARS, "first", "lab");
+    List<PeerId> leaves = List.of(world.facts().status().self());
+    world.membership =
+        world.membership.map(it ->
+            new MembershipFacts(
+                it.authority(), it.rootUntil(), it.names(), List.of(), leaves, List.of()));
+    world.peers = List.of(World.peer(1, "stream out", false, 0));
+    world.maxLinks = maxLinks;
+    world.isAbsent(0, Presence.LEFT, Duration.ofMinutes(5));
+
+    assertThat(shown()).hasSize(findings).allMatch(it -> it.remedy().contains("a full member"));
   }
 
   @Test
