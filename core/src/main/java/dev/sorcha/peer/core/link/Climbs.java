@@ -101,6 +101,12 @@ public final class Climbs {
     return climbs.containsKey(address);
   }
 
+  /** Whether the dial of an address is in flight, and expects a key other than this one. */
+  public boolean expectsAnother(PeerAddress address, PeerId key) {
+    Climb climb = climbs.get(address);
+    return climb != null && !climb.expected.orElse(key).equals(key);
+  }
+
   /** Whether a dial in flight expects this peer. */
   boolean expects(PeerId peer) {
     return climbs.values().stream().anyMatch(climb -> climb.expected.equals(Optional.of(peer)));

@@ -152,11 +152,14 @@ public final class LinkedPeers {
           .presented()
           .ifPresent(key -> directory.onOtherKey(address, key, failed.shared(), now, out));
     }
+    Optional<PeerId> unexpected =
+        failed.presented().filter(key -> links.dials().expectsAnother(address, key));
     switch (links.dials().onFailed(failed, now, out)) {
       case Links.DialEnd.Goes() -> {}
       case Links.DialEnd.Failed(var presented, var failure) -> {
         out.publish(new NodeEvent.DialFailed(address, failure));
         directory.onDialFailed(address, presented, failure, now, out);
+        unexpected.ifPresent(key -> dialling.onOtherKey(address, key, now, out));
       }
     }
   }

@@ -121,6 +121,20 @@ public final class Dialling {
     }
   }
 
+  /**
+   * Another key has answered at a peer's address. A leaf may have missed its hub's change of key,
+   * and no hub dials it, so it dials again and accepts any member. A bootstrap address keeps the
+   * key that the operator gave.
+   */
+  public void onOtherKey(PeerAddress address, PeerId key, Instant now, Effects out) {
+    if (membership.isLeaf()
+        && wantsLinks()
+        && !isExcluded(key, now)
+        && directory.bootstrapsToDial(other -> !other.equals(address)).isEmpty()) {
+      links.dial(address, Optional.empty(), now, out);
+    }
+  }
+
   /** Dials up to {@code max} addresses that peer lists name without a key. */
   private void dialUnidentified(int max, Instant now, Effects out) {
     directory

@@ -20,6 +20,9 @@ final class Node {
   final boolean isArchive;
   final boolean isDialable;
 
+  /** If false, members and leaves learn its address only from their peers. */
+  boolean isBootstrapNode = true;
+
   /** How many times the scenario's limits of retention this node has. */
   final int retentionFactor;
 

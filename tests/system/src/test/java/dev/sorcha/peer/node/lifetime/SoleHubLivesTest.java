@@ -34,6 +34,39 @@ final class SoleHubLivesTest {
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
 
+  @Test
+  void leafThatMissedAChangeOfKeyLinksToTheSurvivor() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> assertThatCode(() -> missChangeOfKey(script)).doesNotThrowAnyException());
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  private static void missChangeOfKey(Script script) throws Exception {
+    World world = script.lifetime.world;
+    var members =
+        new Members(
+            script.lifetime, () -> world.nodes.size() == 1 ? world.addLeaf() : world.add(false, 1));
+    var operators = new Operators(members);
+    Member founder = members.machines.getFirst();
+    Node shop = operators.join(operators.inviteLeaf(founder, "shop")).host;
+    Member survivor = operators.join(operators.invite(founder, "second", 1));
+    survivor.host.isBootstrapNode = false;
+    script.pass(Duration.ofMinutes(1));
+    script.stop(shop);
+    operators.changeKey(survivor, false);
+    script.pass(Script.EXCHANGE);
+    script.lifetime.faults.loseForGood(founder.host);
+    operators.takeOver(survivor);
+    operators.remove(survivor, "founder");
+
+    script.restart(shop);
+    script.publish(shop, 1);
+    script.awaitAll(survivor.host, script.envelopes());
+  }
+
   private static void changeKeyOfSurvivor(Script script) throws Exception {
     World world = script.lifetime.world;
     var members =

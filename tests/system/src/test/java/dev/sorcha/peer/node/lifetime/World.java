@@ -77,6 +77,7 @@ final class World {
       // Keys change, and any machine may be lost.
       return nodes.stream()
           .filter(it -> it != node && it.isDialable && !scenario.isMetered(it))
+          .filter(it -> it.isBootstrapNode)
           .map(it -> new BootstrapNode(it.address, Optional.empty()))
           .toList();
     }
