@@ -49,6 +49,15 @@ final class LeafNodeTest {
   }
 
   @Test
+  void leafWantsNoMorePeersThanItLinksTo() {
+    TestNode leaf = started(true, false);
+
+    leaf.sends(leaf.dialledUp(1), new Frame.Peers(List.of(info(2), info(3)), 2));
+
+    assertThat(leaf.status().reason()).isEqualTo("1 of 3 known peers reachable, 2 wanted");
+  }
+
+  @Test
   void leafDialsASecondHubFromTheListOfItsFirst() {
     TestNode leaf = started(true, false);
     PeerId hub = leaf.dialledUp(1);

@@ -80,10 +80,9 @@ final class MembershipRules {
     if (authority.removed()) {
       return Optional.of("was removed from the network");
     }
-    // The loss of a link shows minutes before the next periodic check does. But a leaf with all its
+    // The loss of a link shows minutes before the next periodic check does. But a node with all its
     // links dials nobody, so it would not see the authority return.
-    boolean seesReturn =
-        !facts.isLeaf() || facts.status().reachable() < facts.settings().maxLinks();
+    boolean seesReturn = facts.status().reachable() < facts.settings().maxLinks();
     for (Absent peer : facts.status().network().absent()) {
       if (seesReturn && peer.info().id().equals(authority.id())) {
         String span = Text.span(Duration.between(peer.since(), facts.now()));

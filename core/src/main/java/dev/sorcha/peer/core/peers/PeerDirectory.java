@@ -486,7 +486,11 @@ public final class PeerDirectory {
     }
     // Counting beyond the minimum changes nothing.
     int there =
-        (int) table.rows().stream().filter(this::isLikely).limit(config.minHealthyPeers()).count();
+        (int)
+            table.rows().stream()
+                .filter(this::isLikely)
+                .limit(Math.min(config.minHealthyPeers(), config.maxLinks()))
+                .count();
     NetworkHealth.Signs seen =
         new NetworkHealth.Signs(
             reachable.count(),

@@ -81,6 +81,15 @@ final class MembershipRulesTest {
   }
 
   @Test
+  void meteredMemberWithItsLinkDoesNotMissAnAuthorityThatOnceLeft() {
+    world.peers = List.of(World.peer(1, "stream out", false, 0));
+    world.maxLinks = 1;
+    world.isAbsent(0, Presence.LEFT, Duration.ofMinutes(5));
+
+    assertThat(shown()).isEmpty();
+  }
+
+  @Test
   void memberThatIsAloneIsAdvisedToInviteAndNotToNameABootstrapNode() {
     world.peers = List.of();
     world.state = NetworkState.STANDALONE;
