@@ -13,10 +13,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 
-/** The log of a test's node, which forgets nothing and whose records all have one time. */
-public record ListedLog(List<Transaction> bodies, Instant storedAt) implements LogView {
+/** The log of a test's node, which forgets nothing and whose records all have one time.
+ *
+ * @param damaged the positions whose times are unreadable
+ */
+public record ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> damaged) implements LogView {
+
+  public ListedLog(List<Transaction> bodies, Instant storedAt) {
+    this(bodies, storedAt, Set.of());
+  }
+
 
   /** Returns the result of the store's work. */
   public Input handle(Effect.OfHistory work, Instant now) {
@@ -84,7 +93,7 @@ public record ListedLog(List<Transaction> bodies, Instant storedAt) implements L
 
   @Override
   public Optional<Arrival> arrivalAt(long position) {
-    return Optional.of(new Arrival(storedAt, storedAt, Optional.empty()));
+    return Optional.of(new Arrival(storedAt, storedAt, Optional.empty())).filter(_ -> !damaged.contains(position));
   }
 
   @Override

@@ -174,10 +174,15 @@ public final class LogListing {
     return arrivalAfter(position).map(LogView.Arrival::storedAt).orElse(now);
   }
 
+  /** A damaged record was stored no later than the next readable one. */
   private Optional<LogView.Arrival> arrivalAfter(long position) {
-    return log.after(Math.max(position, log.forgottenThrough()), 1).stream()
-        .findFirst()
-        .flatMap(entry -> arrivalAt(entry.position()));
+    return firstArrivalAmong(position, 1).or(() -> firstArrivalAmong(position, HistoryPage.MAX));
+  }
+
+  private Optional<LogView.Arrival> firstArrivalAmong(long after, int records) {
+    return log.after(Math.max(after, log.forgottenThrough()), records).stream()
+        .flatMap(entry -> arrivalAt(entry.position()).stream())
+        .findFirst();
   }
 
   private Optional<LogView.Arrival> arrivalAt(long position) {

@@ -1,0 +1,23 @@
+package dev.sorcha.peer.core.history;
+
+import static dev.sorcha.peer.core.Samples.START;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.ListedLog;
+import dev.sorcha.peer.core.Samples;
+import dev.sorcha.peer.core.boundary.LogMemory;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class LogListingTest {
+  @Test
+  void damageAtTheEdgeOfTheMemoryDoesNotMoveItsHorizonToThePresent() {
+    var bodies = IntStream.range(0, 10).mapToObj(i -> Samples.tx("body " + i)).toList();
+    var log = new ListedLog(bodies, START, Set.of(2L, 3L, 6L));
+
+    LogMemory memory = new LogListing(log, START.plusSeconds(600)).memory(10);
+
+    assertThat(memory.horizon()).contains(new LogMemory.Horizon(START, START, START));
+  }
+}
