@@ -61,9 +61,13 @@ final class RightsHistory {
 
   /** Whether a topic to receive was added or returned after a time. */
   boolean hasGrownSince(long nanos) {
+    return timesGrownSince(nanos) > 0;
+  }
+
+  long timesGrownSince(long nanos) {
     return changes.tailMap(Math.max(ALWAYS, nanos), false).entrySet().stream()
-        .anyMatch(it ->
-            !it.getValue().beyond(changes.lowerEntry(it.getKey()).getValue()).receive().isEmpty());
+        .filter(it ->
+            !it.getValue().beyond(changes.lowerEntry(it.getKey()).getValue()).receive().isEmpty()).count();
   }
 
   static boolean permits(LeafRights rights, Tracked tracked) {
