@@ -16,16 +16,17 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** The log of a test's node, which forgets nothing and whose records all have one time.
+/**
+ * The log of a test's node, which forgets nothing and whose records all have one time.
  *
  * @param damaged the positions whose times are unreadable
  */
-public record ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> damaged) implements LogView {
+public record ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> damaged)
+    implements LogView {
 
   public ListedLog(List<Transaction> bodies, Instant storedAt) {
     this(bodies, storedAt, Set.of());
   }
-
 
   /** Returns the result of the store's work. */
   public Input handle(Effect.OfHistory work, Instant now) {
@@ -93,7 +94,8 @@ public record ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> da
 
   @Override
   public Optional<Arrival> arrivalAt(long position) {
-    return Optional.of(new Arrival(storedAt, storedAt, Optional.empty())).filter(_ -> !damaged.contains(position));
+    return Optional.of(new Arrival(storedAt, storedAt, Optional.empty()))
+        .filter(_ -> !damaged.contains(position));
   }
 
   @Override

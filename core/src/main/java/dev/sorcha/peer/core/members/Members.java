@@ -85,6 +85,15 @@ public final class Members {
     return earlier;
   }
 
+  /** The present key of the member that had this one; empty if that member is removed. */
+  Optional<PeerId> presentKeyOf(PeerId key) {
+    Optional<PeerId> present = Optional.of(key);
+    for (int i = 0; i < removed.size() && present.filter(removed::containsKey).isPresent(); i++) {
+      present = present.map(removed::get).flatMap(Removal::successor);
+    }
+    return present.filter(it -> !removed.containsKey(it));
+  }
+
   /** Whether this peer has shown a certificate of a trusted authority. */
   public boolean isCertified(PeerId peer) {
     return permits.containsKey(peer);

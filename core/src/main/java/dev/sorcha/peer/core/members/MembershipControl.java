@@ -31,8 +31,12 @@ public final class MembershipControl {
     /** Closes every connection to a peer. */
     void cutOff(PeerId peer, CloseReason why, String reason, Instant now, Effects out);
 
-    /** The authority has removed a member, so nothing of it counts. */
-    void onRemoved(Removal removal, Instant now, Effects out);
+    /**
+     * The authority has removed a member, so nothing of it counts.
+     *
+     * @param successor its present key, if it has only changed keys
+     */
+    void onRemoved(PeerId peer, Optional<PeerId> successor, Instant now, Effects out);
 
     /** Closes every connection of this node for good. */
     void retire(String reason, Instant now, Effects out);
@@ -207,7 +211,7 @@ public final class MembershipControl {
         removal.successor().ifPresent(_ -> changingKeyUntil = now.plus(KEY_CHANGE_TIMEOUT));
         connections.retire("this node is removed from the network", now, out);
       } else {
-        connections.onRemoved(removal, now, out);
+        connections.onRemoved(removal.peer(), members.presentKeyOf(removal.peer()), now, out);
       }
     }
   }

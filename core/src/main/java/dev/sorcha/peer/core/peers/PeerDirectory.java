@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
-import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.membership.MembershipConfig;
@@ -538,11 +537,10 @@ public final class PeerDirectory {
    * Forgets a removed key. A leaf keeps the address for the key's successor, because no hub dials
    * it, and it may have no other hub to ask.
    */
-  public void onRemoved(Removal removal, Instant now, Effects out) {
-    Optional<PeerInfo> known =
-        table.find(removal.peer()).map(row -> row.info).filter(PeerInfo::hasAddress);
-    remove(removal.peer(), out);
-    Optional<PeerId> successor = removal.successor().filter(key -> table.find(key).isEmpty());
+  public void onRemoved(PeerId peer, Optional<PeerId> presentKey, Instant now, Effects out) {
+    Optional<PeerInfo> known = table.find(peer).map(row -> row.info).filter(PeerInfo::hasAddress);
+    remove(peer, out);
+    Optional<PeerId> successor = presentKey.filter(key -> table.find(key).isEmpty());
     if (config.isLeaf() && known.isPresent() && successor.isPresent()) {
       PeerInfo old = known.get();
       var info =

@@ -6,7 +6,6 @@ import dev.sorcha.peer.core.boundary.CloseReason;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Offence;
-import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.guard.Guard;
 import dev.sorcha.peer.core.link.LinkOutcome;
@@ -149,9 +148,8 @@ public final class PeerLifecycle implements MembershipControl.Connections {
   }
 
   @Override
-  public void onRemoved(Removal removal, Instant now, Effects out) {
-    PeerId peer = removal.peer();
-    directory.onRemoved(removal, now, out);
+  public void onRemoved(PeerId peer, Optional<PeerId> successor, Instant now, Effects out) {
+    directory.onRemoved(peer, successor, now, out);
     cutOff(peer, CloseReason.EXCLUDED, "removed from the network", now, out);
     knownPeers.forget();
     transactions.onRemoved(peer);

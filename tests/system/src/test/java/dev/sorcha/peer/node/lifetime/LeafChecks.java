@@ -42,7 +42,11 @@ final class LeafChecks {
 
   private void checkSpread(Node leaf, Node hub, SignedEnvelope envelope) {
     // Each wider right costs a scan, and a hub pauses between two scans for one leaf.
-    if (world.leaves.knownAt(hub, leaf).timesGrownSince(world.simulation.nanos() - CALM_TIME.toNanos()) > 1) {
+    if (world
+            .leaves
+            .knownAt(hub, leaf)
+            .timesGrownSince(world.simulation.nanos() - CALM_TIME.toNanos())
+        > 1) {
       world.simulation.after(SPREAD_TIME, () -> checkSpread(leaf, hub, envelope));
       return;
     }

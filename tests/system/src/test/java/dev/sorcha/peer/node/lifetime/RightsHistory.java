@@ -67,7 +67,8 @@ final class RightsHistory {
   long timesGrownSince(long nanos) {
     return changes.tailMap(Math.max(ALWAYS, nanos), false).entrySet().stream()
         .filter(it ->
-            !it.getValue().beyond(changes.lowerEntry(it.getKey()).getValue()).receive().isEmpty()).count();
+            !it.getValue().beyond(changes.lowerEntry(it.getKey()).getValue()).receive().isEmpty())
+        .count();
   }
 
   static boolean permits(LeafRights rights, Tracked tracked) {

@@ -35,16 +35,16 @@ final class SoleHubLivesTest {
   }
 
   @Test
-  void leafThatMissedAChangeOfKeyLinksToTheSurvivor() {
+  void leafThatMissedTwoChangesOfKeyLinksToTheSurvivorAndAwaitsNoOtherKey() {
     Transcript transcript =
         Script.runWithTopics(
             Scenario.small(true, 0),
             Messaging.Bug.NONE,
-            script -> assertThatCode(() -> missChangeOfKey(script)).doesNotThrowAnyException());
+            script -> assertThatCode(() -> missChangesOfKey(script)).doesNotThrowAnyException());
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
 
-  private static void missChangeOfKey(Script script) throws Exception {
+  private static void missChangesOfKey(Script script) throws Exception {
     World world = script.lifetime.world;
     var members =
         new Members(
@@ -56,8 +56,10 @@ final class SoleHubLivesTest {
     survivor.host.isBootstrapNode = false;
     script.pass(Duration.ofMinutes(1));
     script.stop(shop);
-    operators.changeKey(survivor, false);
-    script.pass(Script.EXCHANGE);
+    for (int i = 0; i < 2; i++) {
+      operators.changeKey(survivor, false);
+      script.pass(Script.EXCHANGE);
+    }
     script.lifetime.faults.loseForGood(founder.host);
     operators.takeOver(survivor);
     operators.remove(survivor, "founder");
