@@ -12,9 +12,11 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The leaves of a life. Checks that none is sent anything outside its rights. */
@@ -31,6 +33,13 @@ final class Leaves {
   private final World world;
   private final Map<Node, AssertedGrants> asserted = new HashMap<>();
   private final Map<List<Node>, RightsHistory> known = new HashMap<>();
+
+  private record Request(Node hub, Node leaf, TxId id) {}
+
+  /**
+   * The unanswered requests that leaves made within their rights. A thin line delays the bodies.
+   */
+  private final Set<Request> permitted = new HashSet<>();
 
   Leaves(World world) {
     this.world = world;
@@ -99,8 +108,19 @@ final class Leaves {
   }
 
   void onSent(Node from, Node to, Frame frame) {
-    if (to.isLeaf) {
+    if (from.isLeaf && frame instanceof Frame.History.Get(_, var ids)) {
+      for (TxId id : ids) {
+        if (maySend(to, from, world.ledger.tracked(id))) {
+          permitted.add(new Request(to, from, id));
+        }
+      }
+    } else if (from.isLeaf && frame instanceof Frame.Hello) {
+      permitted.removeIf(it -> it.leaf() == from && it.hub() == to);
+    } else if (to.isLeaf) {
       idsIn(frame)
+          .filter(id ->
+              !(frame instanceof Frame.History.Bodies
+                  && permitted.remove(new Request(from, to, id))))
           .map(world.ledger::tracked)
           .filter(it -> !maySend(from, to, it) && !to.history.givenAt.containsKey(it.id()))
           .forEach(it ->
