@@ -168,7 +168,8 @@ final class GapCauses {
     long granted = node.isLeaf ? node.rights.firstGrantOf(copy.tracked) : RightsHistory.ALWAYS;
     return copy.storedAt >= granted
         || (granted != Holdings.NEVER
-            && world.everyNode.stream().anyMatch(it -> !it.isLeaf && it.clock.wasEverWrong()));
+            && world.everyNode.stream()
+                .anyMatch(it -> (it == node || !it.isLeaf) && it.clock.wasEverWrong()));
   }
 
   /** A hub neither lists nor keeps a message for a leaf while that lacks the right. */
@@ -247,7 +248,17 @@ final class GapCauses {
             find(
                 hub,
                 "the hub's new index lacks",
-                it -> lostAt > knownUntil && it.endedAt <= lostAt && it.storedAt >= knownUntil));
+                it -> lostAt > knownUntil && it.endedAt <= lostAt && it.storedAt >= knownUntil))
+        .or(() ->
+            find(
+                hub,
+                "the hub's new index reaches beyond its memory with",
+                it ->
+                    lostAt > knownUntil
+                        && it.isHeld()
+                        && concerns(it, leaf)
+                        && !predates(it, leaf)
+                        && world.lossCauses.isOlderThanMemory(leaf, it.tracked, now())));
   }
 
   /** What a younger node lacks from the time between the first starts of the two. */

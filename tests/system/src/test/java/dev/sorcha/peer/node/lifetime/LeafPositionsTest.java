@@ -119,6 +119,19 @@ final class LeafPositionsTest {
   }
 
   @Test
+  void hubWhoseClockIsBehindTheGrantListsTheAddedTopic() {
+    live((script, hub, shop) -> {
+      script.restartWithClock(hub, DAY.negated());
+      script.pass(Script.EXCHANGE);
+      receive(script, shop, "stock,orders");
+      script.publish(hub, "orders", 0);
+      script.pass(Script.EXCHANGE);
+
+      expect(script, shop, 0, "0");
+    });
+  }
+
+  @Test
   void whatWasPrunedBeforeTheGrantIsNeitherAGapNorMissing() {
     live((script, hub, shop) -> {
       script.publish(hub, "orders", 0);

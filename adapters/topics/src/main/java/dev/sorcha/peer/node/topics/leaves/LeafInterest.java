@@ -1,26 +1,25 @@
 package dev.sorcha.peer.node.topics.leaves;
 
 import dev.sorcha.peer.core.boundary.LeafQuery;
-import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.node.topics.index.LeafRows;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Decides which items of the index concern a leaf in one request. Times are Unix milliseconds.
  *
  * @param marks how far it has read some patterns, in positions of the present index
- * @param grants they date the topics that were added after its admission
+ * @param addedAt dates the topics that were added after its admission, by the clock of this node
  * @param retention how long before its grant such a topic begins
  */
 record LeafInterest(
     List<String> patterns,
     List<LeafQuery.Mark> marks,
-    Optional<LeafGrants> grants,
+    Function<String, Optional<Long>> addedAt,
     Optional<Duration> retention) {
 
   /** What a page does with an item. */
@@ -51,7 +50,7 @@ record LeafInterest(
 
   /** When a topic or pattern was added; 0 if the leaf has always had it, or if that is unknown. */
   long grantOf(String topic) {
-    return grants.flatMap(it -> it.addedAt(topic)).map(Instant::toEpochMilli).orElse(0L);
+    return addedAt.apply(topic).orElse(0L);
   }
 
   private long wantedFrom(String topic, long oldest) {

@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.PageDetails;
+import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
@@ -124,10 +125,17 @@ final class LeafListing {
                   new LeafQuery.Mark(
                       mark.pattern(), new LogPosition(run, it), mark.isContinuous())));
     }
+    // A grant that seemed to lie in the future would hide every new message of its topic.
+    long now = context.wallClock().millis();
+    long lag = Math.max(0, request.query().sentAt().toEpochMilli() - now);
+    Optional<LeafGrants> grants = readers.grantsOf(request.leaf());
     return new LeafInterest(
         patterns,
         marks,
-        readers.grantsOf(request.leaf()),
+        topic ->
+            grants
+                .flatMap(it -> it.addedAt(topic))
+                .map(at -> Math.min(now, at.toEpochMilli() - lag)),
         request.query().leaf().flatMap(LeafQuery::retention));
   }
 
