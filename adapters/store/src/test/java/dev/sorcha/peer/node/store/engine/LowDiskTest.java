@@ -148,7 +148,7 @@ final class LowDiskTest {
     Input answer;
     do {
       answer = answers.poll(SOON.toSeconds(), TimeUnit.SECONDS);
-    } while (answer instanceof Input.Flushed);
+    } while (answer instanceof Input.Flushed || answer instanceof Input.StorageChanged);
     return answer;
   }
 
