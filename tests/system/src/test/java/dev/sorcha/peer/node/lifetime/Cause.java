@@ -14,7 +14,7 @@ enum Cause {
   NO_LINK_TO_A_HOLDER,
   /** When the node could first fetch it, it was older than the IDs that the node remembered. */
   OLDER_THAN_MEMORY,
-  /** The clock of the node, or of the neighbour that had it, made it look too old. */
+  /** A wrong clock, or the loss of its date at the neighbour, made it look too old. */
   MISDATED,
   /** It predates a hub, and only the leaf that published it has it, after a member passed it. */
   PASSED_BEFORE_A_NEW_HUB,

@@ -148,9 +148,21 @@ final class LossCauses {
             >= share * world.scenario.idsOf(node);
   }
 
-  /** Whether a clock has changed so that a copy looks older to a node than it is. */
+  /**
+   * Bytes that have returned after pruning take their date from the first record. Once that is
+   * forgotten, only a node that wants the whole history asks for them.
+   */
+  private boolean hasLostItsDate(Node node, Copy copy) {
+    return !node.isArchive
+        && !node.wantsHistory
+        && hasReturned(copy)
+        && world.holdings.copies(copy.node, copy.tracked).getFirst().forgottenAt != Holdings.NEVER;
+  }
+
+  /** Whether a copy looks older to a node than it is, usually because a clock has changed. */
   boolean isMisdated(Node node, Copy copy) {
     return node.clock.wasSetBack()
+        || hasLostItsDate(node, copy)
         || world.holdings.copies(copy.tracked).stream()
             .anyMatch(
                 it -> it.storedAt <= copy.storedAt && it.node.clock.wasAdvancedSince(it.storedAt));
