@@ -131,7 +131,11 @@ public final class LeafRecovery implements LeafComparisons.Hub {
         gossip.pulls().onDeclined(leaf, id);
       }
     }
-    gossip.onAnnounce(leaf, taken, /* wantsCustody= */ false, now, out);
+    for (Announcement what : taken) {
+      // A known record may be damaged. A request for custody makes gossip check its bytes.
+      boolean wantsCustody = gossip.holdings().isSeen(what.id());
+      gossip.onAnnounce(leaf, List.of(what), wantsCustody, now, out);
+    }
     return ids;
   }
 
@@ -142,6 +146,6 @@ public final class LeafRecovery implements LeafComparisons.Hub {
 
   @Override
   public boolean isStored(TxId id) {
-    return gossip.holdings().isSeen(id);
+    return gossip.holdings().isSeen(id) && !gossip.isFetching(id);
   }
 }

@@ -70,6 +70,28 @@ final class LeafRecoveryTest {
   }
 
   @Test
+  void hubWithANewIndexGetsASaleWhoseRecordIsDamaged() {
+    live((script, hub, other, shop) -> {
+      script.stop(other);
+      script.publish(shop, 1);
+      Tracked sale = script.envelopes().getLast();
+      script.publish(shop, 1);
+      script.pass(Script.EVICTION);
+      script.expectEmptyOutbox(shop);
+      script.restart(hub);
+      script.submit(hub, 1);
+      script.damage(hub, sale);
+
+      script.restartWithoutIndex(hub);
+      script.pass(Duration.ofMinutes(1));
+
+      assertThat(unrecovered(hub)).isEmpty();
+      assertThat(deliveries(script, hub)).endsWith("1", "2");
+      script.restart(other);
+    });
+  }
+
+  @Test
   void shopThatChangesSidesInAPartitionHasNoSaleMissingOrLate() {
     live((script, hub, other, shop) -> {
       Node third = script.start();
