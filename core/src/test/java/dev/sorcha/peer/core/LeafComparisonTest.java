@@ -58,7 +58,7 @@ final class LeafComparisonTest {
 
   private final Map<TxId, Envelopes.Parsed> signed = new HashMap<>();
   private final Map<TxId, Transaction> bodies = new HashMap<>();
-  private final TestNode hub =
+  private TestNode hub =
       new TestNode(
           NodeConfig.defaults(info(500))
               .withGossip(GossipConfig.DEFAULT.withLeafBytesPerSecond(1_024)),
@@ -303,6 +303,26 @@ final class LeafComparisonTest {
     pass(30);
 
     assertThat(kept).containsExactly(sale);
+  }
+
+  @Test
+  void offerSucceedsAlthoughItsNewSaleDisplacesTheIdOfAStoredOne() {
+    hub =
+        new TestNode(
+            NodeConfig.defaults(info(500)).withGossip(GossipConfig.DEFAULT.withSeenCapacity(4)),
+            body -> Optional.ofNullable(signed.get(body.id())));
+    start();
+    List<Announcement> sales =
+        IntStream.range(0, 5)
+            .mapToObj(i -> Samples.has(sign(tx("sale " + i), SHOP, "sales", true)))
+            .toList();
+    link(2, offering("sales", sales, 0));
+    hub.sends(SHOP, new Frame.Announce(sales.subList(0, 4), true, false));
+
+    pass(10);
+
+    assertThat(kept).hasSize(5);
+    assertThat(hasReported()).isTrue();
   }
 
   @Test

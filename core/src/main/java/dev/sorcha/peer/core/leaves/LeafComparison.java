@@ -59,6 +59,9 @@ final class LeafComparison {
   /** The envelopes of the last offer that are neither stored nor known to be unobtainable. */
   private final Set<TxId> awaited = new LinkedHashSet<>();
 
+  /** Those that the hub had at the offer. Later ones may displace their IDs from its memory. */
+  private List<TxId> known = List.of();
+
   LeafComparison(PeerId leaf, LeafComparisons.Hub hub, LongSupplier questionNumbers) {
     this.leaf = leaf;
     this.hub = hub;
@@ -87,6 +90,7 @@ final class LeafComparison {
 
   private void continueFetching(Instant now, Effects out) {
     awaited.removeIf(hub::isStored);
+    known.stream().filter(id -> !hub.isFetching(id)).forEach(awaited::remove);
     if (!awaited.isEmpty()) {
       step = awaited.stream().anyMatch(hub::isFetching) ? step : Step.FAILED;
     } else if (unasked.isEmpty()) {
@@ -146,6 +150,7 @@ final class LeafComparison {
         unasked.addFirst(new Comparison.AskOffer(asked.lack(), offer.nextAfter()));
       }
       awaited.addAll(hub.fetch(leaf, offer.envelopes(), now, out));
+      known = awaited.stream().filter(hub::isStored).toList();
     } else {
       step = Step.FAILED;
     }
