@@ -194,6 +194,16 @@ public final class Cursors {
     }
   }
 
+  /** The same in place of a cursor under the new key. Returns false if there is no earlier one. */
+  boolean inheritLate(PeerId peer) {
+    if (earlierKeys.apply(peer).stream().noneMatch(cursors::containsKey)) {
+      return false;
+    }
+    cursors.remove(peer);
+    inherit(peer);
+    return true;
+  }
+
   void onMemberLinked() {
     maxRows = MAX_ROWS;
   }

@@ -163,6 +163,23 @@ public final class LogReader {
     needsStep = true;
   }
 
+  /**
+   * A key has succeeded another. A node that was away learns this only after the link has opened,
+   * and has begun to read records again that it may have forgotten.
+   */
+  public void onKeyChanged(PeerId successor, Instant now, Effects out) {
+    LogSource source = sources.get(successor);
+    if (source != null
+        && source.isLinkedLog()
+        && source.isAtFirstContact()
+        && !losses.isJudging(source)
+        && cursors.inheritLate(successor)) {
+      source.read().ifPresent(_ -> end(source, "its earlier key has a cursor", now, out));
+      source.resumeFromCursor(now);
+      needsStep = true;
+    }
+  }
+
   private LogSource.Relation relationTo(PeerId peer, Instant now) {
     if (local.isMember(peer)) {
       return LogSource.Relation.MEMBER;

@@ -219,6 +219,21 @@ final class LogSource {
     }
   }
 
+  /** Whether a read that began without a cursor is unfinished, or has found a shortfall. */
+  boolean isAtFirstContact() {
+    return isFirstRead || cursors.of(peer).isEmpty();
+  }
+
+  /** Drops what that read has found, and goes on from a cursor that has turned up. */
+  void resumeFromCursor(Instant now) {
+    reached = cursor();
+    joinPosition = cursors.of(peer).map(CatchUpState.Cursor::joinPosition).orElse(0L);
+    shortfall = Optional.empty();
+    readAt = Optional.empty();
+    isFirstRead = false;
+    plan(now, 0);
+  }
+
   FullRead fullRead() {
     return fullRead;
   }

@@ -93,6 +93,10 @@ final class LossDetector {
     }
   }
 
+  boolean isJudging(LogSource source) {
+    return lookingUp.equals(Optional.of(source));
+  }
+
   private boolean isLinked(PeerId peer) {
     LogSource source = sources.get(peer);
     return source != null && source.isLinked();

@@ -51,13 +51,14 @@ final class LogReaderTest implements LogReader.Local {
       new Cursors(
           peer(0),
           HistoryConfig.DEFAULT,
-          key -> key.equals(REKEYED_HUB) ? List.of(HUB) : List.of());
+          key -> this.knowsNewKey && key.equals(REKEYED_HUB) ? List.of(HUB) : List.of());
   private final LogReader reader =
       new LogReader(HistoryConfig.DEFAULT, this, (_, _) -> false, cursors, new SplittableRandom(1));
   private final Effects out = effects();
   private final List<Transaction> saved = new ArrayList<>();
   private final List<TxId> withGossip = new ArrayList<>();
   private long maxBytes = 1_000_000;
+  private boolean knowsNewKey = true;
   private int handled;
   private boolean canLookUp = true;
   private boolean isLargeNetwork;
@@ -128,6 +129,26 @@ final class LogReaderTest implements LogReader.Local {
     link(REKEYED_HUB);
 
     assertThat(lastAskTo(REKEYED_HUB).after()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void forgottenRecordIsNoLossOnceANewKeyIsKnownToContinueItsLog(boolean learnsOfIt) {
+    saved.add(BODY);
+    link(HUB);
+    page(HUB, List.of(has(BODY)), List.of());
+    reader.onPeerDown(HUB, now, out);
+    saved.clear();
+    knowsNewKey = false;
+    link(REKEYED_HUB);
+    page(REKEYED_HUB, List.of(), List.of(BODY.id()));
+
+    knowsNewKey = learnsOfIt;
+    reader.onKeyChanged(REKEYED_HUB, now, out);
+    pass(40);
+
+    assertThat(losses()).hasSize(learnsOfIt ? 0 : 1);
+    assertThat(hasCursorAt(REKEYED_HUB, 1)).isTrue();
   }
 
   @Test

@@ -152,7 +152,7 @@ public final class PeerLifecycle implements MembershipControl.Connections {
     directory.onRemoved(peer, successor, now, out);
     cutOff(peer, CloseReason.EXCLUDED, "removed from the network", now, out);
     knownPeers.forget();
-    transactions.onRemoved(peer);
+    transactions.onRemoved(peer, successor, now, out);
     directory.assess(out);
   }
 

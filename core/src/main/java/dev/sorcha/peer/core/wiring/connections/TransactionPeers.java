@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
 import dev.sorcha.peer.core.wiring.catchup.CatchUp;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Tells the state machines that carry transactions when a peer comes, changes its transport or
@@ -88,7 +89,8 @@ public final class TransactionPeers {
     }
   }
 
-  void onRemoved(PeerId peer) {
+  void onRemoved(PeerId peer, Optional<PeerId> successor, Instant now, Effects out) {
+    successor.ifPresent(key -> catchUp.reader().onKeyChanged(key, now, out));
     outbox.custody().onRemoved(peer);
   }
 }

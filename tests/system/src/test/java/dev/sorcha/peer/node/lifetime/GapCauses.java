@@ -72,8 +72,7 @@ final class GapCauses {
   }
 
   private Optional<String> causeOf(Node node, Node log, NodeEvent.TransactionsLost lost) {
-    long knownUntil =
-        node == log || isReadAgain(node, log, lost) ? -1 : world.contacts.knownUntil(node, log);
+    long knownUntil = node == log ? -1 : world.contacts.knownUntil(node, log);
     Predicate<Copy> isNews =
         it -> it.storedAt > knownUntil || isUnannounced(it) || wasWithheld(it, node);
     return find(log, "it cannot get", it -> isOutOfReach(node, it))
@@ -104,15 +103,6 @@ final class GapCauses {
                 .filter(it -> it.at() > world.contacts.knownUntil(node, it.node()))
                 .findFirst()
                 .map(it -> it.node() + " has passed it on"));
-  }
-
-  /**
-   * A node that meets a new key before it knows whose that is has no cursor for it. Time chooses
-   * where it starts, so a wrong clock makes it read old records again.
-   */
-  private boolean isReadAgain(Node node, Node log, NodeEvent.TransactionsLost lost) {
-    return !lost.source().equals(log.firstId())
-        && (node.clock.wasEverWrong() || log.clock.wasEverWrong());
   }
 
   /**
