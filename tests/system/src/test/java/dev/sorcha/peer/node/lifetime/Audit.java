@@ -180,7 +180,19 @@ final class Audit {
   private boolean needsWarning(Tracked tracked, Cause cause) {
     return cause != Cause.DEAD_LETTER
         && cause != Cause.AWAITS_A_LOST_ORIGIN
-        && !isDestroyedAtItsOrigin(tracked);
+        && !isDestroyedAtItsOrigin(tracked)
+        && !isBackdatedAmongStrangers(tracked);
+  }
+
+  /**
+   * A node in a large open network assumes that it has what spread while it was up to date. A clock
+   * that has jumped ahead can date a transaction into that time.
+   */
+  private boolean isBackdatedAmongStrangers(Tracked tracked) {
+    return !world.scenario.isPrivate()
+        && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
+        && world.holdings.copies(tracked).stream()
+            .anyMatch(it -> it.node.clock.wasAdvancedSince(it.storedAt));
   }
 
   private void checkComplete(Application application, Map<Tracked, Cause> lacking) {

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,6 +17,8 @@ final class LossCauses {
 
   /** It searches for a recorded loss until it has stored this many times those IDs. */
   private static final double SEARCHED = 1.75;
+
+  private static final long FIRST_READ_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final World world;
 
@@ -107,8 +110,10 @@ final class LossCauses {
             .isPresent()) {
       return Optional.of(Cause.AWAITS_A_LOST_ORIGIN);
     }
+    // A new node reads one log after another, and the first may already fill its memory.
+    long readBy = chance.from() + (copy.storedAt < node.history.joinedAt ? FIRST_READ_NANOS : 0);
     long soughtFrom =
-        Math.min(chance.from(), world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
+        Math.min(readBy, world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
     if (isOlderThanMemory(node, copy.tracked, soughtFrom)
         || hasStoredSince(node, copy.tracked, chance.from() + Contacts.EXCHANGE_NANOS, SEARCHED)) {
       return Optional.of(Cause.OLDER_THAN_MEMORY);
