@@ -18,7 +18,7 @@ final class LossCauses {
   /** It searches for a recorded loss until it has stored this many times those IDs. */
   private static final double SEARCHED = 1.75;
 
-  private static final long FIRST_READ_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long FIRST_READ_NANOS = Duration.ofSeconds(15).toNanos();
 
   private final World world;
 
@@ -111,7 +111,8 @@ final class LossCauses {
       return Optional.of(Cause.AWAITS_A_LOST_ORIGIN);
     }
     // A new node reads one log after another, and the first may already fill its memory.
-    long readBy = chance.from() + (copy.storedAt < node.history.joinedAt ? FIRST_READ_NANOS : 0);
+    long readBy =
+        chance.from() + (copy.tracked.acceptedAt < node.history.joinedAt ? FIRST_READ_NANOS : 0);
     long soughtFrom =
         Math.min(readBy, world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
     if (isOlderThanMemory(node, copy.tracked, soughtFrom)
