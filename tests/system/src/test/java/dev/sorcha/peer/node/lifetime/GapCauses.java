@@ -220,7 +220,7 @@ final class GapCauses {
   private Optional<String> gapOfHub(Node leaf, Node hub, long knownUntil) {
     // A new index lists the gaps of its log again.
     long toldUntil = indexLostAt.getOrDefault(hub, -1L) > knownUntil ? -1 : knownUntil;
-    if (hub.history.restoredAt > toldUntil
+    if (tellsOfARestoreAfter(hub, toldUntil)
         || justified.stream().anyMatch(it -> it.node() == hub && it.at() > toldUntil)) {
       return Optional.of("the hub has a gap");
     }
@@ -249,6 +249,13 @@ final class GapCauses {
                         && concerns(it, leaf)
                         && !predates(it, leaf)
                         && world.lossCauses.isOlderThanMemory(leaf, it.tracked, now())));
+  }
+
+  /** A log reports a restore with its next delivery. */
+  private static boolean tellsOfARestoreAfter(Node hub, long time) {
+    long restoredAt = hub.history.restoredAt;
+    return restoredAt >= 0
+        && hub.history.bySequence.values().stream().noneMatch(it -> restoredAt < it.storedAt && it.storedAt <= time);
   }
 
   /** What a younger node lacks from the time between the first starts of the two. */
