@@ -255,7 +255,8 @@ final class GapCauses {
   private static boolean tellsOfARestoreAfter(Node hub, long time) {
     long restoredAt = hub.history.restoredAt;
     return restoredAt >= 0
-        && hub.history.bySequence.values().stream().noneMatch(it -> restoredAt < it.storedAt && it.storedAt <= time);
+        && hub.history.bySequence.values().stream()
+            .noneMatch(it -> restoredAt < it.storedAt && it.storedAt <= time);
   }
 
   /** What a younger node lacks from the time between the first starts of the two. */

@@ -7,6 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reader gets a record that was damaged when it read the log, and was repaired afterwards. */
 @Tag("system")
@@ -61,8 +63,9 @@ final class LateRepairTest {
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
 
-  @Test
-  void indexThatPassedItBeforeARestartReadsItAfterTheRepair() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void indexThatPassedItBeforeARestartReadsItAfterTheRepair(boolean stopsAtTheRepair) {
     Transcript transcript =
         Script.runWithTopics(
             Scenario.small(true, 0),
@@ -78,7 +81,14 @@ final class LateRepairTest {
               script.restartWithoutIndex(node);
               script.pass(Script.EXCHANGE);
               script.restart(node);
-              script.restart(origin);
+              script.lifetime.world.start(origin);
+              if (stopsAtTheRepair) {
+                var store = node.running().orElseThrow().store;
+                for (int i = 0; i < 6_000 && store.gaps().repairs() == 0; i++) {
+                  script.pass(Duration.ofMillis(10));
+                }
+                script.restart(node);
+              }
               script.pass(Script.EXCHANGE);
               script.publish(origin, 1);
               script.pass(Script.EXCHANGE);

@@ -133,10 +133,14 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   /** Runs about once a second, before {@link #work}. */
   void onTick(long elapsedMillis) throws StoreException {
     notices.onScanned(scanner.cursor());
-    notices.takeRepaired().ifPresent(from -> scanner.rewind(from - 1));
+    rewindToRepairs();
     adoptAdmittedKeys();
     judge.onTick(elapsedMillis);
     isPruning = true;
+  }
+
+  private void rewindToRepairs() {
+    notices.takeRepaired().ifPresent(from -> scanner.rewind(from - 1));
   }
 
   /** Returns whether more work is due at once. */
@@ -315,6 +319,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
 
   /** Saves everything, so that the next start repeats nothing. Returns whether that has ended. */
   boolean finish() throws StoreException {
+    rewindToRepairs();
     shared.leaves().evidence().save();
     saver.begin(true);
     return (notices.isDue() || saver.finish(progress()))
