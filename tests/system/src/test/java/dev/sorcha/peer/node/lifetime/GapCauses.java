@@ -259,12 +259,21 @@ final class GapCauses {
             .noneMatch(it -> restoredAt < it.storedAt && it.storedAt <= time);
   }
 
-  /** What a younger node lacks from the time between the first starts of the two. */
+  /**
+   * What a younger node has passed over from the time between the first starts of the two. It does
+   * not notice if a second log supplies what the first had pruned.
+   */
   private Stream<Tracked> missedBeforeItsStart(Node younger, Node older) {
     return world.ledger.all.stream()
         .filter(it ->
             it.acceptedAt >= older.history.joinedAt && it.acceptedAt < younger.history.joinedAt)
-        .filter(it -> !younger.history.hasStanding(it));
+        .filter(it -> !younger.history.hasStanding(it) || wasGoneFromANeighbour(younger, it));
+  }
+
+  private boolean wasGoneFromANeighbour(Node younger, Tracked tracked) {
+    long fetchedAt = world.holdings.copies(younger, tracked).getFirst().storedAt;
+    return world.holdings.copies(tracked).stream()
+        .anyMatch(it -> !it.node.isLeaf && it.endedAt < fetchedAt);
   }
 
   /** A hub knows neither the topics nor the dates of the records that it never got. */
