@@ -176,13 +176,34 @@ public final class LogListing {
 
   /** A damaged record was stored no later than the next readable one. */
   private Optional<LogView.Arrival> arrivalAfter(long position) {
-    return firstArrivalAmong(position, 1).or(() -> firstArrivalAmong(position, HistoryPage.MAX));
+    Optional<Long> next = recordAfter(position);
+    return next.flatMap(this::arrivalAt)
+        .or(() -> next.map(this::endOfDamage).flatMap(this::recordAfter).flatMap(this::arrivalAt));
   }
 
-  private Optional<LogView.Arrival> firstArrivalAmong(long after, int records) {
-    return log.after(Math.max(after, log.forgottenThrough()), records).stream()
-        .flatMap(entry -> arrivalAt(entry.position()).stream())
-        .findFirst();
+  /** Uses an exponential search, because a whole segment may be lost. */
+  private long endOfDamage(long damaged) {
+    long low = damaged - 1;
+    long step = 1;
+    while (isDamagedAfter(low + step)) {
+      low += step;
+      step *= 2;
+    }
+    while (step > 1) {
+      step /= 2;
+      low += isDamagedAfter(low + step) ? step : 0;
+    }
+    return low + 1;
+  }
+
+  private boolean isDamagedAfter(long position) {
+    return recordAfter(position).filter(it -> log.arrivalAt(it).isEmpty()).isPresent();
+  }
+
+  private Optional<Long> recordAfter(long position) {
+    return log.after(Math.max(position, log.forgottenThrough()), 1).stream()
+        .findFirst()
+        .map(HistoryPage.Entry::position);
   }
 
   private Optional<LogView.Arrival> arrivalAt(long position) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.ListedLog;
 import dev.sorcha.peer.core.Samples;
+import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class LogListingTest {
@@ -17,6 +19,17 @@ final class LogListingTest {
     var log = new ListedLog(bodies, START, Set.of(2L, 3L, 6L));
 
     LogMemory memory = new LogListing(log, START.plusSeconds(600)).memory(10);
+
+    assertThat(memory.horizon()).contains(new LogMemory.Horizon(START, START, START));
+  }
+
+  @Test
+  void damageThatIsLongerThanAPageIsDatedByTheRecordAfterIt() {
+    int count = 3 * HistoryPage.MAX;
+    var bodies = IntStream.range(0, count).mapToObj(i -> Samples.tx("body " + i)).toList();
+    var log = new ListedLog(bodies, START, Set.copyOf(LongStream.range(1, count).boxed().toList()));
+
+    LogMemory memory = new LogListing(log, START.plusSeconds(600)).memory(count);
 
     assertThat(memory.horizon()).contains(new LogMemory.Horizon(START, START, START));
   }
