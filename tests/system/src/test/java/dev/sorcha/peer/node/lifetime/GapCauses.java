@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
 import dev.sorcha.peer.node.lifetime.Holdings.Fate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 final class GapCauses {
   /** Without a recent cursor in a log, a node compares only this share of its memory with it. */
   private static final double COMPARED = 0.5;
+
+  /** The time between a hub's warning and its leaf's report. */
+  private static final Duration REPORT_DELAY = Duration.ofSeconds(6);
 
   /** A report whose cause was found, with the node's last sequence and the time. */
   private record Justified(Node node, Node log, long sequence, long at) {}
@@ -276,10 +280,19 @@ final class GapCauses {
         .anyMatch(it -> !it.node.isLeaf && it.endedAt < fetchedAt);
   }
 
+  /** Whether a new hub still lacked such a record when it sent the page that a leaf now reports. */
+  private boolean hasJustGotWhatWasPrunedElsewhere(Node hub) {
+    return world.holdings.copies(hub).stream()
+        .filter(it -> world.simulation.since(it.storedAt).compareTo(REPORT_DELAY) < 0)
+        .flatMap(it -> world.holdings.copies(it.tracked).stream())
+        .anyMatch(it -> !it.node.isLeaf && it.isPruned() && it.endedAt < hub.history.joinedAt);
+  }
+
   /** A hub knows neither the topics nor the dates of the records that it never got. */
   private boolean hasMissedBeforeItsStart(Node hub, Node leaf) {
     return leaf.history.joinedAt < hub.history.joinedAt
-        && missedBeforeItsStart(hub, world.everyNode.getFirst()).findAny().isPresent()
+        && (missedBeforeItsStart(hub, world.everyNode.getFirst()).findAny().isPresent()
+            || hasJustGotWhatWasPrunedElsewhere(hub))
         && world.everyNode.stream().noneMatch(older -> vouchesFor(hub, older, leaf));
   }
 
