@@ -80,6 +80,7 @@ final class BadDays {
 
   private void lose(Node hub, Plan plan) {
     strike(hub, plan, () -> faults.loseForGood(hub));
+    plan.then(() -> reconfigureStrandedLeaves(hub));
     plan.pause(0, 20);
     boolean isRemoved = memberChanges.isPresent() && usually();
     if (isRemoved) {
@@ -88,6 +89,21 @@ final class BadDays {
     // The outbox of a lone hub waits for a member that is still listed.
     if (!isRemoved || !usually()) {
       plan.until(() -> world.hubs().size() > 1 || addHub());
+    }
+  }
+
+  /**
+   * A hub that never met a survivor could name none, so the operator restarts its leaves with their
+   * addresses.
+   */
+  private void reconfigureStrandedLeaves(Node lost) {
+    if (world.hubs().stream().noneMatch(world.messaging.indexOf(lost).holes::hasHeardFrom)) {
+      for (NodeRun run : List.copyOf(world.running())) {
+        if (run.node.isLeaf && run.isAlive()) {
+          faults.switchOff(run);
+          faults.startSoon(run.node);
+        }
+      }
     }
   }
 

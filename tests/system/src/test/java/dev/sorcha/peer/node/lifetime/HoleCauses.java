@@ -47,6 +47,10 @@ final class HoleCauses {
     heardAt.put(neighbour, world.simulation.nanos());
   }
 
+  boolean hasHeardFrom(Node neighbour) {
+    return heardAt.containsKey(neighbour);
+  }
+
   void onIndexLost() {
     indexLostAt = world.simulation.nanos();
   }
