@@ -326,6 +326,17 @@ final class LeafComparisonTest {
   }
 
   @Test
+  void oneInquiryOfASoleHubSettlesTheHolesOfSeveralLeaves() {
+    link(2, offering("sales", List.of(), 0));
+    link(3, offering("sales", List.of(), 0));
+    assertThat(inquire(SHOP, OTHER)).containsExactly(0L, 0L);
+
+    pass(20);
+
+    assertThat(inquire(SHOP, OTHER)).containsExactly(9L, 9L);
+  }
+
+  @Test
   void topicWithoutARightIsReportedAndNotDownloaded() {
     link(2, offering("former", Samples.has(envelope(SHOP, "former", true)), 0));
 
@@ -446,6 +457,8 @@ final class LeafComparisonTest {
           .ifPresent(it -> hub.sends(leaf, new Frame.History.Compared(number, it)));
     } else if (frame instanceof Frame.History.AskStreams(var number, _)) {
       hub.sends(leaf, new Frame.History.StreamsPassed(number, List.of(9L)));
+      // Each leaf's answer arrives in a batch of its own.
+      respond();
     } else if (frame instanceof Frame.Get(var ids)) {
       ids.stream().filter(bodies::containsKey).map(bodies::get).forEach(it -> hub.serves(leaf, it));
     }

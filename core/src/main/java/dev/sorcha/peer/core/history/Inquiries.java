@@ -36,6 +36,11 @@ import java.util.stream.Stream;
  */
 public final class Inquiries {
 
+  /**
+   * Only a leaf can answer for its streams, so a faster answer ends no inquiry before this time.
+   */
+  private static final Duration LEAF_ANSWER_TIME = Duration.ofSeconds(2);
+
   /** A question that a neighbour has not answered. It may outlive its inquiry. */
   private record OpenQuestion(long number, Instant dueAt, boolean isToLeaf) {}
 
@@ -58,6 +63,7 @@ public final class Inquiries {
 
   private static final class Inquiry {
     final Request request;
+    final Instant begunAt;
     final LinkedHashSet<PeerId> awaited = new LinkedHashSet<>();
     final LinkedHashMap<PeerId, List<Long>> answers = new LinkedHashMap<>();
     final LinkedHashMap<PeerId, FullRead> reads = new LinkedHashMap<>();
@@ -67,8 +73,14 @@ public final class Inquiries {
 
     boolean isReading;
 
-    Inquiry(Request request) {
+    Inquiry(Request request, Instant begunAt) {
       this.request = request;
+      this.begunAt = begunAt;
+    }
+
+    boolean awaitsALeaf(Instant now) {
+      return now.isBefore(begunAt.plus(LEAF_ANSWER_TIME))
+          && awaited.stream().anyMatch(ofLeaves::containsKey);
     }
 
     List<StreamMark> marksFor(PeerId peer) {
@@ -201,8 +213,8 @@ public final class Inquiries {
     Optional.ofNullable(requests.remove(asker)).ifPresent(it -> it.onEnded().accept(result, out));
   }
 
-  private void begin(Request request) {
-    Inquiry inquiry = new Inquiry(request);
+  private void begin(Request request, Instant now) {
+    Inquiry inquiry = new Inquiry(request, now);
     current = Optional.of(inquiry);
     number++;
     if (!request.marks().isEmpty()) {
@@ -272,7 +284,7 @@ public final class Inquiries {
       return;
     }
     if (current.isEmpty()) {
-      begin(requests.firstEntry().getValue());
+      begin(requests.firstEntry().getValue(), now);
     }
     Inquiry inquiry = current.orElseThrow();
     for (PeerId peer : inquiry.awaited) {
@@ -288,6 +300,7 @@ public final class Inquiries {
     }
     if (inquiry.isReading
         ? inquiry.reads.values().stream().noneMatch(FullRead::isPending)
+            && !inquiry.awaitsALeaf(now)
         : inquiry.awaited.isEmpty()) {
       end(inquiry.request.asker(), inquiry.result(), out);
     }
