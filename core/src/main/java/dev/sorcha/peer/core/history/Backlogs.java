@@ -36,6 +36,9 @@ final class Backlogs {
     Instant oldestInWindow = Instant.MAX;
     long recordsInWindow;
 
+    /** Whether the read has ended, so that nothing needs to wait for it. */
+    boolean isPassed;
+
     Backlog(IdHolds.Backlog state) {
       after = state.after();
       since = state.since();
@@ -80,6 +83,7 @@ final class Backlogs {
     if (backlog == null || page.records() == 0) {
       return;
     }
+    backlog.isPassed &= !page.lackedOld();
     backlog.since = Ages.earlier(backlog.since, page.oldAt());
     backlog.keptSince = Ages.earlier(backlog.keptSince, page.oldAt());
     backlog.oldestInWindow = Ages.earlier(backlog.oldestInWindow, page.oldAt());
@@ -118,6 +122,7 @@ final class Backlogs {
     return backlogs.isEmpty()
         ? List.of()
         : backlogs.entrySet().stream()
+            .filter(it -> !it.getValue().isPassed)
             .filter(it -> it.getValue().overtakers >= capacity - capacity / RESERVE_PART)
             .map(Map.Entry::getKey)
             .toList();
@@ -129,9 +134,13 @@ final class Backlogs {
    */
   void onPassed(PeerId log, LogMemory memory) {
     Backlog backlog = backlogs.get(log);
-    if (backlog != null
-        && (backlog.overtakers >= memory.capacity() / 2
-            || memory.horizon().filter(it -> fills(backlog, it)).isEmpty())) {
+    if (backlog == null) {
+      return;
+    }
+    backlog.isPassed = true;
+    // The recent end of the backlog counts too, and makes up two fifths of the capacity.
+    if (backlog.overtakers >= memory.capacity()
+        || memory.horizon().filter(it -> fills(backlog, it)).isEmpty()) {
       end(log);
     }
   }

@@ -213,6 +213,23 @@ final class LogReaderTest implements LogReader.Local {
   }
 
   @Test
+  void recentEndOfALongBacklogNeitherEndsItsHoldNorMakesTrafficWaitAfterwards() {
+    beginEndlessBacklog(true, 0);
+    Backlogs backlogs = cursors.kept().backlogs();
+    var horizon = new LogMemory.Horizon(now.plusSeconds(1), Instant.EPOCH, now.plusSeconds(2));
+    var filled = new LogMemory(9_000, 8_500, Optional.of(horizon), 8_000, 1_000, 10);
+
+    backlogs.onOvertaken(800, 1_000, _ -> false);
+    backlogs.onPassed(HUB, filled);
+    assertThat(backlogs.state()).containsKey(HUB);
+    assertThat(backlogs.crowded(1_000)).isEmpty();
+
+    backlogs.onOvertaken(200, 1_000, _ -> false);
+    backlogs.onPassed(HUB, filled);
+    assertThat(backlogs.state()).isEmpty();
+  }
+
+  @Test
   void peerThatSendsNoPageDelaysNobody() {
     link(HUB);
     link(OTHER);
