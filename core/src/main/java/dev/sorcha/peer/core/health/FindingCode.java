@@ -472,7 +472,7 @@ public enum FindingCode {
       "This leaf's data may be out of date",
       "None of its hubs has all new messages. The leaf probes the other hubs, and moves if one is"
           + " better. It gets the missing messages when it has a hub that is up to date.",
-      "run 'sorcha-peer doctor' on the named hub, or let this leaf reach another one",
+      "run 'sorcha-peer health' on the named hub, or let this leaf reach another one",
       List.of()),
   RETENTION_FILLING(
       "history.retention-filling",
