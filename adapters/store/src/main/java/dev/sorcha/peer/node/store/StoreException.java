@@ -19,6 +19,8 @@ public final class StoreException extends Exception {
   private static final Pattern DISK_FULL =
       Pattern.compile("No space left on device|Disk quota exceeded|SQLITE_FULL");
 
+  private boolean isTemporary;
+
   public StoreException(String message) {
     super(message);
   }
@@ -48,6 +50,17 @@ public final class StoreException extends Exception {
     return isDiskFull(cause)
         ? Optional.of(new StoreException(subject, "cannot be written", cause, FREE_SPACE))
         : Optional.empty();
+  }
+
+  /** Describes a failure that the node cures by itself, so that the caller only has to retry. */
+  public static StoreException temporary(String message, Throwable cause) {
+    var failure = new StoreException(message, cause);
+    failure.isTemporary = true;
+    return failure;
+  }
+
+  public boolean isTemporary() {
+    return isTemporary;
   }
 
   public static StoreException unreadable(Object subject, Exception cause) {

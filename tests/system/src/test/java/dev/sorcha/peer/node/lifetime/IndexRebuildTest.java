@@ -1,7 +1,30 @@
 package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.sorcha.peer.node.api.service.ApiCallObserver;
+import dev.sorcha.peer.node.api.service.ApiException;
+import dev.sorcha.peer.node.api.service.Delivered;
+import dev.sorcha.peer.node.api.service.DeliveryReader;
+import dev.sorcha.peer.node.api.service.ErrorCode;
+import dev.sorcha.peer.node.api.service.Feed;
+import dev.sorcha.peer.node.api.service.LiveSubscribers;
+import dev.sorcha.peer.node.api.service.MessageQuery;
+import dev.sorcha.peer.node.api.service.MessageReader;
+import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.StoredSubscribers;
+import dev.sorcha.peer.node.api.service.Subscriptions;
+import dev.sorcha.peer.node.facts.ShareOwner;
+import dev.sorcha.peer.node.store.disk.FileNames;
+import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.node.topics.index.MessageSelection;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,5 +58,59 @@ final class IndexRebuildTest {
                   .isNull();
             });
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  @Test
+  void readerThatMeetsTheDamageFirstIsAskedToRetry() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node mill = script.start();
+              Node shop = script.start();
+              script.publish(mill, 3);
+              script.pass(Script.EXCHANGE);
+              // Without a restart, the newest entries would come from memory.
+              script.restart(shop);
+              damageEntries(shop);
+              script.lifetime.world.messaging.indexOf(shop).onIndexLost();
+              NodeRun run = shop.running().orElseThrow();
+
+              assertThatExceptionOfType(ApiException.class)
+                  .isThrownBy(() -> readAll(run))
+                  .returns(ErrorCode.BUSY, ApiException::code)
+                  .withMessageContaining("being rebuilt");
+              script.pass(Script.EXCHANGE);
+              assertThat(readAll(run)).hasSize(3);
+            });
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  private static void damageEntries(Node node) {
+    try (Connection on = Database.connect(node.disk.folder.resolve(FileNames.TOPICS), false)) {
+      Sql.execute(on, "UPDATE entries SET received_at = received_at + 1");
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static List<Delivered> readAll(NodeRun run) {
+    var log = new DeliveryReader(run.backend, ApiCallObserver.NOBODY);
+    var stored = new StoredSubscribers(run.backend, log, run.topics, (_, _) -> {}, List::of);
+    var subscriptions =
+        new Subscriptions(run.backend, log, stored, new LiveSubscribers(run.backend));
+    var query =
+        new MessageQuery(
+            MessageSelection.parse("*"),
+            new StartPoint.After(0, ""),
+            Optional.empty(),
+            Optional.empty());
+    var reader = new MessageReader(run.backend, log, run.topics);
+    try (Feed feed = reader.open(query, subscriptions, ShareOwner.EMBEDDED).feed()) {
+      return feed.next(Duration.ofNanos(1));
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
   }
 }

@@ -130,7 +130,7 @@ final class IndexRecord {
     }
   }
 
-  private void onIndexLost() {
+  void onIndexLost() {
     savedUntil = -1;
     undoUnsaved(MessageExcuse.REPEATED_BY_A_NEW_INDEX);
     holes.onIndexLost();

@@ -105,7 +105,7 @@ public final class Backend {
     T run() throws StoreException;
   }
 
-  /** Runs a read of the store. The APIs report its failure as an internal error. */
+  /** Runs a read of the store. The APIs report a lasting failure as an internal error. */
   static <T> T read(Read<T> read) {
     try {
       return read.run();
@@ -114,7 +114,9 @@ public final class Backend {
     }
   }
 
-  static IllegalStateException readFailure(StoreException failure) {
-    return new IllegalStateException(Errors.messageOf(failure), failure);
+  static RuntimeException readFailure(StoreException failure) {
+    return failure.isTemporary()
+        ? new ApiException(ErrorCode.BUSY, Errors.messageOf(failure))
+        : new IllegalStateException(Errors.messageOf(failure), failure);
   }
 }

@@ -67,7 +67,7 @@ public final class IndexFile implements AutoCloseable {
       return query.on(connection);
     } catch (StoreException unopened) {
       damage = Database.isDamage(unopened.getCause()) ? Errors.rootMessageOf(unopened) : damage;
-      throw unopened;
+      throw isDamaged() ? beingRebuilt(unopened) : unopened;
     } catch (SQLException | RuntimeException failure) {
       // Damage also shows as a wrong checksum, or as a row that makes no sense.
       if (failure instanceof RuntimeException
@@ -76,11 +76,18 @@ public final class IndexFile implements AutoCloseable {
         damage = Errors.messageOf(failure);
       }
       abandon();
-      throw new StoreException(
-          database.file() + " cannot be used: " + failure.getMessage(), failure);
+      throw isDamaged()
+          ? beingRebuilt(failure)
+          : new StoreException(
+              database.file() + " cannot be used: " + Errors.messageOf(failure), failure);
     } finally {
       lock.unlock();
     }
+  }
+
+  private StoreException beingRebuilt(Exception cause) {
+    return StoreException.temporary(
+        "the topic index is damaged (" + damage + ") and is being rebuilt; try again", cause);
   }
 
   void write(Work work) throws StoreException {
