@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
@@ -36,6 +36,9 @@ final class Lineage {
   /** The key that each later key has replaced. */
   private final Map<PeerId, PeerId> predecessors = new LinkedHashMap<>();
 
+  /** The first key of each admitted key's member. */
+  private final Map<PeerId, PeerId> firstKeys = new LinkedHashMap<>();
+
   private static final class Group {
     final TreeSet<PeerId> keys = new TreeSet<>();
     Optional<Removal> removal = Optional.empty();
@@ -46,6 +49,7 @@ final class Lineage {
     for (Statement statement : statements) {
       if (statement.claim() instanceof Claim.Admission admission) {
         connect(admission.key(), admission.member());
+        firstKeys.putIfAbsent(admission.key(), admission.member());
         admission.replaces().ifPresent(previous -> succeed(previous, admission.key()));
       } else if (statement.claim() instanceof Claim.Removed(var removal)) {
         named.merge(removal.peer(), removal, EARLIEST);
@@ -65,14 +69,35 @@ final class Lineage {
     connect(previous, next);
   }
 
-  /** How many keys this one has succeeded. */
+  /**
+   * How many keys this one has succeeded, or else a lower bound. A certificate names the member but
+   * not the replaced key, and can arrive before the statements. A valid key whose descent is
+   * unknown is at least as new as those that are known to descend from the first one.
+   */
   int generationOf(PeerId key) {
-    Set<PeerId> chain = new LinkedHashSet<>();
+    SequencedSet<PeerId> chain = chainOf(key);
+    PeerId first = firstKeys.getOrDefault(chain.getLast(), chain.getLast());
+    if (chain.contains(first) || named.containsKey(key)) {
+      return chain.size() - 1;
+    }
+    int known =
+        keysOf(key).stream()
+            .map(this::chainOf)
+            .filter(it -> it.contains(first))
+            .mapToInt(it -> it.size() - 1)
+            .max()
+            .orElse(0);
+    return known + chain.size() - 1;
+  }
+
+  /** A key and its known predecessors, the newest first. */
+  private SequencedSet<PeerId> chainOf(PeerId key) {
+    SequencedSet<PeerId> chain = new LinkedHashSet<>();
     PeerId earlier = key;
     while (earlier != null && chain.add(earlier)) {
       earlier = predecessors.get(earlier);
     }
-    return chain.size() - 1;
+    return chain;
   }
 
   private Group groupOf(PeerId key) {

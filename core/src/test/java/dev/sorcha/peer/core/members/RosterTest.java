@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.model.PeerId;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class RosterTest {
@@ -153,5 +154,16 @@ final class RosterTest {
 
     Roster removed = with(removal(SECOND));
     assertThat(removed.validKeysOf(removed.members().getFirst())).isEmpty();
+  }
+
+  @Test
+  void keyThatIsKnownOnlyFromItsCertificateIsNotOlderThanTheKnownKeys() {
+    var adopted =
+        new Claim.Admission(OTHER, FIRST, "lab", false, START, "", "", Optional.empty(), START);
+    Roster early =
+        with(admission(1, FIRST, FIRST, "lab"), replacement(FIRST, SECOND), statement(2, adopted));
+
+    assertThat(early.generationOf(OTHER)).isEqualTo(early.generationOf(SECOND)).isEqualTo(1);
+    assertThat(with(replacement(SECOND, OTHER)).generationOf(OTHER)).isEqualTo(2);
   }
 }
