@@ -273,7 +273,10 @@ final class Ledger {
     if (input instanceof Input.Started started
         && (node.history.rollbacks > 0 || node.history.wasKilled)) {
       // After a crash, or with an old or rebuilt database, entries that had left the outbox return.
-      started.stored().outbox().forEach(row -> tracked(row.id()).lastPendingAt = all.size());
+      for (var row : started.stored().outbox()) {
+        tracked(row.id()).lastPendingAt = all.size();
+        tracked(row.id()).returnedToOutboxAt = simulation.nanos();
+      }
       node.history.wasKilled = false;
     }
     for (Effect effect : effects) {
@@ -302,6 +305,9 @@ final class Ledger {
     }
     if (answer instanceof Input.BacklogAnswered backlog) {
       backlog.rows().forEach(row -> tracked(row.id()).lastPendingAt = all.size());
+      if (node.history.rollbacks > 0) {
+        backlog.rows().forEach(row -> tracked(row.id()).returnedToOutboxAt = simulation.nanos());
+      }
     }
     if (answer instanceof Input.Kept kept) {
       node.history.saving.remove(kept.id());

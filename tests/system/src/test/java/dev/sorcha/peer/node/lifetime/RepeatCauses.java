@@ -59,6 +59,7 @@ final class RepeatCauses {
 
   private boolean isInsistedOn(Node node, NodeHistory.Entry earlier) {
     return !earlier.tracked.pending.isEmpty()
+        || earlier.tracked.returnedToOutboxAt > earlier.storedAt
         || earlier.tracked.lastPendingAt - earlier.ledgerSize > scenario.ids() / 4
         || isSince(node.history.givenAt, earlier);
   }

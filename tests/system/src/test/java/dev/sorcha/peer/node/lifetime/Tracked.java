@@ -32,6 +32,9 @@ final class Tracked {
   /** The number of transactions in the ledger when it was last seen in an outbox. */
   int lastPendingAt;
 
+  /** When a fault last put it back into an outbox. */
+  long returnedToOutboxAt = -1;
+
   /** When a peer last acknowledged it, by the node that was told and then by that peer. */
   final Map<Node, Map<PeerId, Long>> acknowledgements = new HashMap<>();
 
