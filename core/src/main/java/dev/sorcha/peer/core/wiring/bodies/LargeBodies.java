@@ -116,6 +116,10 @@ public final class LargeBodies {
     server.onPeerDown(peer, out);
   }
 
+  public void repeatRequests(PeerId peer) {
+    transfers.onTransportChanged(peer);
+  }
+
   public void onBatchEnded(Instant now, Effects out) {
     for (LargeAnnouncement large : gossip.announcements().takeLarge()) {
       if (!imported.contains(large.what().id())

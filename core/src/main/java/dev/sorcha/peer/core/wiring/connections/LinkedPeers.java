@@ -132,6 +132,7 @@ public final class LinkedPeers {
 
   public void onLinkDown(LinkId link, String reason, Instant now, Effects out) {
     Optional<PeerId> peer = links.streams().peerOf(link);
+    boolean wasUsable = links.streams().speaksOurs(link);
     LinkOutcome outcome = links.onLinkDown(link, now, out);
     // Whatever this releases must go to a link that remains.
     peer.ifPresent(id -> lifecycle.onLinkGone(id, out));
@@ -139,6 +140,8 @@ public final class LinkedPeers {
       peer.ifPresent(id -> lifecycle.onDown(id, reason, now, out));
     } else if (outcome == LinkOutcome.RENEWED) {
       peer.ifPresent(id -> lifecycle.onRenewed(id, now, out));
+    } else if (wasUsable) {
+      peer.ifPresent(lifecycle::onDuplicateGone);
     }
     peer.ifPresent(dialling::rememberTransport);
     dialling.reconsider();

@@ -98,6 +98,11 @@ public final class PeerLifecycle implements MembershipControl.Connections {
     transactions.onLinkGone(peer, out);
   }
 
+  /** One of two links to a peer has closed, and may have had responses on their way. */
+  void onDuplicateGone(PeerId peer) {
+    transactions.onDuplicateGone(peer);
+  }
+
   /** Recent transactions to announce to a peer that has just become reachable. */
   List<Announcement> recent() {
     return transactions.recent();

@@ -80,6 +80,10 @@ public final class TransactionPeers {
     catchUp.onLinkGone(peer, out);
   }
 
+  void onDuplicateGone(PeerId peer) {
+    large.repeatRequests(peer);
+  }
+
   void onDown(PeerId peer, Instant now, Effects out) {
     gossip.onPeerDown(peer);
     large.onPeerDown(peer, out);
