@@ -24,7 +24,9 @@ record IdRelease(
     if (cursors.memory().displaced() / MAX_CAPACITIES >= cursors.memory().capacity()
         && !sources.isEmpty()
         && sources.values().stream().noneMatch(LogSource::isMember)) {
-      kept.releaseAll(cursors.memory());
+      // The newer half can still be recent in a log that is being read.
+      kept.endHolds(
+          cursors.memory().forgottenThrough() - cursors.memory().capacity() * MAX_CAPACITIES / 2);
     }
     if (sources.values().stream().allMatch(it -> it.shortfall().isEmpty())) {
       kept.searches()

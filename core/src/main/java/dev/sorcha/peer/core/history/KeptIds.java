@@ -45,12 +45,12 @@ final class KeptIds {
     return backlogs;
   }
 
-  /** Ends every hold, and releases the IDs without waiting for any log. */
-  void releaseAll(LogMemory memory) {
+  /** Ends every hold, and releases the IDs up to a position without waiting for any log. */
+  void endHolds(long through) {
     searches.endAll();
     backlogs.state().keySet().forEach(backlogs::end);
     unneeded = Optional.empty();
-    releasedThrough = memory.forgottenThrough();
+    releasedThrough = Math.max(releasedThrough, through);
     onChanged.run();
   }
 

@@ -692,7 +692,9 @@ final class LogReaderTest implements LogReader.Local {
     reader.releaseIds(_ -> false, now);
 
     assertThat(cursors.kept().state().keepsSince().isPresent()).isEqualTo(isMember);
-    assertThat(cursors.kept().state().releasedThrough()).isEqualTo(isMember ? 0 : 8_000);
+    assertThat(cursors.kept().state().releasedThrough())
+        .as("the newest 2,000 IDs wait for the reads in progress")
+        .isEqualTo(isMember ? 0 : 6_000);
   }
 
   @Test
