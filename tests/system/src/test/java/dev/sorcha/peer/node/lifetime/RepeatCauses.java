@@ -35,7 +35,11 @@ final class RepeatCauses {
       return Optional.empty();
     }
     if (isInsistedOn(node, earlier)
-        || sender.filter(it -> isSince(it.history.reimportedAt, earlier)).isPresent()) {
+        || sender
+            .filter(it ->
+                isSince(it.history.reimportedAt, earlier)
+                    || hasStoredAgainOnRequest(it, earlier.tracked))
+            .isPresent()) {
       return Optional.of(Cause.REPEATED_ON_REQUEST);
     }
     if (sender.filter(it -> wasFarBehind(it, node, earlier, now)).isPresent()) {
@@ -55,6 +59,13 @@ final class RepeatCauses {
     return node.history.bySequence.size() - earlier.position > scenario.idsOf(node) * 0.9
         && holdings.copies(node, earlier.tracked).stream()
             .anyMatch(it -> it.position == earlier.sequence && it.forgottenAt != Holdings.NEVER);
+  }
+
+  /** Pruned bytes that are given to a node again take a second, later place in its log. */
+  private boolean hasStoredAgainOnRequest(Node sender, Tracked tracked) {
+    long givenAt = sender.history.givenAt.getOrDefault(tracked.id(), -1L);
+    return holdings.copies(sender, tracked).stream()
+        .anyMatch(it -> it.isPruned() && it.endedAt <= givenAt);
   }
 
   private boolean isInsistedOn(Node node, NodeHistory.Entry earlier) {
