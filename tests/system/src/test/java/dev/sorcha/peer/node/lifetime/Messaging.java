@@ -99,6 +99,7 @@ final class Messaging {
     final int number;
     final Series series;
     final int padding;
+    final long createdAt;
     boolean isAccepted;
 
     /** The ID under which any reader first got it, and its envelopes. */
@@ -106,7 +107,8 @@ final class Messaging {
 
     final Set<TxId> envelopes = new HashSet<>();
 
-    Sent(int number, Series series, int padding) {
+    Sent(int number, Series series, int padding, long createdAt) {
+      this.createdAt = createdAt;
       this.padding = padding;
       this.number = number;
       this.series = series;
@@ -367,7 +369,7 @@ final class Messaging {
     if (last == null || noteOutcome(last) || !mayRepeat(last, run)) {
       var series = new Series(node, topic, node.history.rollbacks);
       for (int i = 0; i < count; i++) {
-        all.add(new Sent(all.size(), series, i == 0 ? padding : 0));
+        all.add(new Sent(all.size(), series, i == 0 ? padding : 0, run.nanos()));
       }
       request(run, List.copyOf(all.subList(all.size() - count, all.size())));
     } else if (last.run() != run || last.result().isDone()) {
@@ -384,9 +386,12 @@ final class Messaging {
     }
   }
 
-  /** T4 ends at a rollback. */
-  private static boolean mayRepeat(Open request, NodeRun run) {
-    return request.messages().getFirst().series.rollbacks() == run.node.history.rollbacks;
+  /** T4 ends at a rollback, and with the retry window. */
+  private boolean mayRepeat(Open request, NodeRun run) {
+    Sent first = request.messages().getFirst();
+    Duration uptime = world.simulation.since(Math.max(first.createdAt, run.startedAt));
+    return first.series.rollbacks() == run.node.history.rollbacks
+        && uptime.compareTo(TopicSettings.DEFAULT.retryWindow()) < 0;
   }
 
   private void request(NodeRun run, List<Sent> messages) {

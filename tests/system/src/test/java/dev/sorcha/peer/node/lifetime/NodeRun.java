@@ -50,6 +50,7 @@ final class NodeRun implements SimulatedStore.Hardware {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
   final Node node;
+  final long startedAt;
   final Mailbox mailbox = new Mailbox();
   final TransactionStore store;
 
@@ -82,6 +83,7 @@ final class NodeRun implements SimulatedStore.Hardware {
 
   NodeRun(Node node, World world) throws StoreException {
     this.node = node;
+    this.startedAt = world.simulation.nanos();
     this.world = world;
     Scenario scenario = world.scenario;
     NodeSettings settings = scenario.settings(node, world.bootstrapOf(node));
