@@ -69,6 +69,10 @@ final class IndexRecord {
   private final Node node;
   private final Map<SignedEnvelope, Slot> latest = new LinkedHashMap<>();
   private long observedThrough;
+
+  /** The last position of a slot since the latest rollback. */
+  private long assignedThrough;
+
   private int rollbacks;
   private boolean hasFoundDamage;
   private boolean mayBeDamaged;
@@ -120,7 +124,7 @@ final class IndexRecord {
     mayBeDamaged |= node.history.isDatabaseDamaged;
     if (rollbacks != node.history.rollbacks) {
       rollbacks = node.history.rollbacks;
-      observedThrough = 0;
+      assignedThrough = 0;
       gapAddedAt = -1;
       onIndexLost();
     } else if (!hasIndex) {
@@ -128,6 +132,8 @@ final class IndexRecord {
     } else if (node.history.wasKilled || !canSave) {
       undoUnsaved(MessageExcuse.REPEATED_AFTER_A_CRASH);
     }
+    // Until a restored node has assigned a position, each start takes the first one from the clock.
+    observedThrough = assignedThrough;
   }
 
   void onIndexLost() {
@@ -252,6 +258,7 @@ final class IndexRecord {
 
   /** Returns the slot if it is new. After a rollback, it replaces the later ones. */
   private Optional<Slot> add(long last, Optional<SignedEnvelope> envelope) {
+    assignedThrough = last;
     Slot known = slots.get(last);
     if (known != null && known.envelope.equals(envelope)) {
       return Optional.empty();
