@@ -191,4 +191,19 @@ final class TopicIndexTest {
     assertThat(node.delivered()).containsExactly("1:2 began earlier", "1:3", "1:4");
     assertThat(node.topics.status().isRebuilding()).isFalse();
   }
+
+  @Test
+  void rebuildOrdersOwnEnvelopesThatWereSubmittedAgainOutOfOrder() throws Exception {
+    node.around = IndexedNode.OFFLINE;
+    for (int number : List.of(1, 3, 2, 5)) {
+      byte[] own = node.seal(IndexedNode.SELF, node.header("stock", 9, number, 0, 0));
+      node.store.save(new Change.Accept(Transaction.owning(own)));
+    }
+    node.store.flush().join();
+    node.stop();
+    Database.delete(node.folder.resolve(FileNames.TOPICS));
+    node.start();
+
+    assertThat(node.delivered()).hasSize(4).startsWith("9:1", "9:2", "9:3");
+  }
 }

@@ -234,8 +234,9 @@ public final class IndexRun implements EnvelopeScanner.Listener {
       if (signer.isReplaced()) {
         tables.streams().noteReplaced(envelope.get().stream(), signer);
       }
-      PeerId origin = envelope.get().stream().origin();
-      order.offer(envelope.get(), row.from().isEmpty() && origin.equals(context.ownId()));
+      // During a rebuild, the rest of the log may still have its predecessors.
+      order.offer(
+          envelope.get(), judge.isLocal(envelope.get()) && row.sequence() > judge.rebuiltThrough());
     }
   }
 

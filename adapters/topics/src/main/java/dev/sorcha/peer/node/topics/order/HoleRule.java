@@ -33,6 +33,10 @@ public final class HoleRule {
     MAX_WAIT_OVER,
     /** It is the oldest stored envelope of a stream whose past was lost with an earlier index. */
     OLDEST_AFTER_REBUILD,
+    /**
+     * This node has published it, and a rebuild has read the whole log without filling the hole.
+     */
+    LOCAL_AFTER_REBUILD,
     /** Nobody could be asked for the whole timeout, and the node is up to date. */
     NOBODY_TO_ASK
   }
@@ -60,6 +64,9 @@ public final class HoleRule {
     }
     if (facts.contains(Fact.OLDEST_AFTER_REBUILD)) {
       return Verdict.REBUILT;
+    }
+    if (facts.contains(Fact.LOCAL_AFTER_REBUILD)) {
+      return Verdict.NO_ORIGIN_TO_ASK;
     }
     if (facts.contains(Fact.IMPORTED_OFFLINE)) {
       return Verdict.FILES;

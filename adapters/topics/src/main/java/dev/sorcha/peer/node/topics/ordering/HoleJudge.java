@@ -183,6 +183,7 @@ public final class HoleJudge {
     note(facts, Fact.RELEASED_BY_OPERATOR, first.sequence() <= wait.releasedThrough());
     note(facts, Fact.MAX_WAIT_OVER, waitLeft <= 0);
     note(facts, Fact.OLDEST_AFTER_REBUILD, isOldestAfterRebuild(first));
+    note(facts, Fact.LOCAL_AFTER_REBUILD, first.sequence() <= rebuiltThrough && isLocal(first));
     note(facts, Fact.NOBODY_TO_ASK, timerLeft <= 0 && around.isUpToDate());
 
     Verdict verdict = HoleRule.decide(facts);
@@ -212,6 +213,11 @@ public final class HoleJudge {
 
   private boolean awaitsArchive(VerifiedEnvelope first) {
     return around.awaitsArchive() && order.followsEarlierHistory(first);
+  }
+
+  /** Whether an envelope is this member's, and was submitted on this node. */
+  public boolean isLocal(VerifiedEnvelope envelope) {
+    return envelope.row().from().isEmpty() && envelope.stream().origin().equals(context.ownId());
   }
 
   private boolean isOldestAfterRebuild(VerifiedEnvelope first) throws StoreException {
