@@ -257,4 +257,25 @@ final class RepairingTest {
 
     assertThat(node.framesTo(peer, node.written())).contains(new Frame.Large.AskContents(ONE.id()));
   }
+
+  @Test
+  void storeHearsOfEachNewPeerOnceAndOnlyWhileItHasDamage() {
+    node.starts(StoredState.EMPTY);
+    node.peerUp(1);
+    storeWants(small(ONE));
+    assertThat(saved(node.written())).doesNotContain(new Change.NewRepairSource());
+
+    assertThat(savedWhenLinking(2)).containsOnlyOnce(new Change.NewRepairSource());
+
+    node.happens(new Input.DamageChanged(0, 1, 0));
+    assertThat(savedWhenLinking(3)).doesNotContain(new Change.NewRepairSource());
+  }
+
+  private List<Change> savedWhenLinking(int peer) {
+    node.dialledBy(peer);
+    node.saysHello(peer);
+    node.happens(new Input.BatchEnded());
+    node.happens(new Input.BatchEnded());
+    return saved(node.written());
+  }
 }

@@ -383,6 +383,7 @@ final class ScenarioTest {
           case Change.Revive revive -> {}
           case Change.Discard discard -> {}
           case Change.Pin pin -> {}
+          case Change.NewRepairSource source -> {}
           case Change.NoRepairSource none -> {}
           case Change.Peers peers -> {}
           case Change.TableKey key -> {}

@@ -122,6 +122,9 @@ public sealed interface Change {
    */
   record NoRepairSource() implements Change {}
 
+  /** A peer has linked, so the store should ask for its damaged transactions again. */
+  record NewRepairSource() implements Change {}
+
   /** Changes to outbox entries and dead letters. The store sends no reply. */
   sealed interface OfOutbox extends Change {}
 

@@ -330,7 +330,7 @@ final class SimStore {
         gone.forEach(reputations::remove);
         put.forEach(one -> reputations.put(one.peer(), one));
       }
-      case Change.NoRepairSource() -> {}
+      case Change.NoRepairSource(), Change.NewRepairSource() -> {}
       case Change.TableKey(var key) -> {
         if (tableKey.isPresent()) {
           throw trace.failure("node " + node.index() + " draws a second key for its table");

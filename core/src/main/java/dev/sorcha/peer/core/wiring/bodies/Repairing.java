@@ -34,6 +34,12 @@ public final class Repairing {
   /** Whether the store has asked for something in this batch. */
   private boolean isAsked;
 
+  /** Whether the store has asked for something, and has not reported the end of its damage. */
+  private boolean isDamaged;
+
+  /** The peers that could be asked at the end of the previous batch. */
+  private List<PeerId> sources = List.of();
+
   /**
    * @param askable supplies the linked peers that can serve a request
    */
@@ -58,6 +64,10 @@ public final class Repairing {
         queue.onWanted(entries, now);
         entries.forEach(what -> outbox.custody().onDamaged(what.id(), now, out));
         isAsked = true;
+        if (!isDamaged) {
+          isDamaged = true;
+          sources = askable.get();
+        }
       }
       case Input.Repaired(var entries) -> {
         for (Announcement what : entries) {
@@ -67,6 +77,7 @@ public final class Repairing {
         logs.onStoredOld();
       }
       case Input.DamageChanged(var found, var repaired, var left) -> {
+        isDamaged &= left > 0;
         if (found > 0) {
           out.publish(new NodeEvent.StorageDamaged(found));
         }
@@ -81,7 +92,11 @@ public final class Repairing {
   public void onBatchEnded(Instant now, Effects out) {
     boolean isAlone = isAsked && directory.state() == NetworkState.STANDALONE;
     isAsked = false;
-    List<PeerId> peers = queue.isEmpty() ? List.of() : askable.get();
+    List<PeerId> peers = isDamaged || !queue.isEmpty() ? askable.get() : List.of();
+    if (!peers.equals(sources) && !sources.containsAll(peers)) {
+      out.save(new Change.NewRepairSource());
+    }
+    sources = peers;
     if (!peers.isEmpty()) {
       queue.drain(
           now,

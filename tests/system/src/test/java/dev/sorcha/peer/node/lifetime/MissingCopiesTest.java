@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -77,5 +79,31 @@ final class MissingCopiesTest {
       // The closing audit requires the repair.
       script.damage(keeper, oldest);
     });
+  }
+
+  @Test
+  void memberThatIsLinkedOnlyBrieflyRepairsOldDamage() {
+    Script.check(
+        Scenario.small(true, 1),
+        script -> {
+          Node hub = script.startWithRetention(4);
+          Node branch = script.startWithRetention(4);
+          Tracked damaged = script.submit(branch, 140).get(5);
+          script.pass(Script.EXCHANGE);
+          script.stop(branch);
+          script.stop(hub);
+          script.damage(hub, damaged);
+          script.restart(hub);
+          // The hub asks this member in vain, until it pauses for a minute between its requests.
+          script.start();
+          script.pass(Duration.ofSeconds(65));
+          assertThat(hub.holds(damaged.id())).isFalse();
+
+          script.restart(branch);
+          script.pass(Duration.ofSeconds(5));
+          script.stop(branch);
+
+          assertThat(hub.holds(damaged.id())).as("whether it is repaired").isTrue();
+        });
   }
 }

@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.store.outbox.OutboxState;
 import dev.sorcha.peer.node.store.peers.PeersFile;
 import dev.sorcha.peer.node.store.queuefile.QueueFile;
 import dev.sorcha.peer.node.store.repair.RepairWait;
+import dev.sorcha.peer.node.store.repair.Repairs;
 import dev.sorcha.peer.node.store.retention.Retention;
 import dev.sorcha.peer.node.store.sql.BestEffortFile;
 import java.io.IOException;
@@ -44,6 +45,7 @@ record GroupCommit(
     Retention retention,
     Checkpointer checkpointer,
     RepairWait repairWait,
+    Repairs repairs,
     Writability writability,
     Consumer<Input> sink,
     Consumer<List<Delivery>> committed) {
@@ -60,6 +62,7 @@ record GroupCommit(
         case Change.Large.Stage chunk -> later.add(() -> stage(chunk));
         case Change.Large.Unstage(var id) -> later.add(() -> stages.end(id));
         case Change.NoRepairSource() -> later.add(repairWait::end);
+        case Change.NewRepairSource() -> repairs.onNewSource();
         case Change.OfBody body -> bodies.add(body);
         // Releases are applied first, because they free outbox space for this group.
         case Change.Progress progress -> retention.released(outbox.apply(progress));

@@ -251,6 +251,7 @@ final class SaveQueue {
           Change.OfOutbox _,
           Change.OfBacklog _,
           Change.OfPeers _,
+          Change.NewRepairSource _,
           Change.NoRepairSource _ ->
           0;
     };

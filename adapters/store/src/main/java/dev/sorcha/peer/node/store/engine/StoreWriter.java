@@ -138,6 +138,7 @@ public final class StoreWriter implements AutoCloseable {
           put.size() + " changed and " + gone.size() + " removed peers";
       case Change.Reputations(var gone, var put) ->
           put.size() + " changed and " + gone.size() + " removed reputations and bans";
+      case Change.NewRepairSource _ -> "the request to retry a repair";
       case Change.NoRepairSource _ -> "the end of the wait for a repair";
       case Change.TableKey _ -> "the key of the peer table";
       case Change.OfOutbox ofOutbox -> OutboxState.describe(ofOutbox);

@@ -122,6 +122,7 @@ final class WritePath {
             retention,
             checkpointer,
             repairWait,
+            repairs,
             new Writability(
                 () -> files.file.isOpen() && !files.diskSpace.isLow(),
                 () -> checkpointer.save(true),

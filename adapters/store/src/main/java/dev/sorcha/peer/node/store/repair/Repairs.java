@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   start, scrub, reader ──► damaged ──► repaired locally, or from a quarantined file
  *                               │  ▲
- *                               ▼  └─ again after 1 s, 2 s, ... 60 s
+ *                               ▼  └─ again after 1 s, 2 s, ... 60 s, and for a new peer
  *                         asked of peers ──► repaired
  * </pre>
  *
@@ -195,6 +195,16 @@ public final class Repairs {
     if (isFirst) {
       repair.planSearch();
     }
+  }
+
+  /**
+   * A peer has linked, and may not stay for long. The short pause remains, so that a flood of links
+   * cannot keep the store busy.
+   */
+  public void onNewSource() {
+    long now = nanos.getAsLong();
+    roundPauseNanos = PAUSE_NANOS;
+    dueNanos = now + Math.min(dueNanos - now, PAUSE_NANOS);
   }
 
   /** Ends a long pause between rounds. */
