@@ -65,9 +65,9 @@ final class ReaderRecord {
     holdsSince = Holdings.NEVER;
   }
 
-  /** Grows with each new message or gap. */
+  /** Grows with each new message, acknowledgement or gap. */
   long progress() {
-    return passed + gaps.size();
+    return passed + confirmed + gaps.size();
   }
 
   void onConfirmed(long position) {
