@@ -1,0 +1,73 @@
+package dev.sorcha.peer.node.cli;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.atomic.AtomicInteger;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+
+final class ChangeKeyCommandTest {
+
+  private static final String QUEUE = "/api/v1/queue";
+
+  private final FakeNode node;
+  private final AtomicInteger changes = new AtomicInteger();
+
+  ChangeKeyCommandTest(@TempDir Path folder) throws Exception {
+    node = new FakeNode(folder);
+    node.handle("/api/v1/network/key", exchange -> {
+      changes.incrementAndGet();
+      FakeNode.json(exchange, 200, "{\"schema\":\"key-change/v1\",\"id\":\"c0ffee\"}");
+    });
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  private static String outbox(int waiting) {
+    return "{\"schema\":\"queue/v1\",\"waiting\":" + waiting + ",\"entries\":[]}";
+  }
+
+  @Test
+  void backlogIsReportedButDoesNotDelayTheChange() {
+    node.answer(QUEUE, outbox(81));
+
+    CommandRun run = CommandRun.of("network", "change-key", "--data-dir", node.folder());
+
+    assertThat(run.exitCode()).isZero();
+    assertThat(run.out().lines()).containsExactly("changed  the node starts again as c0ffee");
+    assertThat(run.err()).contains("81 transactions", "key:valid", "--wait", "new backup");
+  }
+
+  @Test
+  void unreadableOutboxDoesNotPreventTheChange() {
+    CommandRun run = CommandRun.of("network", "change-key", "--data-dir", node.folder());
+
+    assertThat(run.exitCode()).isZero();
+    assertThat(changes).hasValue(1);
+  }
+
+  @Test
+  void waitChangesTheKeyOnceTheOutboxIsEmpty() {
+    node.answer(QUEUE, outbox(81), outbox(0));
+
+    CommandRun run = CommandRun.of("network", "change-key", "--wait=1m", "--data-dir", node.folder());
+
+    assertThat(changes).hasValue(1);
+    assertThat(run.err()).doesNotContain("key:valid");
+  }
+
+  @Test
+  void waitKeepsTheKeyIfTheOutboxDoesNotEmpty() {
+    node.answer(QUEUE, outbox(81));
+
+    CommandRun run = CommandRun.of("network", "change-key", "--wait=1ms", "--data-dir", node.folder());
+
+    assertThat(run.exitCode()).as(run.err()).isOne();
+    assertThat(changes).hasValue(0);
+  }
+}
