@@ -1,12 +1,12 @@
 package dev.sorcha.peer.node.cli;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ChangeKeyCommandTest {
 
@@ -17,10 +17,12 @@ final class ChangeKeyCommandTest {
 
   ChangeKeyCommandTest(@TempDir Path folder) throws Exception {
     node = new FakeNode(folder);
-    node.handle("/api/v1/network/key", exchange -> {
-      changes.incrementAndGet();
-      FakeNode.json(exchange, 200, "{\"schema\":\"key-change/v1\",\"id\":\"c0ffee\"}");
-    });
+    node.handle(
+        "/api/v1/network/key",
+        exchange -> {
+          changes.incrementAndGet();
+          FakeNode.json(exchange, 200, "{\"schema\":\"key-change/v1\",\"id\":\"c0ffee\"}");
+        });
   }
 
   @AfterEach
@@ -55,7 +57,8 @@ final class ChangeKeyCommandTest {
   void waitChangesTheKeyOnceTheOutboxIsEmpty() {
     node.answer(QUEUE, outbox(81), outbox(0));
 
-    CommandRun run = CommandRun.of("network", "change-key", "--wait=1m", "--data-dir", node.folder());
+    CommandRun run =
+        CommandRun.of("network", "change-key", "--wait=1m", "--data-dir", node.folder());
 
     assertThat(changes).hasValue(1);
     assertThat(run.err()).doesNotContain("key:valid");
@@ -65,7 +68,8 @@ final class ChangeKeyCommandTest {
   void waitKeepsTheKeyIfTheOutboxDoesNotEmpty() {
     node.answer(QUEUE, outbox(81));
 
-    CommandRun run = CommandRun.of("network", "change-key", "--wait=1ms", "--data-dir", node.folder());
+    CommandRun run =
+        CommandRun.of("network", "change-key", "--wait=1ms", "--data-dir", node.folder());
 
     assertThat(run.exitCode()).as(run.err()).isOne();
     assertThat(changes).hasValue(0);

@@ -115,6 +115,22 @@ public sealed interface Claim {
           key, member, name, readOnly, joined, invitedBy, invitation, replaces, end, request, leaf);
     }
 
+    /** The same admission as the successor of another key. */
+    public Admission replacing(PeerId previous) {
+      return new Admission(
+          key,
+          member,
+          name,
+          readOnly,
+          joined,
+          invitedBy,
+          invitation,
+          Optional.of(previous),
+          until,
+          request,
+          leaf);
+    }
+
     /** The admission of the member's next key. */
     public Admission succeededBy(PeerId next) {
       return new Admission(

@@ -4,12 +4,17 @@ import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Findings about peers that do not admit this node. */
 final class AdmissionRules {
 
   private static final String JOIN =
       "ask for an invitation, stop this node, and run 'sorcha-peer network join' with it";
+
+  /** The reason of a removal that retires only a key. The successor's ID may be shortened. */
+  private static final Pattern REPLACED = Pattern.compile(": replaced by [0-9a-f]{10}");
 
   private AdmissionRules() {}
 
@@ -20,7 +25,9 @@ final class AdmissionRules {
       found.add(
           new Finding(
               FindingCode.NETWORK_REMOVED,
-              "this node was removed from the network at " + Text.plain(seen.removed())));
+              "this node was removed from the network at " + Text.plain(seen.removed()),
+              remedyIfReplaced(seen.removed(), facts)
+                  .orElse(FindingCode.NETWORK_REMOVED.remedy())));
     }
     if (!seen.otherNetwork().isEmpty()) {
       found.add(new Finding(FindingCode.NETWORK_OTHER, Text.plain(seen.otherNetwork())));
@@ -36,7 +43,7 @@ final class AdmissionRules {
                 isByEarlierVersion(refusal, facts)
                     ? "upgrade %s, because a leaf needs a hub of version 0.3.0 or later"
                         .formatted(facts.names().label(refusal.peer()))
-                    : remedy(refusal)))
+                    : remedy(refusal, facts)))
         .ifPresent(found::add);
     return found;
   }
@@ -46,11 +53,25 @@ final class AdmissionRules {
     return refusal.why() == Exclusion.WRONG_USAGE && facts.isLeaf();
   }
 
-  private static String remedy(NodeEvent.Excluded refusal) {
+  /** A member whose key was replaced still exists, so an ordinary invitation does not help it. */
+  private static Optional<String> remedyIfReplaced(String removal, Facts facts) {
+    return facts
+        .membership()
+        .filter(_ -> REPLACED.matcher(removal).find())
+        .map(membership ->
+            membership.authority().isEmpty()
+                ? "if this node was restored from a backup that predates a change of its key, run"
+                    + " 'sorcha-peer network change-key' here, and take a new backup"
+                : "unless another machine has taken this one's place, ask for an invitation made"
+                      + " with --replace, stop this node, and run 'sorcha-peer network join' with"
+                      + " it");
+  }
+
+  private static String remedy(NodeEvent.Excluded refusal, Facts facts) {
     return switch (refusal.why()) {
       case NOT_A_MEMBER ->
           JOIN + "; if the network has its own authority, set Security.CertificatePath instead";
-      case REMOVED -> JOIN;
+      case REMOVED -> remedyIfReplaced(refusal.detail(), facts).orElse(JOIN);
       case NOT_LISTED -> "ask their operators to add this node's ID to Security.AllowedPeers";
       case EXPIRED ->
           "check the clocks of both machines, and renew this node's certificate; 'sorcha-peer"

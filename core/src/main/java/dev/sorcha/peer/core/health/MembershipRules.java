@@ -33,7 +33,7 @@ final class MembershipRules {
                 root(facts, membership),
                 names(membership),
                 unknownHub(facts, membership),
-                forks(membership)))
+                forks(facts, membership)))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -162,7 +162,9 @@ final class MembershipRules {
                             : "; " + byName.size() + " names are shared in all")));
   }
 
-  private static Optional<Finding> forks(MembershipFacts membership) {
+  private static Optional<Finding> forks(Facts facts, MembershipFacts membership) {
+    PeerId authority =
+        membership.authority().map(MembershipFacts.Authority::id).orElse(facts.status().self());
     int count = membership.forked().size();
     return membership.forked().stream()
         .findFirst()
@@ -175,7 +177,10 @@ final class MembershipRules {
                         first.keys().size(),
                         listed(first.keys()),
                         count == 1 ? "" : "; " + count + " members are affected in all"),
-                FindingCode.SEVERAL_KEYS.remedy().replace("NAME", Text.plain(first.name()))));
+                first.keys().contains(authority)
+                    ? "check the authority's clock, and run 'sorcha-peer network change-key' there,"
+                        + " which retires all of these keys"
+                    : FindingCode.SEVERAL_KEYS.remedy().replace("NAME", Text.plain(first.name()))));
   }
 
   private static String listed(List<PeerId> ids) {

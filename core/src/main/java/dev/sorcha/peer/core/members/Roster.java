@@ -90,6 +90,10 @@ public final class Roster {
   private final Map<String, Invitation> invitations = new LinkedHashMap<>();
   private final Optional<Claim.Authority> authority;
   private final Optional<Claim.Root> root;
+  private final List<PeerId> validAuthorityKeys;
+
+  /** The highest generation among all keys of the authority. */
+  private final int authorityGeneration;
 
   private Roster(List<Statement> oldestFirst) {
     lineage = new Lineage(oldestFirst);
@@ -99,6 +103,14 @@ public final class Roster {
     listRights(oldestFirst, admitted);
     listMembers(admitted);
     listInvitations(oldestFirst, admitted);
+    Optional<Member> issuer = authority.flatMap(it -> member(it.member()));
+    validAuthorityKeys = issuer.map(this::validKeysOf).orElse(List.of());
+    authorityGeneration =
+        issuer.stream()
+            .flatMap(it -> it.keys().stream())
+            .mapToInt(lineage::generationOf)
+            .max()
+            .orElse(0);
   }
 
   /** Derives the roster from the present content of a set. */
@@ -343,5 +355,13 @@ public final class Roster {
   /** How many keys of its member a key has succeeded. */
   public int generationOf(PeerId key) {
     return lineage.generationOf(key);
+  }
+
+  /**
+   * The generation by which a key's messages are ordered. No key of the authority outranks a valid
+   * one: after a restore, it publishes before it can learn which keys it has to succeed.
+   */
+  public int rankOf(PeerId key) {
+    return validAuthorityKeys.contains(key) ? authorityGeneration : generationOf(key);
   }
 }

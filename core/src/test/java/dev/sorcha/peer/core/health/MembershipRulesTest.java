@@ -2,7 +2,10 @@ package dev.sorcha.peer.core.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Exclusion;
+import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus.Presence;
+import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
@@ -213,5 +216,56 @@ final class MembershipRulesTest {
 
     assertThat(shown().stream().anyMatch(it -> it.code() == FindingCode.BOOTSTRAP_FAILING))
         .isEqualTo(failing);
+  }
+
+  @Test
+  void authorityWithAReplacedKeyIsToldToChangeIt() {
+    world.membership =
+        Optional.of(new MembershipFacts(Optional.empty(), world.now.plus(YEARS), Map.of()));
+
+    assertThat(remediesAfter(Removal.replacedBy(World.info(7).id())))
+        .hasSize(2)
+        .allMatch(it -> it.contains("network change-key"));
+  }
+
+  @Test
+  void memberWithAReplacedKeyIsToldToAskForAReplacement() {
+    world.isMember(YEARS, "first");
+
+    assertThat(remediesAfter(Removal.replacedBy(World.info(7).id())))
+        .hasSize(2)
+        .allMatch(it -> it.contains("--replace"));
+    assertThat(remediesAfter("replaced by a laptop"))
+        .hasSize(2)
+        .noneMatch(it -> it.contains("--replace"));
+  }
+
+  private List<String> remediesAfter(String reason) {
+    world.removed = world.now + ": " + reason;
+    world.refusedBy = 1;
+    world.refusal =
+        Optional.of(
+            new NodeEvent.Excluded(
+                World.info(1).id(),
+                true,
+                Exclusion.REMOVED,
+                "removed from network 'acme' at " + world.removed));
+    return AdmissionRules.of(world.facts()).stream().map(Finding::remedy).toList();
+  }
+
+  @Test
+  void authorityWithSeveralKeysIsNotToldToRemoveItself() {
+    var fork =
+        new MembershipFacts.Fork(
+            "first", List.of(world.facts().status().self(), World.info(7).id()));
+    world.membership =
+        Optional.of(
+            new MembershipFacts(Optional.empty(), world.now.plus(YEARS), Map.of(), List.of(fork)));
+
+    assertThat(MembershipRules.of(world.facts()))
+        .map(Finding::remedy)
+        .singleElement()
+        .asString()
+        .contains("network change-key");
   }
 }

@@ -10,8 +10,11 @@ import dev.sorcha.peer.core.model.PeerId;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +59,7 @@ final class AuthorityTasks {
                 || !state.roster().keysWithoutRemoval().isEmpty()
                 || !new InvitationRules(state.roster(), now).knownToRemoved().isEmpty()
                 || !new LeafRules(state.roster()).corrections(now).isEmpty()
+                || !lostKeys().isEmpty()
                 || !predecessors().isEmpty()));
   }
 
@@ -75,6 +79,7 @@ final class AuthorityTasks {
           signer.remove(
               earlier.key(), earlier.name(), Removal.replacedBy(state.self()), signer.now());
     }
+    succeedLostKeys(signer);
     if (state.roster().authority().isEmpty()) {
       signer.sign(Signer.FOUNDING_VERSION, claim(state.about().addresses(), List.of(), signer));
     } else if (isVacant()) {
@@ -133,6 +138,40 @@ final class AuthorityTasks {
                 .filter(theirs -> theirs.joined().isBefore(own.get().joined()))
                 .isPresent())
         .toList();
+  }
+
+  /**
+   * The valid keys to which this member changed before it changed to the present one, and which a
+   * restore made it forget. Later ones do not count, or two running copies would retire each other.
+   */
+  private List<PeerId> lostKeys() {
+    Roster roster = state.roster();
+    List<PeerId> valid = roster.member(state.self()).map(roster::validKeysOf).orElse(List.of());
+    if (valid.size() < 2 || !valid.contains(state.self())) {
+      return List.of();
+    }
+    Map<PeerId, Instant> introduced = new HashMap<>();
+    for (Removal change : Statement.removalsIn(state.statements().all())) {
+      change
+          .successor()
+          .ifPresent(next ->
+              introduced.merge(next, change.at(), BinaryOperator.minBy(Instant::compareTo)));
+    }
+    Instant own = introduced.getOrDefault(state.self(), Instant.MIN);
+    return valid.stream().filter(it -> introduced.getOrDefault(it, own).isBefore(own)).toList();
+  }
+
+  /** Retires the lost keys, and makes the messages of the present key win over theirs. */
+  private void succeedLostKeys(Signer signer) throws IOException {
+    for (PeerId lost : lostKeys()) {
+      Roster roster = state.roster();
+      Claim.Admission own = roster.admissionOf(state.self()).orElseThrow();
+      // The admission comes first, because nothing is due any more once the key is retired.
+      if (roster.generationOf(lost) >= roster.generationOf(own.key())) {
+        signer.sign(List.of(own.replacing(lost)));
+      }
+      var _ = signer.remove(lost, own.name(), Removal.replacedBy(own.key()), signer.now());
+    }
   }
 
   /** Makes this node the authority. */

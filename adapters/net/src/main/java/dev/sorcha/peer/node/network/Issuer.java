@@ -394,6 +394,12 @@ public final class Issuer {
    */
   public synchronized Issued renew(X509Certificate shown, PublicKey next, String signedAdmission)
       throws IOException, RefusedException {
+    return renew(shown, next, signedAdmission, /* mayChangeRetiredKey= */ false);
+  }
+
+  private Issued renew(
+      X509Certificate shown, PublicKey next, String signedAdmission, boolean mayChangeRetiredKey)
+      throws IOException, RefusedException {
     PeerId peer = PeerIds.of(shown);
     PeerId successor = PeerIds.of(next);
     if (!adoptions.isKnown(shown)) {
@@ -414,11 +420,22 @@ public final class Issuer {
       return issued(signer.certify(next, admission));
     }
     if (!rules.isRepeatedChange(peer, successor)) {
+      if (!mayChangeRetiredKey) {
+        rules.requireInForce(peer);
+      }
       rules.requireChangeable(peer, successor);
       // The replacement comes first, because it is what lets the member repeat its request.
       var _ = signer.remove(peer, admission.name(), Removal.replacedBy(successor), signer.now());
     }
     return issued(signer.certify(next, admission.succeededBy(successor)));
+  }
+
+  /**
+   * Renews this node's own certificate. It may change a retired key that a restore has brought
+   * back, because its right to do so comes from the network's key.
+   */
+  synchronized Issued renewOwn(PublicKey next) throws IOException, RefusedException {
+    return renew(state.certificate(), next, "", /* mayChangeRetiredKey= */ true);
   }
 
   /** The admission of a certificate's key. A valid certificate without one is adopted. */

@@ -73,9 +73,8 @@ record KeyRules(Roster roster) {
     return made && roster.removalOf(next).isEmpty();
   }
 
-  /** Refuses a change unless the present key is in force and the next one is new. */
+  /** Refuses a change unless the next key is new and the member may have another. */
   void requireChangeable(PeerId key, PeerId next) throws RefusedException {
-    requireInForce(key);
     if (roster.member(next).isPresent() || roster.removalOf(next).isPresent()) {
       throw new RefusedException("next key: it has been used in this network before");
     }

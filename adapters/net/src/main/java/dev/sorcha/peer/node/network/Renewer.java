@@ -111,8 +111,10 @@ final class Renewer {
     if (isReplaced()) {
       if (!NextKey.isDrafted(dataDir) || isDraftRetired()) {
         throw new RefusedException(
-            "this node's key was replaced by one that it does not have: join again with a new"
-                + " invitation");
+            "this node's key was replaced by one that it does not have: "
+                + (issuer.issues()
+                    ? "run 'sorcha-peer network change-key'"
+                    : "join again with a new invitation"));
       }
       listener.onKeyChanged(changeToDraft());
       return;
@@ -196,7 +198,7 @@ final class Renewer {
     PublicKey key = next.map(KeyPair::getPublic).orElse(own.getPublicKey());
     if (issuer.issues() || (next.isEmpty() && authorityKey.isPresent())) {
       try {
-        return verified(issuer.renew(own, key, ""), key);
+        return verified(issuer.renewOwn(key), key);
       } catch (IOException unusableKey) {
         if (state.isAuthority()) {
           throw unusableKey;

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param id the member's first key, which stays the same after a change of key; otherwise the key
  * @param name the member's certified name; empty for an unknown key
  * @param isTrusted whether readers get its messages without asking for those of strangers
- * @param generation how many keys of the member this one has succeeded
+ * @param generation this key's {@linkplain Roster#rankOf rank} among those of the member
  * @param validity when this key was admitted to publish
  * @param leaf its rights if it is a leaf, which is trusted only {@linkplain #in in some topics}
  */
@@ -70,7 +70,7 @@ public record Origin(
                     member.name(),
                     standingOf(member),
                     !member.readOnly(),
-                    roster.get().generationOf(key))
+                    roster.get().rankOf(key))
                 .asLeaf(member.leaf()))
         .orElseGet(() -> new Origin(key, "", Standing.UNKNOWN, !isClosed));
   }
