@@ -208,7 +208,7 @@ public final class MachineRules {
             new Finding(
                 FindingCode.CLOCK_SKEW,
                 "this machine's clock is "
-                    + Text.span(offset.abs())
+                    + Text.roundedSpan(offset.abs())
                     + (offset.isNegative() ? " behind" : " ahead of")
                     + " the median of "
                     + Text.count(facts.sightings().clocks(), "peer")));

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.health;
 
+import java.time.temporal.ChronoUnit;
 import java.time.Duration;
 
 /** Formats figures and untrusted text for findings. */
@@ -18,13 +19,30 @@ final class Text {
    * {@code 40 s}, {@code 12 min}, {@code 3 h}, {@code 2 d}: the largest unit of which there is 1.
    */
   static String span(Duration time) {
+    ChronoUnit unit = unitOf(time);
+    String symbol =
+        switch (unit) {
+          case DAYS -> " d";
+          case HOURS -> " h";
+          case MINUTES -> " min";
+          default -> " s";
+        };
+    return time.toSeconds() / unit.getDuration().toSeconds() + symbol;
+  }
+
+  /** Like {@link #span}, for a measurement that may fall just short of a whole unit. */
+  static String roundedSpan(Duration time) {
+    return span(time.plus(unitOf(time).getDuration().dividedBy(2)));
+  }
+
+  private static ChronoUnit unitOf(Duration time) {
     if (time.toDays() > 1) {
-      return time.toDays() + " d";
+      return ChronoUnit.DAYS;
     }
     if (time.toHours() > 1) {
-      return time.toHours() + " h";
+      return ChronoUnit.HOURS;
     }
-    return time.toMinutes() > 1 ? time.toMinutes() + " min" : time.toSeconds() + " s";
+    return time.toMinutes() > 1 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS;
   }
 
   /** Sanitises untrusted text: replaces non-printable characters by {@code ?} and truncates it. */
