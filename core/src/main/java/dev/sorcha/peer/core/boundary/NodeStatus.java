@@ -309,13 +309,16 @@ public record NodeStatus(
    * @param losses the latest gaps of this node, oldest first
    * @param condition what this node tells its leaves about itself
    * @param staleHubs a leaf's hubs, while it knows that none of them has everything
+   * @param unserved how many transactions this node lacks that each neighbour has listed and not
+   *     served; each one counts for a single neighbour
    */
   public record CatchingUp(
       Optional<Backlog> backlog,
       Map<PeerId, Long> readers,
       List<CatchUpState.RecordedLoss> losses,
       NodeCondition condition,
-      Map<PeerId, NodeCondition> staleHubs) {
+      Map<PeerId, NodeCondition> staleHubs,
+      Map<PeerId, Integer> unserved) {
 
     public static final CatchingUp NONE =
         new CatchingUp(Optional.empty(), Collections.emptyMap(), List.of());
@@ -324,6 +327,7 @@ public record NodeStatus(
       readers = Collections.unmodifiableMap(new LinkedHashMap<>(readers));
       losses = List.copyOf(losses);
       staleHubs = Collections.unmodifiableMap(new LinkedHashMap<>(staleHubs));
+      unserved = Collections.unmodifiableMap(new LinkedHashMap<>(unserved));
     }
 
     /** The status of a node that is current, as are its hubs. */
@@ -331,12 +335,28 @@ public record NodeStatus(
         Optional<Backlog> backlog,
         Map<PeerId, Long> readers,
         List<CatchUpState.RecordedLoss> losses) {
-      this(backlog, readers, losses, NodeCondition.CURRENT, Collections.emptyMap());
+      this(
+          backlog,
+          readers,
+          losses,
+          NodeCondition.CURRENT,
+          Collections.emptyMap(),
+          Collections.emptyMap());
     }
 
     /** The same status with these conditions. */
     public CatchingUp with(NodeCondition own, Map<PeerId, NodeCondition> stale) {
-      return new CatchingUp(backlog, readers, losses, own, stale);
+      return new CatchingUp(backlog, readers, losses, own, stale, unserved);
+    }
+
+    /** The same status with these counts of unserved transactions. */
+    public CatchingUp withUnserved(Map<PeerId, Integer> counts) {
+      return new CatchingUp(backlog, readers, losses, condition, staleHubs, counts);
+    }
+
+    /** The number of unserved transactions of all neighbours. */
+    public long unservedTotal() {
+      return unserved.values().stream().mapToLong(Integer::longValue).sum();
     }
   }
 

@@ -1,9 +1,11 @@
 package dev.sorcha.peer.core.health;
 
 import dev.sorcha.peer.core.boundary.NodeCondition;
+import dev.sorcha.peer.core.boundary.NodeStatus;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -19,7 +21,7 @@ final class CatchUpRules {
   private CatchUpRules() {}
 
   static List<Finding> of(Facts facts) {
-    return Stream.of(progress(facts), stale(facts), nearLimit(facts), lost(facts))
+    return Stream.of(progress(facts), unserved(facts), stale(facts), nearLimit(facts), lost(facts))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -41,6 +43,21 @@ final class CatchUpRules {
                         read.timeLeft()
                             .map(time -> "; about " + Text.span(time) + " left")
                             .orElse(""))));
+  }
+
+  private static Optional<Finding> unserved(Facts facts) {
+    NodeStatus.CatchingUp status = facts.status().catchingUp();
+    int others = status.unserved().size() - 1;
+    return status.unserved().entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(worst ->
+            new Finding(
+                FindingCode.HISTORY_UNSERVED,
+                "this node lacks %s that %s%s listed but could not send"
+                    .formatted(
+                        Text.count(status.unservedTotal(), "transaction"),
+                        facts.names().label(worst.getKey()),
+                        others == 0 ? "" : " and " + Text.count(others, "other peer"))));
   }
 
   private static Optional<Finding> stale(Facts facts) {

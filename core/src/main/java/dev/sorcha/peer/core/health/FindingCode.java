@@ -228,7 +228,8 @@ public enum FindingCode {
       Severity.CRITICAL,
       Duration.ofSeconds(15),
       "No peer can be reached",
-      "Submissions are kept on disk and sent when a peer answers. The node receives nothing.",
+      "Submissions are kept on disk and sent when a peer answers. The node receives nothing,"
+          + " except from its leaves.",
       "check the network and the firewall of this machine; 'sorcha-peer peers --wide'"
           + " says why each peer fails",
       List.of(
@@ -465,6 +466,18 @@ public enum FindingCode {
           + " interruption it continues where it was.",
       "nothing; keep the node running and connected",
       List.of()),
+  // Only a note, because pruning during a first read looks the same and needs no action.
+  HISTORY_UNSERVED(
+      "history.unserved",
+      Severity.INFO,
+      Duration.ZERO,
+      "Waiting for transactions that a peer could not send",
+      "A peer's log listed them, but they are damaged there, or were pruned or withdrawn during the"
+          + " read. The node keeps asking for them. Those from before it joined are not reported"
+          + " to applications as a gap.",
+      "check the health of the named peer; if it reports storage.damaged, start a member"
+          + " that has the transactions, or import its export there",
+      List.of()),
   HUBS_STALE(
       "history.stale",
       Severity.WARNING,
@@ -472,7 +485,7 @@ public enum FindingCode {
       "This leaf's data may be out of date",
       "None of its hubs has all new messages. The leaf probes the other hubs, and moves if one is"
           + " better. It gets the missing messages when it has a hub that is up to date.",
-      "run 'sorcha-peer health' on the named hub, or let this leaf reach another one",
+      "check the health of the named hub, or let this leaf reach another one",
       List.of()),
   RETENTION_FILLING(
       "history.retention-filling",

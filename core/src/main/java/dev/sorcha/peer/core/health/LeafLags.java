@@ -32,6 +32,10 @@ public final class LeafLags {
     if (leaf.id().equals(status.self()) && status.answering() == 0) {
       return OptionalLong.empty();
     }
+    if (leaf.reports(FindingCode.HISTORY_UNSERVED)) {
+      // Its cursor has passed these envelopes, and it cannot count the messages in them.
+      return OptionalLong.empty();
+    }
     Long lag = measured.get(leaf.id());
     // The cursor here stands still while the leaf reads from other hubs. Its own figure counts
     // envelopes, so only a zero is also a number of messages.
@@ -40,16 +44,13 @@ public final class LeafLags {
       return OptionalLong.of(0);
     }
     // A count in an index that lags is no upper bound.
-    if (status.catchingUp().condition().isStale() || (isMeasuredHere && isStale(leaf))) {
+    if (status.catchingUp().condition().isStale()
+        || (isMeasuredHere && leaf.reports(FindingCode.HUBS_STALE))) {
       return OptionalLong.empty();
     }
     if (lag == null && !leaf.isOnline()) {
       lag = reported.get(SharedSummary.linkTo(leaf.id()));
     }
     return lag == null ? OptionalLong.empty() : OptionalLong.of(lag);
-  }
-
-  private static boolean isStale(MemberHealth leaf) {
-    return leaf.problems().stream().anyMatch(it -> it.code().equals(FindingCode.HUBS_STALE.word()));
   }
 }

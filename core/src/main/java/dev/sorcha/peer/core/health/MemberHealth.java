@@ -148,6 +148,11 @@ public record MemberHealth(
     return OptionalLong.of(Math.max(figures.behind(), figures.historyRemaining()));
   }
 
+  /** Whether its last summary has this finding. */
+  boolean reports(FindingCode code) {
+    return problems.stream().anyMatch(it -> it.code().equals(code.word()));
+  }
+
   /** The severity of the worst problem; empty if there is none. */
   public Optional<Severity> severity() {
     return problems.stream().findFirst().map(Problem::severity);

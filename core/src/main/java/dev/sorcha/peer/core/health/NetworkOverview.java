@@ -176,7 +176,9 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
     return members.stream()
         .map(member -> {
           Long lag = lags.get(SharedSummary.linkTo(member.id()));
-          return member.isOnline() || lag == null ? member.reportedBehind() : OptionalLong.of(lag);
+          return member.isOnline() || lag == null || member.reports(FindingCode.HISTORY_UNSERVED)
+              ? member.reportedBehind()
+              : OptionalLong.of(lag);
         })
         .toList();
   }

@@ -98,7 +98,9 @@ final class NetworkRules {
     NodeStatus status = facts.status();
     return switch (status.state()) {
       case OFFLINE ->
-          Optional.of(withProxyProblem(facts, FindingCode.NET_OFFLINE, status.reason() + linkedLeaves(status)));
+          Optional.of(
+              withProxyProblem(
+                  facts, FindingCode.NET_OFFLINE, status.reason() + linkedLeaves(status)));
       case DEGRADED -> Optional.of(new Finding(FindingCode.NET_DEGRADED, status.reason()));
       case STANDALONE -> Optional.of(standalone(facts));
       case ONLINE -> Optional.empty();
@@ -107,7 +109,9 @@ final class NetworkRules {
 
   private static String linkedLeaves(NodeStatus status) {
     int count = status.leaves().size();
-    return count == 0 ? "" : "; " + count + (count == 1 ? " leaf is" : " leaves are") + " still linked";
+    return count == 0
+        ? ""
+        : "; " + count + (count == 1 ? " leaf is" : " leaves are") + " still linked";
   }
 
   private static Finding standalone(Facts facts) {

@@ -64,8 +64,9 @@ public final class OwnSummary {
             disk.freeBytes(),
             disk.totalBytes(),
             Math.max(
-                status.pulling(),
-                status.catchingUp().backlog().map(NodeStatus.Backlog::remaining).orElse(0L)),
+                    status.pulling(),
+                    status.catchingUp().backlog().map(NodeStatus.Backlog::remaining).orElse(0L))
+                + status.catchingUp().unservedTotal(),
             status.history().remaining()),
         lags(facts),
         sizeLimit);
@@ -93,7 +94,10 @@ public final class OwnSummary {
 
   private static List<NodeSummary.Problem> findings(HealthVerdict verdict) {
     return verdict.roots().stream()
-        .filter(root -> root.severity() != Severity.INFO)
+        // This note tells the others that the cursors of this node understate what it lacks.
+        .filter(root ->
+            root.severity() != Severity.INFO
+                || root.finding().code() == FindingCode.HISTORY_UNSERVED)
         .filter(root -> root.finding().code() != FindingCode.SUBSCRIBER_LAGGING)
         .sorted(Comparator.comparing(OwnSummary::severity).reversed())
         .map(root ->

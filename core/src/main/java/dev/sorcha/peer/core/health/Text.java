@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.health;
 
-import java.time.temporal.ChronoUnit;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 
 /** Formats figures and untrusted text for findings. */
 final class Text {

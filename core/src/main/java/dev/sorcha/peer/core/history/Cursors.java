@@ -152,7 +152,7 @@ public final class Cursors {
     return Stream.concat(cursors.keySet().stream(), vouched.keySet().stream());
   }
 
-  UnservedBodies unserved() {
+  public UnservedBodies unserved() {
     return unserved;
   }
 
@@ -634,7 +634,7 @@ public final class Cursors {
               untrackedUntil,
               rolledBackAt,
               kept.state(),
-              unserved.all(),
+              unserved.outstanding(),
               hubs.state());
       ownEnds.put(now, memory.end());
       if (ownEnds.size() > MAX_OWN_ENDS) {

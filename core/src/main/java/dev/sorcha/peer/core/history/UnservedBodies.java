@@ -3,9 +3,15 @@ package dev.sorcha.peer.core.history;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The bodies that a log has listed and then not served, usually because they were damaged. A repair
@@ -13,7 +19,7 @@ import java.util.List;
  *
  * <p>Invariant: the store would recognise each of them if it has arrived in another way since.
  */
-final class UnservedBodies {
+public final class UnservedBodies {
 
   /** These take about a megabyte of the saved state. Beyond a limit, the oldest page is dropped. */
   static final int MAX_BODIES = 10_000;
@@ -22,6 +28,10 @@ final class UnservedBodies {
   static final int MAX_PAGES = 256;
 
   private final List<Unserved> pages = new ArrayList<>();
+
+  /** The IDs on these pages that have not been stored since. A retry may be using the pages. */
+  private final Set<TxId> awaited = new LinkedHashSet<>();
+
   private final Runnable onChanged;
 
   UnservedBodies(Runnable onChanged) {
@@ -32,6 +42,44 @@ final class UnservedBodies {
     return List.copyOf(pages);
   }
 
+  /** The pages without the bodies that have arrived in another way. */
+  List<Unserved> outstanding() {
+    return pages.stream()
+        .map(page ->
+            page.withBodies(
+                page.bodies().stream().filter(it -> awaited.contains(it.id())).toList()))
+        .filter(page -> !page.bodies().isEmpty())
+        .toList();
+  }
+
+  /** Counts each outstanding body for the first log that has listed it. */
+  public Map<PeerId, Integer> countByLog() {
+    Map<PeerId, Integer> counts = new LinkedHashMap<>();
+    Set<TxId> uncounted = new LinkedHashSet<>(awaited);
+    for (Unserved page : pages) {
+      for (Announcement body : page.bodies()) {
+        if (uncounted.remove(body.id())) {
+          counts.merge(page.log(), 1, Integer::sum);
+        }
+      }
+    }
+    return counts;
+  }
+
+  /** A transaction is on this node's disk. */
+  public void onStored(TxId id) {
+    if (awaited.remove(id)) {
+      onChanged.run();
+    }
+  }
+
+  private void onPagesRemoved() {
+    Set<TxId> listed = new LinkedHashSet<>();
+    pages.forEach(page -> page.bodies().forEach(it -> listed.add(it.id())));
+    awaited.retainAll(listed);
+    onChanged.run();
+  }
+
   void add(Unserved page) {
     // A page is read again if the node stops before its cursor has moved.
     if (pages.stream()
@@ -39,8 +87,10 @@ final class UnservedBodies {
       return;
     }
     pages.add(page);
+    page.bodies().forEach(it -> awaited.add(it.id()));
     while (pages.size() > MAX_PAGES || countBodies(pages) > MAX_BODIES) {
       pages.removeFirst();
+      onPagesRemoved();
     }
     onChanged.run();
   }
@@ -52,7 +102,7 @@ final class UnservedBodies {
   /** A page was asked for again, and this node still lacks these bodies. */
   void onRetried(Unserved page, List<Announcement> lacking) {
     if (lacking.size() < page.bodies().size() && pages.remove(page)) {
-      onChanged.run();
+      onPagesRemoved();
       if (!lacking.isEmpty()) {
         add(page.withBodies(lacking));
       }
@@ -74,7 +124,7 @@ final class UnservedBodies {
         it ->
             it.listedAt().isBefore(listedBefore)
                 || it.ownPosition() < Math.min(recognisedFrom, keptAfter))) {
-      onChanged.run();
+      onPagesRemoved();
     }
   }
 }

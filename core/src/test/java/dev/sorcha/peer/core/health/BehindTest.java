@@ -113,4 +113,26 @@ final class BehindTest {
 
     assertThat(CatchUpRules.of(world.facts())).isEmpty();
   }
+
+  @Test
+  void unservedTransactionsCountAsBehindWithoutFailingAHealthCheck() {
+    world.catchingUp = NodeStatus.CatchingUp.NONE.withUnserved(Map.of(World.info(0).id(), 3));
+
+    MemberHealth newcomer = member(DEPOT, MemberHealth.State.ONLINE, summary());
+
+    assertThat(newcomer.reportedBehind()).hasValue(3);
+    assertThat(newcomer.problems())
+        .extracting(MemberHealth.Problem::code)
+        .containsExactly("history.unserved");
+    assertThat(newcomer.needsAttention()).isFalse();
+    assertThat(summary().health()).isEqualTo("healthy");
+  }
+
+  @Test
+  void cursorOfAnAbsentMemberThatHasPassedUnservedTransactionsIsNoUpperBound() {
+    MemberHealth hub = hub(1, MemberHealth.State.ONLINE, 0);
+    world.catchingUp = NodeStatus.CatchingUp.NONE.withUnserved(Map.of(hub.id(), 3));
+
+    assertThat(depotBehind(hub)).isEmpty();
+  }
 }

@@ -88,6 +88,14 @@ final class FindingsTest {
                           Map.of(),
                           List.of())),
           on(
+              FindingCode.HISTORY_UNSERVED,
+              "this node lacks 3 transactions that 0000000000 and 1 other peer listed but could not"
+                  + " send",
+              world ->
+                  world.catchingUp =
+                      NodeStatus.CatchingUp.NONE.withUnserved(
+                          Map.of(World.info(0).id(), 2, World.info(1).id(), 1))),
+          on(
               FindingCode.HUBS_STALE,
               "the hub 0000000000 cannot store messages",
               world ->
@@ -715,5 +723,19 @@ final class FindingsTest {
     assertThat(found).hasSize(1);
     assertThat(found.getFirst().cause()).contains("500 pairs");
     assertThat(found.getFirst().remedy()).contains("archive node", "topics release stock");
+  }
+
+  @Test
+  void clockSkewIsRoundedToTheNearestUnit() {
+    assertThat(skewOf(Duration.ofHours(-3).plusMillis(4))).contains("is 3 h behind");
+    assertThat(skewOf(Duration.ofHours(3).plusMillis(4))).contains("is 3 h ahead");
+    assertThat(skewOf(Duration.ofHours(2).minusMillis(4))).contains("is 2 h ahead");
+    assertThat(skewOf(Duration.ofMinutes(90))).contains("is 90 min ahead");
+  }
+
+  private static String skewOf(Duration offset) {
+    World skewed = new World();
+    skewed.clockOffset = Optional.of(offset);
+    return Rules.findings(skewed.facts()).getFirst().cause();
   }
 }

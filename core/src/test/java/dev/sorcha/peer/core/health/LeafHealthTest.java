@@ -336,4 +336,28 @@ final class LeafHealthTest {
         .map(Finding::code)
         .containsExactly(FindingCode.RETENTION_FILLING, FindingCode.STREAMS_NEARLY_FULL);
   }
+
+  @Test
+  void cursorThatHasPassedUnservedEnvelopesIsNoUpperBound() {
+    World shop = new World();
+    shop.catchingUp = NodeStatus.CatchingUp.NONE.withUnserved(Map.of(HUB, 3));
+    HealthVerdict verdict = new Board().look(Rules.findings(shop.facts()), shop.now).verdict();
+    NodeSummary waiting = OwnSummary.of("shop", "0.4.0", Roles.LEAF, shop.facts(), verdict, 0);
+    var shared = new SharedSummary(SHOP, 1, waiting, List.of(SharedSummary.linkTo(HUB)), false);
+    summaries.add(new SharedSummary.Aged(shared, Duration.ZERO, Duration.ZERO));
+
+    assertThat(lagOfShop(unread(SHOP, 0))).isEmpty();
+    world.linkedLeaves = List.of(SHOP);
+    assertThat(lagOfShop(unread(SHOP, 0))).isEmpty();
+  }
+
+  @Test
+  void offlineHubSaysThatItsLeavesAreStillLinked() {
+    world.nobodyAnswers();
+    world.linkedLeaves = List.of(SHOP);
+
+    assertThat(Rules.findings(world.facts()))
+        .extracting(Finding::cause)
+        .contains("none of 6 known peers can be reached; 1 leaf is still linked");
+  }
 }

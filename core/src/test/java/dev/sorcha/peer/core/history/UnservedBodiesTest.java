@@ -52,4 +52,15 @@ final class UnservedBodiesTest {
     return new Unserved(
         new PeerId("ab".repeat(32)), 0, bodies, Instant.EPOCH, Instant.EPOCH, ownPosition);
   }
+
+  @Test
+  void countsEachBodyOnceUntilItIsStored() {
+    table.add(page(1, 2));
+    table.add(page(1, 3));
+    assertThat(table.countByLog().values()).containsExactly(3);
+
+    table.onStored(page(1, 1).bodies().getFirst().id());
+
+    assertThat(table.countByLog().values()).containsExactly(2);
+  }
 }

@@ -317,6 +317,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       }
       reader.onStored(id, now);
     }
+    cursors.unserved().onStored(id);
     if (!held.isOffered(id)) {
       reader.onStoredOld();
       keptOld++;
@@ -426,7 +427,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   public NodeStatus.CatchingUp status(Instant now) {
     return new NodeStatus.CatchingUp(
-        reader.backlog(now), cursors.holds().readers(), cursors.losses());
+            reader.backlog(now), cursors.holds().readers(), cursors.losses())
+        .withUnserved(cursors.unserved().countByLog());
   }
 
   public void checkInvariants() {

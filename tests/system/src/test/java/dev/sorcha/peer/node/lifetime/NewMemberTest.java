@@ -49,10 +49,46 @@ final class NewMemberTest {
           script.pass(Script.EXCHANGE);
           Node newcomer = script.startArchive();
           script.pass(Script.EXCHANGE);
+          assertThat(unservedAt(newcomer)).isOne();
           script.restart(branch);
           script.pass(Duration.ofMinutes(1));
 
           assertThat(List.of(hub, newcomer)).allMatch(it -> it.holds(damaged.id()));
+          assertThat(unservedAt(newcomer)).isZero();
         });
+  }
+
+  @Test
+  void showsWhatAnAbsentHubCouldNotServeUntilAnotherMemberSuppliesIt() {
+    Script.check(
+        Scenario.small(true, 2),
+        script -> {
+          Node hub = script.startWithRetention(4);
+          Node other = script.startWithRetention(4);
+          Tracked damaged = script.submit(other, 140).get(5);
+          script.pass(Script.EXCHANGE);
+          script.stop(other);
+          script.stop(hub);
+          script.damage(hub, damaged);
+          script.restart(hub);
+          script.pass(Script.EXCHANGE);
+          Node newcomer = script.startArchive();
+          script.pass(Script.EXCHANGE);
+          script.stop(hub);
+          script.restart(newcomer);
+          assertThat(unservedAt(newcomer)).isOne();
+
+          script.restart(other);
+          script.pass(Duration.ofMinutes(1));
+
+          assertThat(newcomer.holds(damaged.id())).isTrue();
+          assertThat(unservedAt(newcomer)).isZero();
+          script.restart(newcomer);
+          assertThat(unservedAt(newcomer)).isZero();
+        });
+  }
+
+  private static long unservedAt(Node node) {
+    return node.running().orElseThrow().catchingUp().unservedTotal();
   }
 }
