@@ -1,12 +1,13 @@
 package dev.sorcha.peer.core.health;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 
 /** Formats figures and untrusted text for findings. */
 final class Text {
 
   private static final int MAX_LENGTH = 160;
+
+  private record Unit(String symbol, long seconds) {}
 
   private Text() {}
 
@@ -19,30 +20,23 @@ final class Text {
    * {@code 40 s}, {@code 12 min}, {@code 3 h}, {@code 2 d}: the largest unit of which there is 1.
    */
   static String span(Duration time) {
-    ChronoUnit unit = unitOf(time);
-    String symbol =
-        switch (unit) {
-          case DAYS -> " d";
-          case HOURS -> " h";
-          case MINUTES -> " min";
-          default -> " s";
-        };
-    return time.toSeconds() / unit.getDuration().toSeconds() + symbol;
+    Unit unit = unitOf(time);
+    return time.toSeconds() / unit.seconds() + " " + unit.symbol();
   }
 
   /** Like {@link #span}, for a measurement that may fall just short of a whole unit. */
   static String roundedSpan(Duration time) {
-    return span(time.plus(unitOf(time).getDuration().dividedBy(2)));
+    return span(time.plus(Duration.ofSeconds(unitOf(time).seconds()).dividedBy(2)));
   }
 
-  private static ChronoUnit unitOf(Duration time) {
+  private static Unit unitOf(Duration time) {
     if (time.toDays() > 1) {
-      return ChronoUnit.DAYS;
+      return new Unit("d", 86_400);
     }
     if (time.toHours() > 1) {
-      return ChronoUnit.HOURS;
+      return new Unit("h", 3_600);
     }
-    return time.toMinutes() > 1 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS;
+    return time.toMinutes() > 1 ? new Unit("min", 60) : new Unit("s", 1);
   }
 
   /** Sanitises untrusted text: replaces non-printable characters by {@code ?} and truncates it. */
