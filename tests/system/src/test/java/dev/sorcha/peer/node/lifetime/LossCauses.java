@@ -116,6 +116,7 @@ final class LossCauses {
     long soughtFrom =
         Math.min(readBy, world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
     if (isOlderThanMemory(node, copy.tracked, soughtFrom)
+        || (soughtFrom == readBy && followsAFullMemoryOfNewerOnes(node, copy))
         || hasStoredSince(node, copy.tracked, chance.from() + Contacts.EXCHANGE_NANOS, SEARCHED)) {
       return Optional.of(Cause.OLDER_THAN_MEMORY);
     }
@@ -126,6 +127,22 @@ final class LossCauses {
       return Optional.of(Cause.MISDATED);
     }
     return Optional.empty();
+  }
+
+  /**
+   * A node reads a log in its order. If the log got an old transaction late, the newer ones before
+   * it can fill the node's memory first.
+   */
+  private boolean followsAFullMemoryOfNewerOnes(Node node, Copy copy) {
+    long spreadAt = world.holdings.copies(copy.tracked).getFirst().storedAt;
+    long newer =
+        world.holdings.copies(copy.node).stream()
+            .filter(it -> it.position < copy.position && node.history.hasStanding(it.tracked))
+            .map(it -> it.tracked)
+            .distinct()
+            .filter(it -> world.holdings.copies(it).getFirst().storedAt > spreadAt)
+            .count();
+    return !node.isArchive && newer >= world.scenario.idsOf(node);
   }
 
   /** Whether a node has passed the place of a copy between its pruning and a restore. */
