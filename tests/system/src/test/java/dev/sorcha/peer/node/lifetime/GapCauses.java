@@ -40,6 +40,13 @@ final class GapCauses {
 
   private final Set<Map.Entry<Node, Node>> warnedByYoungerHubs = new HashSet<>();
 
+  /**
+   * A node that knows of its own removal closes every stream, so it reads no log. If a peer still
+   * exchanges single calls with it, it infers a gap from its absence. This is its last sequence at
+   * the first such contact.
+   */
+  private final Map<Node, Long> calledAfterRemoval = new HashMap<>();
+
   GapCauses(World world) {
     this.world = world;
   }
@@ -52,6 +59,10 @@ final class GapCauses {
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.TransactionsLost lost)) {
         onLoss(run, lost);
+      } else if (effect instanceof Effect.Publish(NodeEvent.PeerUp up)
+          && up.path().equals("unary")
+          && run.node.member.filter(Member::holdsItsOwnRemoval).isPresent()) {
+        calledAfterRemoval.merge(run.node, run.store.lastSequence(), Math::min);
       }
     }
   }
@@ -193,7 +204,17 @@ final class GapCauses {
         && copy.node.onlyHub == null
         && node.history.restoredAt < copy.storedAt
         && world.holdings.copies(node, copy.tracked).isEmpty()
+        && !wasReadWithTheKeyOf(node, copy)
         && world.contacts.met(node, copy.node, copy.node.history.restoredAt, copy.storedAt);
+  }
+
+  /** A log cannot tell a member from another machine that has the member's key. */
+  private boolean wasReadWithTheKeyOf(Node node, Copy copy) {
+    return world.holdings.copies(copy.tracked).stream()
+        .filter(it -> it.node != node && it.node.keys.stream().anyMatch(node.keys::contains))
+        .anyMatch(it ->
+            it.storedAt < copy.endedAt
+                && world.contacts.met(it.node, copy.node, copy.storedAt, copy.endedAt));
   }
 
   private boolean hasForgotten(Node node, Tracked tracked) {
@@ -328,7 +349,8 @@ final class GapCauses {
                   .anyMatch(it ->
                       it.node() == node
                           && gap.after() <= it.sequence()
-                          && it.sequence() <= gap.through());
+                          && it.sequence() <= gap.through())
+ || calledAfterRemoval.getOrDefault(node, Long.MAX_VALUE) <= gap.through();
           // All nodes of a life have the same size limit.
           case TOO_LARGE -> false;
         };

@@ -55,6 +55,11 @@ final class Member {
     return host.running().isPresent();
   }
 
+  /** Whether its files say that its member is removed or its key is retired. */
+  boolean holdsItsOwnRemoval() {
+    return members.ledger.mustRefuse(node(), this);
+  }
+
   MemberRun node() {
     return Objects.requireNonNull(run, host.name);
   }

@@ -171,11 +171,20 @@ final class Members implements InstantSource {
    * others.
    */
   void auditTransactions() {
+    boolean isAPeerLost =
+        machines.stream()
+            .filter(ledger::mustBeMember)
+            .flatMap(it -> peersOf(it).stream())
+            .anyMatch(it -> !ledger.mustBeMember(it));
     for (Member machine : machines) {
       if (!ledger.mustBeMember(machine)) {
         stop(machine);
         world.remove(machine.host);
       }
+    }
+    if (isAPeerLost) {
+      // Custody waits for a peer that is down until it is evicted.
+      world.simulation.run(Script.EVICTION);
     }
     lifetime.settleAndAudit();
   }
