@@ -143,6 +143,10 @@ public final class AbsenceDetector implements InputObserver {
         reachable.remove(down.peer());
         withLog.remove(down.peer());
         unlisted.remove(down.peer());
+      } else if (effect instanceof Effect.Publish(NodeEvent.MemberRemoved(var removal, _))
+          && reachable.equals(Set.of(removal.peer()))) {
+        // A removed node refuses streams. The absence goes on, and the next peer ends it.
+        endedByCallsAt = Optional.empty();
       } else if (!unlisted.isEmpty()
           && effect instanceof Effect.Publish(NodeEvent.Learned learned)) {
         Instant upAt = unlisted.remove(learned.from());

@@ -15,6 +15,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.boundary.Removal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,6 +98,21 @@ final class AbsenceDetectorTest {
     watch.stepped(
         new Input.Answered(UNARY, refusal),
         List.of(new Effect.Publish(new NodeEvent.PeerDown(UNARY, "banned"))));
+    ticks(Duration.ofMinutes(2));
+    assertThat(reports).isZero();
+
+    publish(new NodeEvent.PeerUp(PEER, "unary"));
+    ticks(Duration.ofSeconds(30));
+    assertThat(reports).isEqualTo(1);
+  }
+
+  @Test
+  void peerThatTurnsOutToBeRemovedEndsNoAbsence() {
+    peerUp();
+    publish(new NodeEvent.PeerDown(PEER, "gone"));
+    publish(new NodeEvent.PeerUp(UNARY, "unary"));
+    publish(new NodeEvent.MemberRemoved(new Removal(UNARY, "lab", "closed", now, "signed"), false));
+    publish(new NodeEvent.PeerDown(UNARY, "removed from the network"));
     ticks(Duration.ofMinutes(2));
     assertThat(reports).isZero();
 
