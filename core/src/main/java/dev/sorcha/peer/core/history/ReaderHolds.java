@@ -39,6 +39,12 @@ public final class ReaderHolds {
     noteChange(leaves.remove(member) != null);
   }
 
+  /** Passes a member's hold to its present key, unless that has a cursor of its own. */
+  public void moveHold(PeerId retired, PeerId present) {
+    Optional.ofNullable(readers.get(retired)).ifPresent(it -> readers.putIfAbsent(present, it));
+    release(retired);
+  }
+
   /** How far each member has read this node's log. */
   public Map<PeerId, Long> readers() {
     return Collections.unmodifiableMap(readers);

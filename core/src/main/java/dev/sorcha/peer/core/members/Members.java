@@ -86,7 +86,7 @@ public final class Members {
   }
 
   /** The present key of the member that had this one; empty if that member is removed. */
-  Optional<PeerId> presentKeyOf(PeerId key) {
+  public Optional<PeerId> presentKeyOf(PeerId key) {
     Optional<PeerId> present = Optional.of(key);
     for (int i = 0; i < removed.size() && present.filter(removed::containsKey).isPresent(); i++) {
       present = present.map(removed::get).flatMap(Removal::successor);

@@ -56,6 +56,9 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
     List<PeerId> earlierKeysOf(PeerId key);
 
+    /** The present key of the member that has had this key; empty if that member is removed. */
+    Optional<PeerId> presentKeyOf(PeerId key);
+
     /** The newest key of the leaf that has had this key; empty if it is removed or no leaf. */
     Optional<PeerId> newestKeyOfLeaf(PeerId key);
 
@@ -384,7 +387,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
         peers
             .newestKeyOfLeaf(member)
             .ifPresentOrElse(
-                key -> cursors.holds().moveLeafHold(member, key), () -> cursors.remove(member));
+                key -> cursors.holds().moveLeafHold(member, key), () -> retire(member));
       } else if (away.contains(member)
           && elsewhere
               .computeIfAbsent(member, _ -> now)
@@ -393,6 +396,15 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
         cursors.holds().release(member);
       }
     }
+  }
+
+  /** A member may stay away after a change of key, and still needs what it has not read. */
+  private void retire(PeerId key) {
+    peers
+        .presentKeyOf(key)
+        .filter(present -> !present.equals(config.self().id()))
+        .ifPresent(present -> cursors.holds().moveHold(key, present));
+    cursors.remove(key);
   }
 
   public Report.Neighbours neighbours(Instant now) {

@@ -48,6 +48,11 @@ public record CatchUpPeers(
   }
 
   @Override
+  public Optional<PeerId> presentKeyOf(PeerId key) {
+    return knownPeers.presentKeyOf(key);
+  }
+
+  @Override
   public Optional<PeerId> newestKeyOfLeaf(PeerId key) {
     return knownPeers.newestKeyOfLeaf(key);
   }

@@ -95,6 +95,10 @@ public final class KnownPeers implements PeerSnapshot {
     return members.newestKeyOfLeaf(key);
   }
 
+  public Optional<PeerId> presentKeyOf(PeerId key) {
+    return members.presentKeyOf(key);
+  }
+
   public List<PeerId> earlierKeysOf(PeerId key) {
     return members.earlierKeysOf(key);
   }

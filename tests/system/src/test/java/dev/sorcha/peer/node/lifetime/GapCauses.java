@@ -346,11 +346,11 @@ final class GapCauses {
                   gap, node, Math.max(node.history.restoredAt, node.history.markDamagedAt));
           case ABSENT ->
               justified.stream()
-                  .anyMatch(it ->
-                      it.node() == node
-                          && gap.after() <= it.sequence()
-                          && it.sequence() <= gap.through())
- || calledAfterRemoval.getOrDefault(node, Long.MAX_VALUE) <= gap.through();
+                      .anyMatch(it ->
+                          it.node() == node
+                              && gap.after() <= it.sequence()
+                              && it.sequence() <= gap.through())
+                  || calledAfterRemoval.getOrDefault(node, Long.MAX_VALUE) <= gap.through();
           // All nodes of a life have the same size limit.
           case TOO_LARGE -> false;
         };

@@ -102,6 +102,24 @@ final class MembershipHistoryTest {
         });
   }
 
+  @Test
+  @Tag("system")
+  void memberThatChangesItsKeyAndStaysAwayStillHoldsRetentionBack() {
+    requireEveryPromiseKept(
+        1,
+        events -> {
+          Member member = events.members.machines.get(1);
+          member.node().member.changeKey();
+          events.members.stop(member);
+          events.members.settle();
+          events.workload.submit(10);
+          for (int i = 0; i < 3; i++) {
+            events.members.settle();
+            events.members.pass(Duration.ofHours(1));
+          }
+        });
+  }
+
   private static void failToChangeKey(MemberEvents events, Member member) {
     assertThatThrownBy(() -> events.operators.changeKey(member, true))
         .isInstanceOf(RefusedException.class);
