@@ -41,6 +41,7 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.Outbox;
 import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.reconcile.Reconcile;
+import dev.sorcha.peer.core.refill.LeafRepairs;
 import dev.sorcha.peer.core.refill.Refills;
 import dev.sorcha.peer.core.summary.Summaries;
 import dev.sorcha.peer.core.trace.Traces;
@@ -108,6 +109,7 @@ public final class PeerCore {
   private final Traces traces;
   private final Summaries summaries;
   private final Refills refills;
+  private final LeafRepairs leafRepairs;
   private final Dialling dialling;
   private final OwnAddressing addressing;
   private final PeerLifecycle lifecycle;
@@ -158,7 +160,8 @@ public final class PeerCore {
     this.gossip = new Gossip(config.gossip(), directory::known, random);
 
     this.large = new LargeBodies(config, gossip, directory, links, liveness);
-    this.refills = new Refills(links, liveness, gossip.pulls()::isAsked);
+    this.leafRepairs = new LeafRepairs(links, members::keysOfLeaf);
+    this.refills = new Refills(links, liveness, gossip.pulls()::isAsked, leafRepairs::onWanted);
 
     Relays relays = new Relays(config.self().id());
     KnownPeers knownPeers = new KnownPeers(directory, links, members, relays, isLeaf);
@@ -232,7 +235,17 @@ public final class PeerCore {
             new CopyConfirmations(
                 gossip, large, catchUp.reader(), config.gossip().maxTransactionBytes()));
     this.imports = new Imports(gossip, large);
-    this.repairing = new Repairing(directory, gossip, outbox, refills, large, this::bodySources);
+    this.repairing =
+        new Repairing(
+            directory,
+            links,
+            members,
+            gossip,
+            outbox,
+            refills,
+            leafRepairs,
+            large,
+            this::bodySources);
     this.senders = new Senders(knownPeers, guard, budgets, directory, lifecycle, audits);
     this.incoming =
         new IncomingTransactions(
@@ -249,6 +262,7 @@ public final class PeerCore {
             membership,
             new LeafIntake(envelopes, members::keysOfLeaf, config.gossip().maxTransactionBytes()),
             catchUp.recovery().comparisons(),
+            leafRepairs,
             gossip,
             incoming,
             senders);
@@ -382,7 +396,10 @@ public final class PeerCore {
           stored.onNotSaved(change, Report.Refusal.STORAGE_ERROR, detail, now, out);
       case Input.SaveRefused(var change, var code, var detail) ->
           stored.onNotSaved(change, code, detail, now, out);
-      case Input.StorageChanged(var canStore) -> conditions.onStorageChanged(canStore, now, out);
+      case Input.StorageChanged(var canStore) -> {
+        conditions.onStorageChanged(canStore, now, out);
+        leafRepairs.onStorageChanged(canStore);
+      }
       case Input.IndexingChanged(var canIndex) -> conditions.onIndexingChanged(canIndex);
       case Input.Suspended(var subscriber, var after, var through) ->
           out.publish(new NodeEvent.SubscriberSuspended(subscriber, after, through));
@@ -580,6 +597,7 @@ public final class PeerCore {
       case Frame.NotFound(var ids) -> {
         for (TxId id : ids) {
           refills.onNotFound(from, id, now, out);
+          leafRepairs.onNotFound(from, id);
           catchUp.recovery().comparisons().onUnobtainable(from, id);
           incoming.onNotServed(from, id, false, now, out);
         }

@@ -144,6 +144,18 @@ public sealed interface Effect {
     }
   }
 
+  /** Asks the topic index who published these transactions. Ends in {@link Input.OriginsFound}. */
+  record FindOrigins(List<TxId> ids) implements OfHistory {
+    public FindOrigins {
+      ids = List.copyOf(ids);
+    }
+
+    /** The result if the index cannot answer. */
+    public Input.OriginsFound refusal() {
+      return new Input.OriginsFound(ids, List.of());
+    }
+  }
+
   /** Reads a page of this node's log for a peer. Ends in {@link Input.LogListed}. */
   record ListLog(PeerId reader, Frame.History.Ask ask) implements OfHistory {}
 

@@ -488,6 +488,17 @@ public sealed interface Input {
     }
   }
 
+  /** Answers {@link Effect.FindOrigins} with the envelopes that the topic index knows. */
+  record OriginsFound(List<TxId> asked, List<Entry> entries) implements OfRepair {
+    public OriginsFound {
+      asked = List.copyOf(asked);
+      entries = List.copyOf(entries);
+    }
+
+    /** An envelope, and the member that published it. */
+    public record Entry(Announcement what, PeerId origin) {}
+  }
+
   /** The bytes of these transactions are on disk again, under their old sequences. */
   record Repaired(List<Announcement> entries) implements OfRepair {
     public Repaired {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -66,6 +67,7 @@ public final class Refills {
   private final Router router;
   private final LineActivity line;
   private final BiPredicate<PeerId, TxId> isPulled;
+  private final Consumer<TxId> onUnrepaired;
 
   /**
    * Requests outlive their questions. On a thin line the bodies still arrive, and gossip would take
@@ -90,11 +92,17 @@ public final class Refills {
 
   /**
    * @param isPulled whether gossip is waiting for a body from a peer
+   * @param onUnrepaired gets each damaged transaction that none of the asked peers has supplied
    */
-  public Refills(Router router, LineActivity line, BiPredicate<PeerId, TxId> isPulled) {
+  public Refills(
+      Router router,
+      LineActivity line,
+      BiPredicate<PeerId, TxId> isPulled,
+      Consumer<TxId> onUnrepaired) {
     this.router = router;
     this.line = line;
     this.isPulled = isPulled;
+    this.onUnrepaired = onUnrepaired;
   }
 
   /**
@@ -249,7 +257,10 @@ public final class Refills {
     if (question.peers().isEmpty()) {
       open.remove(number);
       Report.Refilled nothing = new Report.Refilled(question.id(), Optional.empty());
-      question.reader().ifPresent(reader -> out.tell(reader, nothing));
+      question
+          .reader()
+          .ifPresentOrElse(
+              reader -> out.tell(reader, nothing), () -> onUnrepaired.accept(question.id()));
     } else {
       ask(number, question, now, out);
     }

@@ -52,6 +52,14 @@ public final class LeafService {
             .thenAccept(sink);
   }
 
+  void findOrigins(Effect.FindOrigins request) {
+    var _ =
+        topics
+            .map(it -> it.findOrigins(request))
+            .orElseGet(() -> CompletableFuture.completedFuture(request.refusal()))
+            .thenAccept(sink);
+  }
+
   void handle(Effect.OfLeafIndex request) {
     var _ =
         topics

@@ -179,6 +179,13 @@ public final class Topics implements AutoCloseable {
         .exceptionally(_ -> request.refusal());
   }
 
+  /** Answers even before the index has caught up, because that may be waiting for the repair. */
+  public CompletableFuture<Input.OriginsFound> findOrigins(Effect.FindOrigins request) {
+    return indexer
+        .request(run -> run.leaves.originsOf(request.ids()))
+        .exceptionally(_ -> request.refusal());
+  }
+
   /**
    * Completes the bodies that were read for a leaf with the index's copies. If the index fails, the
    * result is that of a failed read, because the leaf would take an absent body for a loss.

@@ -291,6 +291,19 @@ final class LeafAnswersTest {
   }
 
   @Test
+  void indexNamesTheOriginsOfDeliveredAndWaitingEnvelopes() throws Exception {
+    node.arrive("1:1");
+    node.arrive(IndexedNode.NEW_KEY, node.header("sales", 1, 1, 0, 0));
+    node.arrive(IndexedNode.NEW_KEY, node.header("sales", 1, 3, 0, 0));
+    List<TxId> ids = new ArrayList<>(storedIds());
+    ids.add(TxId.hash(new byte[1]));
+
+    assertThat(node.resultOf(node.topics.findOrigins(new Effect.FindOrigins(ids))).entries())
+        .extracting(Input.OriginsFound.Entry::origin)
+        .containsExactly(IndexedNode.MILL.id(), SHOP, SHOP);
+  }
+
+  @Test
   void leafVouchesForItsStreamOnlyUpToItsOutbox() {
     for (int number = 1; number <= 3; number++) {
       node.arrive(IndexedNode.SELF, node.header("sales", 1, number, 0, 0));

@@ -7,10 +7,13 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.history.LogReader;
+import dev.sorcha.peer.core.link.Links;
+import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.outbox.Outbox;
 import dev.sorcha.peer.core.peers.PeerDirectory;
+import dev.sorcha.peer.core.refill.LeafRepairs;
 import dev.sorcha.peer.core.refill.Refills;
 import dev.sorcha.peer.core.refill.RepairQueue;
 import java.time.Instant;
@@ -19,15 +22,19 @@ import java.util.function.Supplier;
 
 /**
  * Fetches the bytes of transactions that are damaged in the store: small ones with {@link Refills},
- * large ones with {@link LargeBodies}. They are saved, and neither announced nor delivered again.
+ * large ones with {@link LargeBodies}. {@link LeafRepairs} gets what no member supplies. They are
+ * saved, and neither announced nor delivered again.
  */
 public final class Repairing {
 
   private final RepairQueue queue = new RepairQueue();
   private final PeerDirectory directory;
+  private final Links links;
+  private final Members members;
   private final Gossip gossip;
   private final Outbox outbox;
   private final Refills refills;
+  private final LeafRepairs leaves;
   private final LargeBodies large;
   private final Supplier<List<PeerId>> askable;
 
@@ -45,15 +52,21 @@ public final class Repairing {
    */
   public Repairing(
       PeerDirectory directory,
+      Links links,
+      Members members,
       Gossip gossip,
       Outbox outbox,
       Refills refills,
+      LeafRepairs leaves,
       LargeBodies large,
       Supplier<List<PeerId>> askable) {
     this.directory = directory;
+    this.links = links;
+    this.members = members;
     this.gossip = gossip;
     this.outbox = outbox;
     this.refills = refills;
+    this.leaves = leaves;
     this.large = large;
     this.askable = askable;
   }
@@ -67,11 +80,17 @@ public final class Repairing {
         if (!isDamaged) {
           isDamaged = true;
           sources = askable.get();
+          var _ = leaves.setSources(links.leaves());
+        }
+        if (askable.get().isEmpty()) {
+          entries.forEach(what -> leaves.onWanted(what.id()));
         }
       }
+      case Input.OriginsFound found -> leaves.onOriginsFound(found, now);
       case Input.Repaired(var entries) -> {
         for (Announcement what : entries) {
           queue.onRepaired(what.id());
+          leaves.onRepaired(what.id());
           gossip.onRepaired(what);
         }
         logs.onStoredOld();
@@ -90,13 +109,16 @@ public final class Repairing {
 
   /** Begins as many requests as the limits allow. Without a linked peer they wait for one. */
   public void onBatchEnded(Instant now, Effects out) {
-    boolean isAlone = isAsked && directory.state() == NetworkState.STANDALONE;
+    boolean isAlone =
+        isAsked && directory.state() == NetworkState.STANDALONE && !members.isAloneWithLeaves();
     isAsked = false;
     List<PeerId> peers = isDamaged || !queue.isEmpty() ? askable.get() : List.of();
-    if (!peers.equals(sources) && !sources.containsAll(peers)) {
+    boolean hasNewLeaf = leaves.setSources(isDamaged ? links.leaves() : List.of());
+    if (hasNewLeaf || (!peers.equals(sources) && !sources.containsAll(peers))) {
       out.save(new Change.NewRepairSource());
     }
     sources = peers;
+    leaves.onBatchEnded(now, out);
     if (!peers.isEmpty()) {
       queue.drain(
           now,

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.Offence;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.leaves.LeafComparisons;
 import dev.sorcha.peer.core.leaves.LeafIntake;
@@ -13,6 +14,7 @@ import dev.sorcha.peer.core.members.MembershipControl;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.core.refill.LeafRepairs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,7 @@ public final class LeafSubmissions {
   private final MembershipControl membership;
   private final LeafIntake intake;
   private final LeafComparisons comparisons;
+  private final LeafRepairs repairs;
   private final Gossip gossip;
   private final IncomingTransactions incoming;
   private final Senders senders;
@@ -38,6 +41,7 @@ public final class LeafSubmissions {
       MembershipControl membership,
       LeafIntake intake,
       LeafComparisons comparisons,
+      LeafRepairs repairs,
       Gossip gossip,
       IncomingTransactions incoming,
       Senders senders) {
@@ -45,6 +49,7 @@ public final class LeafSubmissions {
     this.membership = membership;
     this.intake = intake;
     this.comparisons = comparisons;
+    this.repairs = repairs;
     this.gossip = gossip;
     this.incoming = incoming;
     this.senders = senders;
@@ -83,6 +88,10 @@ public final class LeafSubmissions {
 
   public void onBody(PeerId leaf, Frame.Body body, Instant now, Effects out) {
     TxId id = body.claimed();
+    if (!repairs.onBody(leaf, body, out)) {
+      senders.onOffence(leaf, Offence.WRONG_BYTES, "other bytes for the repair of " + id, now, out);
+      return;
+    }
     if (!gossip.pulls().wasAsked(leaf, id) || gossip.holdings().isSaving(id)) {
       return;
     }

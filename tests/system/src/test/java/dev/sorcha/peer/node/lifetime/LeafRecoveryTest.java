@@ -92,6 +92,30 @@ final class LeafRecoveryTest {
   }
 
   @Test
+  void hubRepairsAnIndexedSaleFromTheShopThatLinksLater() {
+    live((script, hub, other, shop) -> {
+      Tracked sale = script.envelopes().getLast();
+      script.publish(shop, 1);
+      script.pass(Script.EVICTION);
+      script.expectEmptyOutbox(shop);
+      script.stop(other);
+      script.stop(shop);
+      script.stop(hub);
+      script.damage(hub, sale);
+      script.restart(hub);
+      script.pass(Duration.ofMinutes(2));
+      var store = hub.running().orElseThrow().store;
+      assertThat(store.gaps().repairs()).isZero();
+
+      script.restart(shop);
+      script.pass(Script.EXCHANGE);
+
+      assertThat(store.gaps().repairs()).isPositive();
+      script.restart(other);
+    });
+  }
+
+  @Test
   void shopThatChangesSidesInAPartitionHasNoSaleMissingOrLate() {
     live((script, hub, other, shop) -> {
       Node third = script.start();

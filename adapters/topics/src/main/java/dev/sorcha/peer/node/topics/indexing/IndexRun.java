@@ -114,8 +114,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
         new StreamComparison(
             context, tables.streams(), leafRows, shared.leaves(), progress.knownSince());
     leaves =
-        new LeafAnswers(
-            context, shared.index(), tables.entries(), leafRows, shared.leaves(), comparison);
+        new LeafAnswers(context, shared.index(), tables, leafRows, shared.leaves(), comparison);
     notices = new GapNotices(store, progress);
     if (start.mayLackMessages() && start.isNewHistory()) {
       notices.add(Gap.Cause.PRUNED);

@@ -12,10 +12,13 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
+import dev.sorcha.peer.node.topics.index.IndexTables;
 import dev.sorcha.peer.node.topics.index.IndexWriter;
 import dev.sorcha.peer.node.topics.index.LeafRows;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
+import dev.sorcha.peer.node.topics.index.WaitingTable;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,7 @@ public final class LeafAnswers {
   private final TopicContext context;
   private final TopicIndex index;
   private final IndexWriter entries;
+  private final WaitingTable waiting;
   private final LeafRows rows;
   private final LeafReaders readers;
   private final LeafListing listing;
@@ -36,14 +40,15 @@ public final class LeafAnswers {
   public LeafAnswers(
       TopicContext context,
       TopicIndex index,
-      IndexWriter entries,
+      IndexTables tables,
       LeafRows rows,
       LeafReaders readers,
       StreamComparison comparison)
       throws StoreException {
     this.context = context;
     this.index = index;
-    this.entries = entries;
+    this.entries = tables.entries();
+    this.waiting = tables.waiting();
     this.rows = rows;
     this.readers = readers;
     this.comparison = comparison;
@@ -127,8 +132,35 @@ public final class LeafAnswers {
         loaded.ids().stream().filter(found::containsKey).map(found::get).toList());
   }
 
+  /** Finds the origins of delivered and waiting envelopes without reading their records. */
+  public Input.OriginsFound originsOf(List<TxId> ids) throws StoreException {
+    List<Input.OriginsFound.Entry> found = new ArrayList<>();
+    for (TxId id : ids) {
+      originOf(id).ifPresent(found::add);
+    }
+    return new Input.OriginsFound(ids, found);
+  }
+
+  private Optional<Input.OriginsFound.Entry> originOf(TxId id) throws StoreException {
+    long sequence = context.store().sequenceOf(id).orElse(0L);
+    Optional<IndexEntry> delivered = entryAt(sequence, id);
+    if (delivered.isPresent()) {
+      return delivered.map(
+          it -> new Input.OriginsFound.Entry(new Announcement(id, it.sizeBytes()), it.origin()));
+    }
+    return waiting
+        .after(sequence - 1)
+        .filter(it -> it.row().id().equals(id))
+        .map(it ->
+            new Input.OriginsFound.Entry(
+                new Announcement(id, it.row().sizeBytes()), it.stream().origin()));
+  }
+
   private Optional<IndexEntry> entryOf(TxId id) throws StoreException {
-    long sequence = context.store().deliveryOf(id).map(Delivery::sequence).orElse(0L);
+    return entryAt(context.store().deliveryOf(id).map(Delivery::sequence).orElse(0L), id);
+  }
+
+  private Optional<IndexEntry> entryAt(long sequence, TxId id) throws StoreException {
     return entries.inLog(sequence - 1, sequence, 1).stream()
         .filter(entry -> entry.hash().equals(id))
         .findFirst();
