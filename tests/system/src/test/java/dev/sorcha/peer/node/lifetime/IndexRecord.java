@@ -65,6 +65,9 @@ final class IndexRecord {
 
   final HoleCauses holes;
 
+  /** How often a fault has cost the node its index. */
+  int losses;
+
   private final World world;
   private final Node node;
   private final Map<SignedEnvelope, Slot> latest = new LinkedHashMap<>();
@@ -137,6 +140,7 @@ final class IndexRecord {
   }
 
   void onIndexLost() {
+    losses++;
     savedUntil = -1;
     undoUnsaved(MessageExcuse.REPEATED_BY_A_NEW_INDEX);
     holes.onIndexLost();

@@ -49,6 +49,7 @@ final class TopicApplication {
   private @Nullable NodeRun connectedTo;
   private long cursor;
   private int rollbacks;
+  private int indexLosses;
 
   TopicApplication(World world, Node node, boolean isNamed, ReaderFilter filter) {
     this.world = world;
@@ -209,6 +210,11 @@ final class TopicApplication {
   }
 
   private void checkOrder(Messaging.Sent sent) {
+    if (indexLosses != messaging.indexOf(node).losses) {
+      // A running node rebuilds its index when it finds the damage of an earlier fault.
+      indexLosses = messaging.indexOf(node).losses;
+      newest.clear();
+    }
     Messaging.Sent before = newest.put(sent.series, sent);
     if (before != null && before.number >= sent.number) {
       world.transcript.violated(Promise.ORDER_IS_KEPT, "%s gets %s after %s", this, sent, before);
