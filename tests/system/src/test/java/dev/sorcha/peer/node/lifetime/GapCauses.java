@@ -40,15 +40,11 @@ final class GapCauses {
 
   private final Set<Map.Entry<Node, Node>> warnedByYoungerHubs = new HashSet<>();
 
-  /**
-   * A node that knows of its own removal closes every stream, so it reads no log. If a peer still
-   * exchanges single calls with it, it infers a gap from its absence. This is its last sequence at
-   * the first such contact.
-   */
-  private final Map<Node, Long> calledAfterRemoval = new HashMap<>();
+  private final CallsAfterRemoval callsAfterRemoval;
 
   GapCauses(World world) {
     this.world = world;
+    this.callsAfterRemoval = new CallsAfterRemoval(world);
   }
 
   void onStartedWithoutIndex(NodeRun run) {
@@ -56,13 +52,10 @@ final class GapCauses {
   }
 
   void stepped(NodeRun run, List<Effect> effects) {
+    callsAfterRemoval.stepped(run, effects);
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.TransactionsLost lost)) {
         onLoss(run, lost);
-      } else if (effect instanceof Effect.Publish(NodeEvent.PeerUp up)
-          && up.path().equals("unary")
-          && run.node.member.filter(Member::holdsItsOwnRemoval).isPresent()) {
-        calledAfterRemoval.merge(run.node, run.store.lastSequence(), Math::min);
       }
     }
   }
@@ -204,6 +197,7 @@ final class GapCauses {
         && copy.node.onlyHub == null
         && node.history.restoredAt < copy.storedAt
         && world.holdings.copies(node, copy.tracked).isEmpty()
+        && node.member.filter(it -> it.wasRemovedBy(copy.endedAt)).isEmpty()
         && !wasReadWithTheKeyOf(node, copy)
         && world.contacts.met(node, copy.node, copy.node.history.restoredAt, copy.storedAt);
   }
@@ -350,7 +344,7 @@ final class GapCauses {
                           it.node() == node
                               && gap.after() <= it.sequence()
                               && it.sequence() <= gap.through())
-                  || calledAfterRemoval.getOrDefault(node, Long.MAX_VALUE) <= gap.through();
+                  || callsAfterRemoval.explains(node, gap);
           // All nodes of a life have the same size limit.
           case TOO_LARGE -> false;
         };

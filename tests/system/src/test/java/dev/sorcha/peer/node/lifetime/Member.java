@@ -60,6 +60,11 @@ final class Member {
     return members.ledger.mustRefuse(node(), this);
   }
 
+  /** Whether an operator had removed its member at a time of the simulation. */
+  boolean wasRemovedBy(long nanos) {
+    return members.ledger.removedAt(id) <= nanos;
+  }
+
   MemberRun node() {
     return Objects.requireNonNull(run, host.name);
   }

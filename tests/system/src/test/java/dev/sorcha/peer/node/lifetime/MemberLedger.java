@@ -22,7 +22,7 @@ final class MemberLedger {
   /** The member that each key was ever used by. */
   private final Map<PeerId, PeerId> memberOfKey = new HashMap<>();
 
-  private final Set<PeerId> removedMembers = new HashSet<>();
+  private final Map<PeerId, Long> removedAt = new HashMap<>();
   private final Set<PeerId> keysToReplace = new HashSet<>();
 
   void onKey(PeerId key, PeerId member) {
@@ -34,8 +34,12 @@ final class MemberLedger {
     keysToReplace.add(key);
   }
 
-  void onRemoved(Removal removal) {
-    removedMembers.add(memberOfKey.get(removal.peer()));
+  void onRemoved(Removal removal, long nanos) {
+    removedAt.putIfAbsent(memberOfKey.get(removal.peer()), nanos);
+  }
+
+  long removedAt(PeerId member) {
+    return removedAt.getOrDefault(member, Holdings.NEVER);
   }
 
   boolean mayBeReplaced(PeerId key) {
@@ -44,7 +48,7 @@ final class MemberLedger {
 
   /** Whether nobody has ever removed this machine's member, or replaced the key that it has. */
   boolean mustBeMember(Member machine) {
-    return !machine.destroyed && !machine.hasReplacedKey && !removedMembers.contains(machine.id);
+    return !machine.destroyed && !machine.hasReplacedKey && !removedAt.containsKey(machine.id);
   }
 
   /** Whether a node holds a removal of any key of this machine's member, or of its present key. */

@@ -147,7 +147,7 @@ final class Operators {
 
   Removal remove(Member at, String who) throws IOException, RefusedException {
     Removal removal = at.node().member.issuer().remove(who, "stolen");
-    ledger.onRemoved(removal);
+    ledger.onRemoved(removal, members.world.simulation.nanos());
     return removal;
   }
 
