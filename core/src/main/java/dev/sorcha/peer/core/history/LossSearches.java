@@ -8,8 +8,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Keeps a loss within reach, so that this node fetches it from any log in which it turns up.
@@ -64,6 +66,12 @@ final class LossSearches {
   private final List<Search> searches = new ArrayList<>();
   private final Runnable onChanged;
 
+  /**
+   * The newest search, from which the next one takes its incomplete logs. A long read can outlast
+   * it, so it stays here until every shortfall is judged.
+   */
+  private Optional<Search> newest = Optional.empty();
+
   LossSearches(Runnable onChanged) {
     this.onChanged = onChanged;
   }
@@ -71,6 +79,11 @@ final class LossSearches {
   void onStarted(List<IdHolds.Search> saved, Instant now) {
     saved.forEach(state -> searches.add(new Search(state)));
     searches.forEach(search -> search.noticedAt = Ages.earlier(search.noticedAt, now));
+    noteNewest();
+  }
+
+  private void noteNewest() {
+    newest = searches.reversed().stream().findFirst();
   }
 
   List<IdHolds.Search> state() {
@@ -96,7 +109,8 @@ final class LossSearches {
                 limit(memory, LogMemory.Horizon::recent, completeUntil),
                 0,
                 List.of(),
-                searches.isEmpty() ? List.of() : List.copyOf(searches.getLast().incomplete))));
+                newest.map(it -> List.copyOf(it.incomplete)).orElse(List.of()))));
+    noteNewest();
     onChanged.run();
   }
 
@@ -126,7 +140,9 @@ final class LossSearches {
    * A part of a log is missing or was skipped, so that log cannot show that a loss is recovered.
    */
   void onIncomplete(PeerId log) {
-    searches.stream().filter(it -> it.isComplete(log)).forEach(it -> it.incomplete.add(log));
+    Stream.concat(searches.stream(), newest.stream())
+        .filter(it -> it.isComplete(log))
+        .forEach(it -> it.incomplete.add(log));
   }
 
   /**
@@ -171,6 +187,7 @@ final class LossSearches {
         it.losses.isEmpty()
             ? !completeUntil.isBefore(it.noticedAt)
             : areAllLogsReadSince.test(it.noticedAt));
+    noteNewest();
   }
 
   void endAll() {
