@@ -93,6 +93,10 @@ final class RepeatCauses {
     if (sent == null) {
       return false;
     }
+    if (isRelaying && sender.history.bySequence.size() - sent.position > farBehind) {
+      // The sender has fetched a long backlog since it first stored the transaction.
+      return true;
+    }
     long lacking =
         receiver.history.bySequence.tailMap(earlier.sequence).values().stream()
             .filter(it -> !sender.history.hasStanding(it.tracked))
