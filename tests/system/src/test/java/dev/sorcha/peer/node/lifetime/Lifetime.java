@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.node.network.Issuer;
+import dev.sorcha.peer.node.store.log.RepeatableIndexes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -111,7 +112,7 @@ final class Lifetime {
   static Transcript run(World world, Consumer<Lifetime> events) {
     Lifetime lifetime = new Lifetime(world);
     try {
-      events.accept(lifetime);
+      RepeatableIndexes.during(() -> events.accept(lifetime));
     } catch (RuntimeException defect) {
       lifetime.world.transcript.violated(
           Promise.NODES_WORK,

@@ -9,8 +9,11 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 record IdHasher(long key) {
 
+  /** A simulation fixes the secret, which decides when a look-up first touches a damaged block. */
+  static final ScopedValue<Long> FIXED_KEY = ScopedValue.newInstance();
+
   static IdHasher random() {
-    return new IdHasher(ThreadLocalRandom.current().nextLong());
+    return new IdHasher(FIXED_KEY.orElse(ThreadLocalRandom.current().nextLong()));
   }
 
   long first(TxId id) {
