@@ -63,8 +63,8 @@ final class AdmissionRules {
                 ? "if this node was restored from a backup that predates a change of its key, run"
                     + " 'sorcha-peer network change-key' here, and take a new backup"
                 : "unless another machine has taken this one's place, ask for an invitation made"
-                      + " with --replace, stop this node, and run 'sorcha-peer network join' with"
-                      + " it");
+                    + " with --replace, stop this node, and run 'sorcha-peer network join' with"
+                    + " it");
   }
 
   private static String remedy(NodeEvent.Excluded refusal, Facts facts) {
