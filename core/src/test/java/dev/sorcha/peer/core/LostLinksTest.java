@@ -265,7 +265,7 @@ final class LostLinksTest {
         case Effect.Schedule(var delay, var timer) ->
             after(delay.toMillis(), () -> happens(new Input.TimerFired(timer)));
         case Effect.Dial dial -> after(1 + random.nextInt(50), () -> dials(dial));
-        case Effect.Send(var link, _, var frame) ->
+        case Effect.Send(var link, _, var frame, _) ->
             stream(link).ifPresent(stream -> stream.sends(this, frame));
         case Effect.Close(var link, _) -> stream(link).ifPresent(stream -> stream.closes(this));
         case Effect.Call call -> after(1 + random.nextInt(50), () -> calls(call));

@@ -296,7 +296,7 @@ final class ScenarioTest {
         core.checkInvariants();
         for (Effect effect : effects) {
           switch (effect) {
-            case Effect.Send(var link, var dialect, var frame) -> {
+            case Effect.Send(var link, var dialect, var frame, _) -> {
               String to = links.getOrDefault(link, "nobody");
               way(to).add(frame);
               say("sends " + to + " " + shown(frame));

@@ -33,8 +33,17 @@ public sealed interface Effect {
   /**
    * Sends a frame on a link. If the link has closed, the frame is dropped, and a {@link
    * Input.LinkDown} follows.
+   *
+   * @param hasPriority see {@link Effects#sendWithPriority}
    */
-  record Send(LinkId link, Dialect dialect, Frame frame) implements ForAdapter {}
+  record Send(LinkId link, Dialect dialect, Frame frame, boolean hasPriority)
+      implements ForAdapter {
+
+    /** Sends a frame in its turn. */
+    public Send(LinkId link, Dialect dialect, Frame frame) {
+      this(link, dialect, frame, false);
+    }
+  }
 
   /** Closes a link after the frames sent before. Ends in {@link Input.LinkDown}. */
   record Close(LinkId link, CloseReason reason) implements ForAdapter {}

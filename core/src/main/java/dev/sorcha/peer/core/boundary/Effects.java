@@ -56,6 +56,20 @@ public final class Effects {
     }
   }
 
+  /**
+   * Like {@link #send}, but the frame overtakes those that wait for the line, so its meaning must
+   * not depend on them. Frames with priority keep their order among themselves. Only a stream has a
+   * queue to overtake.
+   */
+  public void sendWithPriority(PeerId peer, Frame frame) {
+    if (!(router.route(peer) instanceof Router.Route.Stream(var link, var dialect))
+        || dialect != Dialect.OURS) {
+      send(peer, frame);
+    } else if (router.maySend(link, frame)) {
+      written.add(new Effect.Send(link, dialect, frame, true));
+    }
+  }
+
   /** Whether {@link #send} can deliver this frame to this peer at the moment. */
   public boolean carries(PeerId peer, Frame frame) {
     return switch (router.route(peer)) {

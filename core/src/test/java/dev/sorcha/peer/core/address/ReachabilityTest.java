@@ -60,7 +60,7 @@ final class ReachabilityTest {
   private List<PeerId> asked(Effects out) {
     List<PeerId> asked = new ArrayList<>();
     for (Effect effect : out.written()) {
-      if (effect instanceof Effect.Send(var link, var dialect, Frame.AskDialBack(var port))) {
+      if (effect instanceof Effect.Send(var link, var dialect, Frame.AskDialBack(var port), _)) {
         assertThat(port).isEqualTo(5001);
         asked.add(links.get(link));
       }

@@ -481,7 +481,7 @@ final class LinksTest {
       act.on(links, out);
       for (Effect effect : out.written()) {
         switch (effect) {
-          case Effect.Send(var link, var dialect, var frame) -> {
+          case Effect.Send(var link, var dialect, var frame, _) -> {
             if (frame instanceof Frame.Hello) {
               way(link, !atSmall)
                   .add(

@@ -583,7 +583,7 @@ final class ReconcileTest {
       End to = this == a ? b : a;
       for (Effects step : steps) {
         for (Effect effect : step.written()) {
-          if (effect instanceof Effect.Send(var link, var dialect, Frame frame)
+          if (effect instanceof Effect.Send(var link, var dialect, Frame frame, _)
               && frame instanceof Recon recon) {
             sent++;
             kinds.add(recon.getClass().getSimpleName());

@@ -132,7 +132,7 @@ final class TransfersTest {
       }
     }
     written.removeIf(effect ->
-        effect instanceof Effect.Send(var to, var dialect, Frame.Large.AskPieces ask)
+        effect instanceof Effect.Send(var to, var dialect, Frame.Large.AskPieces ask, _)
             && to.value() == link);
     return chunkIndexes;
   }

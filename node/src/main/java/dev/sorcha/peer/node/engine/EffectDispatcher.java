@@ -41,7 +41,7 @@ public final class EffectDispatcher implements EffectHandler {
   public void handle(Effect.ForAdapter effect) {
     switch (effect) {
       case Effect.Dial(var address, var expected, var rung) -> port.dial(address, expected, rung);
-      case Effect.Send(var link, var dialect, var frame) -> port.send(link, dialect, frame);
+      case Effect.Send(var link, var dialect, var frame, _) -> port.send(link, dialect, frame);
       case Effect.Close(var link, _) -> port.close(link);
       case Effect.Call(var to, var at, var rung, var request) -> port.call(to, at, rung, request);
       case Effect.StopReading(var peer, var time) -> port.stopReading(peer, time);

@@ -53,7 +53,7 @@ public final class FalseTeller implements Party {
 
   private Effect twisted(Effect effect) {
     return switch (effect) {
-      case Effect.Send(var link, var dialect, Frame.Peers(var truth, var total)) ->
+      case Effect.Send(var link, var dialect, Frame.Peers(var truth, var total), _) ->
           new Effect.Send(link, dialect, list(truth));
       case Effect.Respond(
               var reply,

@@ -39,7 +39,7 @@ public final class Inventor implements Party {
   }
 
   private static Optional<Effect> twisted(Effect effect) {
-    if (!(effect instanceof Effect.Send(var link, var dialect, var frame))) {
+    if (!(effect instanceof Effect.Send(var link, var dialect, var frame, _))) {
       return Optional.of(effect);
     }
     return switch (frame) {

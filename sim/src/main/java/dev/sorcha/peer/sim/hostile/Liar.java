@@ -93,17 +93,17 @@ public final class Liar implements Party {
 
   private void carryOut(Effect effect, Instant now, List<Effect> lies) {
     if (service == Service.DELAY
-        && effect instanceof Effect.Send(var link, var dialect, var frame)
+        && effect instanceof Effect.Send(var link, var dialect, var frame, _)
         && (frame instanceof Frame.Body || frame instanceof Frame.Push)) {
       later.add(new Later(now.plus(LATE), effect));
     } else if (effect
-        instanceof Effect.Send(var link, var dialect, Frame.Body(var claimed, var body))) {
+        instanceof Effect.Send(var link, var dialect, Frame.Body(var claimed, var body), _)) {
       answer(link, claimed, lies);
-    } else if (effect instanceof Effect.Send(var link, var dialect, Frame.NotFound(var ids))) {
+    } else if (effect instanceof Effect.Send(var link, var dialect, Frame.NotFound(var ids), _)) {
       ids.forEach(id -> answer(link, id, lies));
-    } else if (effect instanceof Effect.Send(var link, var dialect, Frame.Push push)) {
+    } else if (effect instanceof Effect.Send(var link, var dialect, Frame.Push push, _)) {
       push.entries().forEach(entry -> answer(link, entry.claimed(), lies));
-    } else if (!(effect instanceof Effect.Send(var link, var dialect, Frame.Large large)
+    } else if (!(effect instanceof Effect.Send(var link, var dialect, Frame.Large large, _)
         && isService(large))) {
       lies.add(effect);
     }

@@ -31,7 +31,7 @@ public final class Withholder implements Party {
 
   private static boolean isOfTransactions(Effect effect) {
     return switch (effect) {
-      case Effect.Send(var link, var dialect, var frame) ->
+      case Effect.Send(var link, var dialect, var frame, _) ->
           frame instanceof Frame.Announce
               || frame instanceof Frame.Push
               || frame instanceof Frame.Body

@@ -132,7 +132,7 @@ final class OursSpreader implements Spreader {
     gossip.onBatchEnded(net.now(), out);
     for (Effect effect : out.written()) {
       switch (effect) {
-        case Effect.Send(var link, var dialect, var frame) -> send((int) link.value(), frame);
+        case Effect.Send(var link, var dialect, var frame, _) -> send((int) link.value(), frame);
         case Effect.Schedule(var delay, var timer) -> net.remind(self, delay.toNanos(), timer);
         case Effect.Save(Change.Keep(var transaction, var from, _, _, _)) -> {
           net.deliver(self, transaction.id());

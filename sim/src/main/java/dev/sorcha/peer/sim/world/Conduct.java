@@ -42,7 +42,7 @@ public final class Conduct {
       case Effect.Dial(var to, var expected, var transport) -> checkAddress(node, to, "dials");
       case Effect.Call(var peer, var at, var transport, var request) ->
           checkAddress(node, at, "calls");
-      case Effect.Send(var link, var dialect, Frame.Peers(var peers, var total)) ->
+      case Effect.Send(var link, var dialect, Frame.Peers(var peers, var total), _) ->
           checkList(node, peers);
       case Effect.Respond(
               var reply,

@@ -75,7 +75,7 @@ final class Requests {
    */
   boolean isAllowed(Effect effect) {
     switch (effect) {
-      case Effect.Send(var link, var dialect, Frame.Get(var ids)) -> {
+      case Effect.Send(var link, var dialect, Frame.Get(var ids), _) -> {
         for (TxId id : ids) {
           if (inFlight.put(id, new Asked(peerOf(link), link)) != null) {
             return false;

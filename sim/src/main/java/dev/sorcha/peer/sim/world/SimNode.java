@@ -219,7 +219,7 @@ public final class SimNode {
     switch (effect) {
       case Effect.Dial(var to, var expected, var transport) ->
           network.dials().dial(this, to, expected, transport);
-      case Effect.Send(var link, var dialect, var frame) -> {
+      case Effect.Send(var link, var dialect, var frame, _) -> {
         network.streams().send(link, dialect, frame);
         if (frame instanceof Frame.Large.Piece) {
           // Links accept everything at once.

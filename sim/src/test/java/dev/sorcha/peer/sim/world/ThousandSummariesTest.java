@@ -135,7 +135,7 @@ final class ThousandSummariesTest {
       for (Effect effect : out.written()) {
         if (effect instanceof Effect.Schedule(var delay, _)) {
           agenda.after(delay, () -> step(next -> summaries.onDue(agenda.now(), next)));
-        } else if (effect instanceof Effect.Send(var link, _, Frame.Summary frame)) {
+        } else if (effect instanceof Effect.Send(var link, _, Frame.Summary frame, _)) {
           Node to = nodes.get((int) link.value());
           bytes += WireSize.of(frame, true);
           agenda.after(

@@ -91,7 +91,7 @@ final class LoneCaller implements AutoCloseable {
         dials.add(dial);
         port.dial(dial.address(), dial.expected(), dial.transport());
       }
-      case Effect.Send(var link, var dialect, var frame) -> port.send(link, dialect, frame);
+      case Effect.Send(var link, var dialect, var frame, _) -> port.send(link, dialect, frame);
       case Effect.Close(var link, _) -> port.close(link);
       case Effect.Call(var to, var at, var rung, var request) -> port.call(to, at, rung, request);
       case Effect.OfRelay work -> port.relay(work);

@@ -354,7 +354,7 @@ public final class Metrics implements AutoCloseable {
       case Effect.Tell(var replyTo, Report.OfSubmission answer) -> count(answer);
       case Effect.Tell(_, Report.Batch batch) -> batch.outcomes().forEach(this::count);
       case Effect.Publish(var event) -> count(event);
-      case Effect.Send(var link, var dialect, Frame.Announce announce) -> {
+      case Effect.Send(var link, var dialect, Frame.Announce announce, _) -> {
         transactions.told(announce.entries().size());
         arrivals.sent(link, announce);
         return true;
@@ -363,10 +363,10 @@ public final class Metrics implements AutoCloseable {
         transactions.told(1);
         return true;
       }
-      case Effect.Send(var link, var dialect, Frame.Large.Piece piece) ->
+      case Effect.Send(var link, var dialect, Frame.Large.Piece piece, _) ->
           chunkBytes.increment(piece.chunk().size());
-      case Effect.Send(var link, var dialect, Frame.Recon frame) -> reconciling.sent(frame);
-      case Effect.Send(var link, var dialect, Frame.Push push) -> {
+      case Effect.Send(var link, var dialect, Frame.Recon frame, _) -> reconciling.sent(frame);
+      case Effect.Send(var link, var dialect, Frame.Push push, _) -> {
         arrivals.sent(link, push);
         return true;
       }

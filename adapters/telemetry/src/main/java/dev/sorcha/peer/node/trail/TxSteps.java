@@ -144,7 +144,7 @@ public final class TxSteps {
 
   private void went(Input input, Effect effect) {
     switch (effect) {
-      case Effect.Send(var link, var dialect, var frame) ->
+      case Effect.Send(var link, var dialect, var frame, _) ->
           Optional.ofNullable(links.get(link)).ifPresent(peer -> sent(peer, frame));
       case Effect.Call(var to, var at, var rung, Request.Notify(var announcement)) ->
           steps.add(new TxStep.Told(announcement.id(), Optional.of(to), "by a call"));
