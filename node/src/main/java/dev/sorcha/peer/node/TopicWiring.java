@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.node.api.service.ApiCallObserver;
 import dev.sorcha.peer.node.api.service.Backend;
 import dev.sorcha.peer.node.api.service.Submitter;
@@ -73,7 +74,8 @@ final class TopicWiring {
                 names ->
                     setup.network().isPresent()
                         ? membersNamed(trust, names)
-                        : keys.keysNamed(names)));
+                        : keys.keysNamed(names)),
+            new PriorityTopics(context.settings().topics().priority()));
     Backend backend = new Backend(context.mailbox(), store, Waiter.BLOCKING);
     Submitter submitter = new Submitter(identity.id(), backend, ApiCallObserver.NOBODY, () -> {});
     Topics topics =

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
@@ -41,7 +42,8 @@ public record NodeConfig(
     TraceConfig trace,
     HistoryConfig history,
     boolean pinsKeys,
-    int listenPort)
+    int listenPort,
+    PriorityTopics priority)
     implements NodeConfigBuilder.With {
 
   /** The least pause between two rounds on an idle metered link. Its peer begins rounds too. */
@@ -94,7 +96,8 @@ public record NodeConfig(
         trace,
         history,
         pinsKeys,
-        self.port());
+        self.port(),
+        PriorityTopics.NONE);
   }
 
   /** The default configuration of every state machine. */

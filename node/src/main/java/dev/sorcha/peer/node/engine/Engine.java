@@ -14,6 +14,7 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.Transaction;
@@ -202,7 +203,8 @@ public final class Engine {
             .withWantsFullHistory(settings.retention().fetchesHistory())
             .withRecent(recent()),
         true,
-        port);
+        port,
+        new PriorityTopics(settings.topics().priority()));
   }
 
   /**

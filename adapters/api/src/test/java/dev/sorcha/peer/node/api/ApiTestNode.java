@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -157,7 +158,8 @@ public final class ApiTestNode implements AutoCloseable {
                         members.values().stream()
                             .filter(it -> names.contains(it.name()))
                             .map(Origin::id)
-                            .toList())),
+                            .toList()),
+                PriorityTopics.NONE),
             new Submitter(ApiSamples.SELF, backend, ApiCallObserver.NOBODY, () -> {})
                 ::submitEnvelope);
     onCommitted = topics::onCommitted;

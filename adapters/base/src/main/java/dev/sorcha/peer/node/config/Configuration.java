@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.core.trace.TraceConfig;
 import dev.sorcha.peer.node.config.SecuritySettings.Trust;
@@ -148,6 +149,12 @@ public record Configuration(
       given.values().forEach(value -> value.texts().forEach(text -> check(value, text)));
       Optional.ofNullable(given.get(Keys.ROLES)).ifPresent(this::checkRoles);
       join().conflict().ifPresent(problems::add);
+      int patterns = all(Keys.PRIORITY).size();
+      if (patterns > TopicPatterns.MAX_PATTERNS) {
+        problems.add(
+            "%s: %d patterns (expected: at most %d)"
+                .formatted(Keys.PRIORITY.path(), patterns, TopicPatterns.MAX_PATTERNS));
+      }
       if (!problems.isEmpty()) {
         throw new ConfigException(problems);
       }
@@ -200,7 +207,9 @@ public record Configuration(
             changes.roles = RoleWords.of(all(Keys.ROLES));
             changes.cacheTtl = value(Keys.CACHE_TTL);
             changes.retention = retention();
-            changes.topics = new TopicSettings(value(Keys.MAX_WAIT), value(Keys.RETRY_WINDOW));
+            changes.topics =
+                new TopicSettings(
+                    value(Keys.MAX_WAIT), value(Keys.RETRY_WINDOW), all(Keys.PRIORITY));
             changes.membership = membership();
             changes.link = link();
             changes.notInForce = notInForce();

@@ -291,6 +291,8 @@ final class Keys {
           ValueType.time(ChronoUnit.SECONDS, Duration.ofMinutes(10), Duration.ofDays(365)),
           DEFAULT.topics().retryWindow());
 
+  static final Key<String> PRIORITY = list(TOPICS, "Priority", ValueType.topicPattern(), "");
+
   static final Key<Long> LEAF_RATE =
       key(
           TOPICS,

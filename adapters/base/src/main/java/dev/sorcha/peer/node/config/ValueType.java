@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Hosts;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.Scope;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -129,6 +130,19 @@ record ValueType<T>(
     return new ValueType<>(
         "1 to 63 lower-case letters, digits and hyphens",
         text -> Optional.of(text).filter(name -> name.matches("[a-z0-9][a-z0-9-]{0,62}")));
+  }
+
+  static ValueType<String> topicPattern() {
+    return new ValueType<>(
+        "a topic, or a pattern such as alarms.*",
+        text -> {
+          try {
+            TopicPatterns.requirePattern(text);
+            return Optional.of(text);
+          } catch (IllegalArgumentException _) {
+            return Optional.empty();
+          }
+        });
   }
 
   static ValueType<Path> path() {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.Delivery;
@@ -122,7 +123,8 @@ final class IndexedNode implements AutoCloseable, Neighbours {
                     members.values().stream()
                         .filter(it -> names.contains(it.name()))
                         .map(Origin::id)
-                        .toList()));
+                        .toList()),
+            PriorityTopics.NONE);
     Topics opened = new Topics(context, (_, _, _) -> new CompletableFuture<>(), limits);
     indexer = new SteppedWorker();
     publisher = new SteppedWorker();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.node.loop.Mailbox;
@@ -89,7 +90,8 @@ final class PublisherTest {
             new SplittableRandom(1),
             TopicSettings.DEFAULT.maxWait(),
             TopicSettings.DEFAULT.retryWindow(),
-            AdmittedOrigins.UNKNOWN);
+            AdmittedOrigins.UNKNOWN,
+            PriorityTopics.NONE);
     createTopics();
     startTopics();
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -230,7 +231,8 @@ final class Messaging {
             new SplittableRandom(run.nanos() + run.node.name.hashCode()),
             TopicSettings.DEFAULT.maxWait(),
             TopicSettings.DEFAULT.retryWindow(),
-            AdmittedOrigins.UNKNOWN);
+            AdmittedOrigins.UNKNOWN,
+            PriorityTopics.NONE);
     return new Topics(context, (envelope, _, isUrgent) -> submit(run, envelope, signer, isUrgent));
   }
 

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.topics.context;
 
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.index.OriginFilter;
@@ -40,7 +41,8 @@ public record TopicContext(
     RandomGenerator random,
     Duration maxWait,
     Duration retryWindow,
-    AdmittedOrigins admitted) {
+    AdmittedOrigins admitted,
+    PriorityTopics priority) {
   /** The ID under which this node's messages are delivered. */
   public PeerId ownId() {
     return origins.apply(signer.id()).id();

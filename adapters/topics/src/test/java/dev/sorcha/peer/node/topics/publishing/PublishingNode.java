@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.topics.publishing;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.config.TopicSettings;
@@ -81,7 +82,8 @@ final class PublishingNode implements AutoCloseable {
             new SplittableRandom(seed),
             TopicSettings.DEFAULT.maxWait(),
             WINDOW,
-            AdmittedOrigins.UNKNOWN);
+            AdmittedOrigins.UNKNOWN,
+            PriorityTopics.NONE);
     publisher =
         new Publisher(
             context,
