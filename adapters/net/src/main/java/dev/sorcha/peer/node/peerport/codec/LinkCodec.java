@@ -533,7 +533,7 @@ public final class LinkCodec {
       // Only {@link #read} can check them.
       case REMOVALS, STATEMENTS, CERTIFICATE -> Optional.empty();
       // They carry other frames, and never reach the core.
-      case FRAGMENT, RECEIPT -> Optional.empty();
+      case FRAGMENT, RECEIPT, BODIES -> Optional.empty();
       case FRAME_NOT_SET -> Optional.empty();
     };
   }
