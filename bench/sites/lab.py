@@ -11,6 +11,7 @@ import threading
 import time
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from pathlib import Path
 from typing import TypeVar
 
@@ -52,6 +53,7 @@ class Lab:
         self.folder = Path(tempfile.mkdtemp(prefix="sites-"))
         self.logs = logs
         self.addresses: dict[str, str] = {}
+        self.cleanup = ExitStack()  # Runs when the processes have ended.
         self._children: list[subprocess.Popen[bytes]] = []
         self._env = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")}
         # Nodes take these addresses for public ones. No packet leaves the machine.
@@ -69,6 +71,7 @@ class Lab:
             child.terminate()
         until(lambda: all(child.poll() is not None for child in self._children), 10)
         self.command("down")
+        self.cleanup.close()
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def command(self, *arguments: str) -> str:

@@ -58,6 +58,7 @@ class Node(Endpoint):
         super().__init__()
         self.lab, self.host, self.env = lab, host, env
         self.data = lab.folder / host
+        self.launcher = [PROGRAM]
         external = f", external-address: '{address}'" if address else ""
         text = f"network-address: {{{NO_LOOKUPS}{external}}}\n{settings}\n"
         self.config = lab.write(f"{host}.yaml", text)
@@ -82,7 +83,7 @@ class Node(Endpoint):
 
     def start(self, *arguments: str) -> "Node":
         options = ["--config", self.config, "--name", self.host, "--data-dir", str(self.data)]
-        command = [PROGRAM, "run", *options, *arguments]
+        command = [*self.launcher, "run", *options, *arguments]
         self.process = self.lab.spawn(self.host, self.host, *command, env=self.env)
         log = self.lab.log(self.host)
         require(lambda: re.search("^ready", log.read_text(), re.MULTILINE), 180, f"ready in {log}")
@@ -93,15 +94,19 @@ class Node(Endpoint):
         self.process.terminate()
         self.process.wait(60)
 
-    def request(self, path: str, body: bytes | None = None) -> http.client.HTTPResponse:
+    def request(
+        self, path: str, body: bytes | None = None, key: str = ""
+    ) -> http.client.HTTPResponse:
         connection = http.client.HTTPConnection("127.0.0.1", 5002)
         connection.sock = self.lab.dial(self.host, "127.0.0.1", 5002, None)
         headers = {"Authorization": "Bearer " + (self.data / "api.token").read_text().strip()}
+        if key:
+            headers["Idempotency-Key"] = key
         connection.request("GET" if body is None else "POST", "/api/v1" + path, body, headers)
         return connection.getresponse()
 
-    def api(self, path: str, body: bytes | None = None) -> Any:
-        response = self.request(path, body)
+    def api(self, path: str, body: bytes | None = None, key: str = "") -> Any:
+        response = self.request(path, body, key)
         if response.status >= 400:
             raise ConnectionError(f"{self.host} {path}: {response.read().decode()}")
         return json.load(response)
