@@ -508,6 +508,7 @@ public final class LinkCodec {
           STREAMS_COMPARED,
           HISTORY_CURSORS ->
           Optional.of(HistoryCodec.decode(message));
+      case ASK_HINTS, HINTS -> Optional.empty();
       case CONDITION -> {
         var said = message.getCondition();
         yield Optional.of(
