@@ -50,7 +50,7 @@ final class ApiWiring {
             node.network().port()::hasVouched,
             node.journal(),
             context.stop(),
-            context.clock());
+            context.wallClock());
     this.services =
         Services.of(
             node.setup().identity().id(),

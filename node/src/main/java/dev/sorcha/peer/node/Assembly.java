@@ -29,7 +29,6 @@ import dev.sorcha.peer.node.logging.Journal;
 import dev.sorcha.peer.node.loop.EventLoop;
 import dev.sorcha.peer.node.loop.InputObserver;
 import dev.sorcha.peer.node.loop.Mailbox;
-import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.metrics.EventLines;
 import dev.sorcha.peer.node.monitoring.Monitoring;
 import dev.sorcha.peer.node.monitoring.NodeSpans;
@@ -90,7 +89,8 @@ final class Assembly {
   Assembly(NodeSettings settings, StartupLog log, Environment environment) {
     this.settings = settings;
     this.environment = environment;
-    this.context = new StartContext(settings, NodeClock.PROCESS, mailbox, stop, parts, log::stage);
+    this.context =
+        new StartContext(settings, environment.clock(), mailbox, stop, parts, log::stage);
   }
 
   PeerNode start() throws StartException {
@@ -125,8 +125,9 @@ final class Assembly {
 
   private Self identify() throws StageException, StartException, StoreException, IOException {
     DataDirectory directory = parts.add(DataDirectory.open(settings.dataDir()));
-    JoinAtStart.run(directory.path(), settings, context.clock(), context.log());
-    NetworkSetup setup = NetworkSetup.of(directory.path(), settings.security(), context.clock());
+    JoinAtStart.run(directory.path(), settings, context.wallClock(), context.log());
+    NetworkSetup setup =
+        NetworkSetup.of(directory.path(), settings.security(), context.wallClock());
     Purposes.require(directory.path(), setup.purposes(settings));
     if (setup.isLeaf()) {
       requireRoomForPackedEnvelopes();
@@ -162,11 +163,13 @@ final class Assembly {
             dataDir,
             spans.isEnabled(),
             deliveries::committed);
-    Engine engine = new Engine(inForce, dataDir, store, mailbox, Engine.Host.ofProcess(settings));
+    Engine engine =
+        new Engine(
+            inForce, dataDir, store, mailbox, Engine.Host.ofProcess(settings, context.clock()));
     // The stored state must be the core's first input, so it is sent before a peer can connect.
     engine.load(self.setup().bootstrap(settings.bootstrap()));
     // It must see every certificate and removal that peers bring.
-    KeyDirectory keys = KeyDirectory.open(self.setup(), store, context.clock());
+    KeyDirectory keys = KeyDirectory.open(self.setup(), store, context.wallClock());
     PeerNetwork network =
         PeerNetwork.open(
             context,
@@ -191,7 +194,8 @@ final class Assembly {
     monitoring.startExport(environment.telemetry(), self.otlp());
     Journal journal = Journal.open(context, self.directory().path());
     monitoring.watch(journal.resources());
-    PeerObservations observations = new PeerObservations(Engine.AGENT, closed, context.clock());
+    PeerObservations observations =
+        new PeerObservations(Engine.AGENT, closed, context.clock(), context.wallClock());
     InputObserver observer = monitoring.observer(observations::stepped);
     Engine engine = adapters.engine();
     int port = network.address().port();

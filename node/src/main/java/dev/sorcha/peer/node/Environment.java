@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.node.engine.Storage;
 import dev.sorcha.peer.node.loop.CoreInbox;
+import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.otlp.OtlpSettings;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -20,7 +21,17 @@ record Environment(
     Storage.Factory stores,
     Wire wire,
     Map<String, String> telemetry,
-    UnaryOperator<CoreInbox> inputFilter) {
+    UnaryOperator<CoreInbox> inputFilter,
+    NodeClock clock) {
+
+  /** An environment with the clock of this process. */
+  Environment(
+      Storage.Factory stores,
+      Wire wire,
+      Map<String, String> telemetry,
+      UnaryOperator<CoreInbox> inputFilter) {
+    this(stores, wire, telemetry, inputFilter, NodeClock.PROCESS);
+  }
 
   /** Returns the real store, the telemetry settings of this process, and no filter. */
   static Environment ofProcess(Wire wire) {

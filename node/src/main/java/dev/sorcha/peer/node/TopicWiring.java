@@ -24,7 +24,6 @@ import dev.sorcha.peer.node.worker.WorkerThread;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.SecureRandom;
-import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -64,7 +63,7 @@ final class TopicWiring {
             context.settings().gossip().maxTransactionBytes(),
             key -> keys.originOf(key, trust.member().map(LocalMember::roster)),
             neighbours,
-            InstantSource.system(),
+            context.wallClock(),
             System::nanoTime,
             new SecureRandom(),
             context.settings().topics().maxWait(),

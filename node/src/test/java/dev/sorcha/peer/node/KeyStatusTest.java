@@ -174,6 +174,27 @@ final class KeyStatusTest {
     assertThat(arrive()).containsExactly(UNKNOWN, VALID, UNKNOWN);
   }
 
+  @Test
+  void knownKeyStaysValidUnderASlowClockAndIsValidAgainAfterAFastOne() throws Exception {
+    var authority = Certificates.Authority.root("Company");
+    restrict(
+        Optional.empty(),
+        Optional.of(write("ca.pem", KeyFiles.pem(authority.certificate()))),
+        Optional.empty());
+    connect(authority.sign(new Certificates.Wish(pair)));
+    Instant right = now;
+
+    now = Instant.EPOCH;
+    restart();
+    assertThat(arrive()).containsExactly(VALID);
+
+    now = right.plus(Duration.ofDays(400));
+    refresh();
+    now = right;
+    setup.rules().onClockStepped();
+    assertThat(arrive()).containsExactly(VALID, VALID);
+  }
+
   private Authority admitToPrivateNetwork() throws Exception {
     Networks.create(folder, "acme", "hub", List.of(), false, "", Duration.ofDays(1));
     restart();

@@ -134,6 +134,11 @@ public record Facts(
     }
   }
 
+  /** The time for comparisons with the dates of certificates. */
+  Instant wallTime() {
+    return machine.clock().now();
+  }
+
   /** Whether this node is a leaf. */
   boolean isLeaf() {
     return leaves().contains(status.self());
@@ -299,7 +304,8 @@ public record Facts(
       List<String> fileProblems,
       List<String> outdatedLists,
       String fleeting,
-      List<String> exposed) {
+      List<String> exposed,
+      ClockFacts clock) {
     public Machine {
       fileProblems = List.copyOf(fileProblems);
       outdatedLists = List.copyOf(outdatedLists);

@@ -116,7 +116,7 @@ public enum FindingCode {
       "Connecting",
       "The node has started and has not reached a peer yet.",
       "wait; 'sorcha-peer health --wait 60' returns when the node has connected",
-      List.of("node.loop-silent", "network.removed", "network.refused")),
+      List.of("node.loop-silent", "network.removed", "network.refused", "clock.wrong")),
   IDENTITY_SHARED(
       "identity.shared",
       Severity.WARNING,
@@ -165,7 +165,7 @@ public enum FindingCode {
       "Peers do not accept this node's certificate or key. It cannot connect to them.",
       "give this node a certificate that its peers accept, by an invitation or in"
           + " Security.CertificatePath; 'sorcha-peer network' shows the present one",
-      List.of("network.removed")),
+      List.of("network.removed", "clock.wrong")),
   AUTHORITY_UNREACHABLE(
       "network.authority-unreachable",
       Severity.WARNING,
@@ -175,7 +175,12 @@ public enum FindingCode {
           + " renew a certificate or be removed.",
       "start that node again; if it is lost for good, run 'sorcha-peer network take-over --key"
           + " FILE' on one member, with the copy of ca.key",
-      List.of("network.removed", "network.other", "network.refused", "node.loop-silent")),
+      List.of(
+          "network.removed",
+          "network.other",
+          "network.refused",
+          "node.loop-silent",
+          "clock.wrong")),
   ROOT_EXPIRING(
       "network.root-expiring",
       Severity.WARNING,
@@ -185,7 +190,7 @@ public enum FindingCode {
           + " authority should have renewed it by itself.",
       "give the authority its key and run 'sorcha-peer network renew-root' there; the members adopt"
           + " the new root by themselves",
-      List.of()),
+      List.of("clock.wrong")),
   DUPLICATE_NAME(
       "network.duplicate-name",
       Severity.WARNING,
@@ -222,7 +227,8 @@ public enum FindingCode {
           "network.other",
           "network.refused",
           "node.loop-silent",
-          "network.authority-unreachable")),
+          "network.authority-unreachable",
+          "clock.wrong")),
   NET_OFFLINE(
       "net.offline",
       Severity.CRITICAL,
@@ -239,7 +245,8 @@ public enum FindingCode {
           "network.other",
           "network.refused",
           "identity.shared",
-          "node.loop-silent")),
+          "node.loop-silent",
+          "clock.wrong")),
   NET_PARTITION(
       "net.partition-suspected",
       Severity.CRITICAL,
@@ -660,7 +667,7 @@ public enum FindingCode {
           + " own authority,"
           + " replace the file in Security.CertificatePath and restart the node. If it is"
           + " self-signed, restart the node",
-      List.of()),
+      List.of("clock.wrong")),
   API_CERT_EXPIRING(
       "cert.api-expiring",
       Severity.WARNING,
@@ -669,7 +676,7 @@ public enum FindingCode {
       "Once it has expired, applications, commands and browsers refuse to connect.",
       "renew the files in Api.CertificatePath and Api.KeyPath: the node reads them again without a"
           + " restart",
-      List.of()),
+      List.of("clock.wrong")),
   CERT_UNTRUSTED(
       "cert.untrusted",
       Severity.WARNING,
@@ -698,6 +705,18 @@ public enum FindingCode {
           + " certificates may look expired.",
       "set this machine's clock by NTP",
       List.of()),
+  CLOCK_WRONG(
+      "clock.wrong",
+      Severity.WARNING,
+      Duration.ZERO,
+      "Clock and certificates disagree",
+      "The clock of this machine or of the network's authority is so wrong that certificates look"
+          + " invalid. The node keeps what it accepts, but may be unable to link. An authority"
+          + " issues no certificates or invitations while its clock is before the start of the"
+          + " network.",
+      "set this machine's clock by NTP, or if it is right, check the authority's; the nodes then"
+          + " recover without a restart",
+      List.of("network.removed")),
   IDENTITY_EPHEMERAL(
       "identity.ephemeral",
       Severity.WARNING,
@@ -716,7 +735,7 @@ public enum FindingCode {
           + " after it was issued.",
       "put the authority's current list into Security.RevocationList, and check the job that"
           + " fetches it",
-      List.of()),
+      List.of("clock.wrong")),
   SECURITY_FILE_UNREADABLE(
       "security.file-unreadable",
       Severity.WARNING,

@@ -34,6 +34,7 @@ public final class MachineRules {
     apiCertificate(facts).ifPresent(found::add);
     keys(facts).ifPresent(found::add);
     handshakes(facts.sightings()).ifPresent(found::add);
+    CertificateDateRules.of(facts).ifPresent(found::add);
     clock(facts).ifPresent(found::add);
     if (!facts.machine().fileProblems().isEmpty()) {
       found.add(
@@ -138,7 +139,7 @@ public final class MachineRules {
 
   private static Optional<Finding> certificate(Facts facts) {
     Instant until = facts.machine().certificateUntil();
-    Duration left = Duration.between(facts.now(), until);
+    Duration left = Duration.between(facts.wallTime(), until);
     String when = end(left, until);
     Optional<String> problem = facts.machine().renewal().map(Facts.Renewal::problem);
     if (problem.isPresent()) {
@@ -164,11 +165,12 @@ public final class MachineRules {
     return facts
         .machine()
         .apiCertificateUntil()
-        .filter(until -> until.isBefore(facts.now().plus(CERTIFICATE_WARNING)))
+        .filter(until -> until.isBefore(facts.wallTime().plus(CERTIFICATE_WARNING)))
         .map(until ->
             new Finding(
                 FindingCode.API_CERT_EXPIRING,
-                "the certificate of the APIs " + end(Duration.between(facts.now(), until), until)));
+                "the certificate of the APIs "
+                    + end(Duration.between(facts.wallTime(), until), until)));
   }
 
   private static String end(Duration left, Instant until) {

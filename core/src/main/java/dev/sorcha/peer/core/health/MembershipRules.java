@@ -49,7 +49,7 @@ final class MembershipRules {
   }
 
   private static Finding unreachable(Facts facts, String name, String absence) {
-    Duration left = Duration.between(facts.now(), facts.machine().certificateUntil());
+    Duration left = Duration.between(facts.wallTime(), facts.machine().certificateUntil());
     return new Finding(
         FindingCode.AUTHORITY_UNREACHABLE,
         "the authority %s %s; this node's certificate %s"
@@ -96,7 +96,7 @@ final class MembershipRules {
         .unreachableSince()
         .map(since ->
             "has not responded for "
-                + Text.span(Duration.between(since, facts.now()))
+                + Text.span(Duration.between(since, facts.wallTime()))
                 + (authority.problem().isEmpty()
                     ? ""
                     : " (" + Text.plain(authority.problem()) + ")"));
@@ -125,7 +125,7 @@ final class MembershipRules {
   }
 
   private static Optional<Finding> root(Facts facts, MembershipFacts membership) {
-    Duration left = Duration.between(facts.now(), membership.rootUntil());
+    Duration left = Duration.between(facts.wallTime(), membership.rootUntil());
     if (left.compareTo(ROOT_WARNING) >= 0) {
       return Optional.empty();
     }

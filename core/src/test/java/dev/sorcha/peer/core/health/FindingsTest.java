@@ -372,6 +372,10 @@ final class FindingsTest {
               "7 s behind the median of 6 peers",
               world -> world.clockOffset = Optional.of(Duration.ofSeconds(-7))),
           on(
+              FindingCode.CLOCK_WRONG,
+              "but its certificate begins at",
+              world -> world.certificateFrom = world.now.plus(Duration.ofDays(2))),
+          on(
               FindingCode.IDENTITY_EPHEMERAL,
               "tmpfs",
               world -> world.fleeting = "tmpfs, which is memory"),

@@ -89,6 +89,10 @@ final class World {
   List<String> outdatedLists = List.of();
   List<String> exposed = List.of();
   final TreeMap<String, Integer> agents = new TreeMap<>();
+  Duration clockStep = Duration.ZERO;
+  Instant certificateFrom = Instant.EPOCH;
+  Optional<Duration> clockLead = Optional.empty();
+  List<NodeEvent.Excluded> refusedForDates = List.of();
   Optional<Duration> clockOffset = Optional.of(Duration.ofMillis(3));
   Optional<Facts.AddressChange> addressChange = Optional.empty();
   int refusedKeys;
@@ -309,7 +313,8 @@ final class World {
             fileProblems,
             outdatedLists,
             fleeting,
-            exposed),
+            exposed,
+            new ClockFacts(now.plus(clockStep), certificateFrom, clockLead, refusedForDates)),
         new Facts.Sightings(
             "sorcha-peer/1.0.0",
             agents,

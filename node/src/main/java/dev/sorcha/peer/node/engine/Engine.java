@@ -100,12 +100,12 @@ public final class Engine {
       NodeClock clock, WorkerRunner loop, Executor background, RandomGenerator random) {
 
     /**
-     * Returns the real clock and threads. The generator is seeded from the system's entropy,
-     * because attackers must not predict which peers it selects.
+     * Returns a host with real threads. The generator is seeded from the system's entropy, because
+     * attackers must not predict which peers it selects.
      */
-    public static Host ofProcess(NodeSettings settings) {
+    public static Host ofProcess(NodeSettings settings, NodeClock clock) {
       return new Host(
-          NodeClock.PROCESS,
+          clock,
           settings.sharesThreads()
               ? SharedThreads.forCore()
               : WorkerThread.own("peer-loop " + settings.name(), false),

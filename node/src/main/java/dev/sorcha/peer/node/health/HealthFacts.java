@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.health.ClockFacts;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.Finding;
 import dev.sorcha.peer.core.health.FindingCode;
@@ -176,7 +177,12 @@ final class HealthFacts {
             .toList(),
         node.network().tls().rules().outdatedRevocationLists(),
         ephemeralDiskType,
-        exposed());
+        exposed(),
+        new ClockFacts(
+            context.wallClock().instant(),
+            node.network().tls().certificateFrom(),
+            node.trust().member().flatMap(LocalMember::clockLead),
+            node.observations().refusedForDates()));
   }
 
   /** Returns what a member of a private network knows about it. */

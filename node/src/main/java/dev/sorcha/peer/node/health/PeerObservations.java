@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.loop.ClockSteps;
 import dev.sorcha.peer.node.peerport.ClockOffset;
 import dev.sorcha.peer.node.peerport.carrier.ProxyErrors;
 import java.time.Duration;
@@ -53,6 +54,7 @@ public final class PeerObservations {
   private final String ownAgent;
   private final boolean closed;
   private final InstantSource clock;
+  private final ClockSteps steps;
   private final Map<LinkId, String> agents = new LinkedHashMap<>();
 
   /** Mismatched keys by address or peer ID, the latest last. */
@@ -87,7 +89,9 @@ public final class PeerObservations {
    * @param ownAgent product and version that this node sends in its hello
    * @param closed whether the node accepts only members, so that one may take another's address
    */
-  public PeerObservations(String ownAgent, boolean closed, InstantSource clock) {
+  public PeerObservations(
+      String ownAgent, boolean closed, InstantSource clock, InstantSource wallClock) {
+    this.steps = new ClockSteps(clock, wallClock);
     this.closed = closed;
     this.ownAgent = ownAgent;
     this.clock = clock;
@@ -164,7 +168,14 @@ public final class PeerObservations {
     membership.onAccepted(peer);
   }
 
+  /** The certificates that this node has refused for their dates since its clock was last set. */
+  synchronized List<NodeEvent.Excluded> refusedForDates() {
+    steps.poll().ifPresent(_ -> membership.onClockStepped());
+    return membership.refusedForDates();
+  }
+
   private synchronized void excluded(NodeEvent.Excluded event) {
+    steps.poll().ifPresent(_ -> membership.onClockStepped());
     membership.onExcluded(event, clock.instant());
   }
 

@@ -27,6 +27,10 @@ final class RecentRefusals {
 
   private record Refusal(Instant at, NodeEvent.Excluded event) {
 
+    boolean isAboutDates() {
+      return event.why() == Exclusion.EXPIRED || event.why() == Exclusion.NOT_YET_VALID;
+    }
+
     boolean isAboutNetworks() {
       return event.why() == Exclusion.OTHER_NETWORK;
     }
@@ -58,6 +62,20 @@ final class RecentRefusals {
   /** The authority removed this node. */
   void onRemoved(Removal removal) {
     removed = removal.at() + (removal.reason().isEmpty() ? "" : ": " + removal.reason());
+  }
+
+  /** Forgets what this node has refused by the former time. */
+  void onClockStepped() {
+    refusals.values().removeIf(one -> one.isAboutDates() && !one.event().byPeer());
+  }
+
+  /** The certificates that this node has refused for their dates. */
+  List<NodeEvent.Excluded> refusedForDates() {
+    return refusals.values().stream()
+        .filter(Refusal::isAboutDates)
+        .map(Refusal::event)
+        .filter(event -> !event.byPeer())
+        .toList();
   }
 
   Summary summary(Instant now) {

@@ -81,12 +81,13 @@ final class AdmittedKeys {
     table
         .all()
         .forEach((key, known) -> {
-          boolean hasExpired = !known.chain().isEmpty() && now.isAfter(known.until());
+          boolean hasExpired =
+              !known.chain().isEmpty() && !key.equals(self) && now.isAfter(known.until());
           if (haveRulesChanged
               || (hasExpired && known.validity().current() == KeyStatus.VALID && !isListed(key))) {
             // Handshakes must not wait for this validation, and one of them may bring a newer
             // chain.
-            KeyStatus status = judge(key, known.chain());
+            KeyStatus status = judge(key, known.chain(), now);
             table.update(
                 key, it -> it.chain().equals(known.chain()) ? it.with(continued(it, status)) : it);
           } else if (hasExpired && isUnknownInWholeLog(known.validity())) {
@@ -107,13 +108,29 @@ final class AdmittedKeys {
         : known.validity().then(log.lastSequence(), status);
   }
 
-  private KeyStatus judge(PeerId key, List<X509Certificate> chain) {
+  /**
+   * Judges a chain that was accepted before, or this node's own. Readers skip for good what arrives
+   * while its key is not valid, so a wrong clock must count as little as possible: an accepted
+   * chain has begun, and the node's own does not expire here.
+   */
+  Admission judgeKnown(List<X509Certificate> chain, Instant now) {
+    Admission present = rules.judgeAt(chain, now);
+    if (present instanceof Admission.Admitted(var member) && member.isPresent()) {
+      return present;
+    }
+    Instant start = rules.startOf(chain);
+    return now.isBefore(start) || PeerIds.of(chain.getFirst()).equals(self)
+        ? rules.judgeAt(chain, start)
+        : present;
+  }
+
+  private KeyStatus judge(PeerId key, List<X509Certificate> chain, Instant now) {
     if (chain.isEmpty()) {
       KeyStatus unlisted =
           rules.mode() == TrustRules.Mode.LIST ? KeyStatus.RETIRED : KeyStatus.UNKNOWN;
       return isListed(key) ? KeyStatus.VALID : unlisted;
     }
-    return switch (rules.judge(chain)) {
+    return switch (judgeKnown(chain, now)) {
       case Admission.Admitted(var member) ->
           member.map(it -> !it.readOnly()).orElse(isListed(key))
               ? KeyStatus.VALID

@@ -47,7 +47,9 @@ public final class KeyDirectory implements TrustRules.Watcher {
     rules.statements().ifPresent(keys.retired::watch);
     keys.onRefreshed(true);
     List<X509Certificate> own = setup.identity().chain();
-    if (setup.network().isEmpty() && rules.judge(own) instanceof Admission.Admitted(var member)) {
+    if (setup.network().isEmpty()
+        && keys.admitted.judgeKnown(own, clock.instant())
+            instanceof Admission.Admitted(var member)) {
       member.ifPresent(it -> keys.onCertified(own, it));
     }
     rules.watch(keys);

@@ -41,7 +41,7 @@ final class PeerObservationsTest {
 
   private Instant now = Instant.parse("2026-03-01T10:00:00Z");
   private final PeerObservations sightings =
-      new PeerObservations("sorcha-peer/1", false, () -> now);
+      new PeerObservations("sorcha-peer/1", false, () -> now, () -> now);
 
   private void happened(NodeEvent event) {
     sightings.stepped(new Input.BatchEnded(), List.of(new Effect.Publish(event)));

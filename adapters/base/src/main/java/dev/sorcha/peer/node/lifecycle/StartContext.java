@@ -2,13 +2,14 @@ package dev.sorcha.peer.node.lifecycle;
 
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.loop.Mailbox;
+import dev.sorcha.peer.node.loop.NodeClock;
 import java.time.InstantSource;
 
 /**
  * What every module receives when a node starts.
  *
  * @param settings the settings at the start, which a reload does not change
- * @param clock the node's monotonic clock
+ * @param clock the node's monotonic clock, for intervals
  * @param mailbox queues inputs for the core, even before the core runs
  * @param stop ends or restarts the node
  * @param parts a module adds what it opens here, and the node closes it in reverse order
@@ -16,8 +17,14 @@ import java.time.InstantSource;
  */
 public record StartContext(
     NodeSettings settings,
-    InstantSource clock,
+    NodeClock clock,
     Mailbox mailbox,
     StopSignal stop,
     OpenParts parts,
-    StageLog log) {}
+    StageLog log) {
+
+  /** The clock for certificates, invitations and other dates that machines share. */
+  public InstantSource wallClock() {
+    return clock.wall();
+  }
+}

@@ -45,6 +45,11 @@ public final class NodeClock implements InstantSource {
     this.startTicks = ticks.getAsLong();
   }
 
+  /** The wall clock as it is now. Use it for every date that another machine sets or checks. */
+  public InstantSource wall() {
+    return wall;
+  }
+
   /** Nanoseconds since the start of the process. */
   long nanos() {
     return ticks.getAsLong() - startTicks;

@@ -65,7 +65,7 @@ final class AuthorityTasks {
 
   void run(Signer signer) throws IOException {
     migrate(signer);
-    if (isRootDue(signer.now())) {
+    if (signer.mustRenewRoot()) {
       var _ = signer.renewRoot();
     }
     if (!issues()) {

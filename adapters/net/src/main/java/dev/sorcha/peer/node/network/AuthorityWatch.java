@@ -79,6 +79,13 @@ final class AuthorityWatch {
     return hadOutage && outage.isEmpty();
   }
 
+  /** Forgets the outage, which the former time may have caused and has dated. */
+  void onClockStepped() {
+    outage = Optional.empty();
+    nextCall.reset();
+    started = false;
+  }
+
   private void call(boolean isolated, Instant now) {
     try {
       if (!contacts.isRelayed(state.authority())) {

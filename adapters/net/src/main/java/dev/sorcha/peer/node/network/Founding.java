@@ -88,6 +88,9 @@ public final class Founding {
       return present.get();
     }
     Instant now = clock.instant();
+    if (now.isBefore(root.getNotBefore().toInstant())) {
+      throw ClockRules.beforeRoot(root, now);
+    }
     if (Signer.isRootDue(root, LIFETIME, now)) {
       authority = authority.renewed(now);
     }

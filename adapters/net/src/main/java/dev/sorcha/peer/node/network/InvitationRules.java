@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.authority.Authority;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
@@ -24,6 +25,9 @@ record InvitationRules(Roster roster, Instant now) {
 
   /** The shortest prefix of a hash that names an invitation. */
   private static final int MIN_ID_LENGTH = 6;
+
+  /** How far in the future an invitation may be dated, which covers a mistaken time zone. */
+  private static final Duration MAX_LEAD = Duration.ofDays(1);
 
   /** The open invitations that fulfil a condition. */
   List<Roster.Invitation> open(Predicate<Claim.Invitation> condition) {
@@ -143,6 +147,14 @@ record InvitationRules(Roster roster, Instant now) {
     }
     if (invitation.withdrawal().isPresent()) {
       throw new RefusedException("this invitation was withdrawn: ask for a new one");
+    }
+    if (now.plus(MAX_LEAD).isBefore(terms.created())) {
+      // It would otherwise stay usable for as long as the clock was ahead.
+      throw new RefusedException(
+          "this invitation is dated %s, but the authority's clock says %s: have that clock corrected, or if it is right, ask for a new invitation"
+              .formatted(
+                  terms.created().truncatedTo(ChronoUnit.SECONDS),
+                  now.truncatedTo(ChronoUnit.SECONDS)));
     }
     if (!now.isBefore(terms.until())) {
       throw new RefusedException(

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  *
  * <p>Every node with the key renews certificates, which changes nothing about who is a member. The
  * other operations are reserved for the authority, and for nodes whose configuration names the key.
- * All of them throw an {@link IOException} while the key is offline or wrong.
+ * All of them throw an {@link IOException} while the key is offline or wrong. Those that issue a
+ * certificate or an invitation also do so while the clock is before the start of the root.
  */
 public final class Issuer {
 
@@ -138,7 +139,9 @@ public final class Issuer {
 
   /** Signs whatever is due without a request, if the key is here. */
   synchronized void maintain() throws IOException {
-    if (upkeep.isDue(clock.instant()) && key.isPresent() && !state.isRemoved(state.self())) {
+    if (upkeep.isDue(new ClockRules(state, clock.instant()).dateOfStatements())
+        && key.isPresent()
+        && !state.isRemoved(state.self())) {
       var _ = signer();
     }
   }
@@ -191,7 +194,7 @@ public final class Issuer {
       List<PeerAddress> addresses,
       String by)
       throws IOException, RefusedException {
-    Signer signer = asAuthority();
+    Signer signer = asAuthority().forIssuing();
     Instant now = signer.now();
     InvitationRules rules = new InvitationRules(state.roster(), now);
     rules.requirePossible(name, uses);
@@ -260,7 +263,7 @@ public final class Issuer {
   public synchronized Invitation inviteReplacement(
       String who, Duration valid, List<PeerAddress> addresses, String by)
       throws IOException, RefusedException {
-    Signer signer = asAuthority();
+    Signer signer = asAuthority().forIssuing();
     Instant now = signer.now();
     Roster roster = state.roster();
     Roster.Member member = new RemovalRules(roster, state.self()).memberCalled(who);
@@ -328,7 +331,7 @@ public final class Issuer {
     if (upkeep.preview(clock.instant()).invitation(hash).isEmpty()) {
       throw unknownInvitation();
     }
-    Signer signer = signer();
+    Signer signer = signer().forIssuing();
     Roster roster = state.roster();
     PeerId peer = PeerIds.of(joining);
     Roster.Invitation invitation = roster.invitation(hash).orElseThrow(Issuer::unknownInvitation);
@@ -411,7 +414,7 @@ public final class Issuer {
       throw notTheAuthority("ask that node for the certificate");
     }
     state.learn(List.of(signedAdmission));
-    Signer signer = signer();
+    Signer signer = signer().forIssuing();
     Claim.Admission admission = admissionOf(shown, signer);
     KeyRules rules = new KeyRules(state.roster());
     rules.requireRemembered(shown, signer.now());

@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -53,6 +55,8 @@ public final class LocalMember {
   private final Renewer renewer;
 
   private PeerId lastAuthority;
+
+  private final AtomicBoolean hasClockStepped = new AtomicBoolean();
 
   private LocalMember(Parts parts) throws IOException {
     this.parts = parts;
@@ -104,6 +108,16 @@ public final class LocalMember {
         renewer.problem());
   }
 
+  /** How far this clock was ahead of the authority's, if that made the last renewal fail. */
+  public Optional<Duration> clockLead() {
+    return renewer.clockLead();
+  }
+
+  /** Notes that the wall clock was set, or that the machine has slept. It does not block. */
+  public void onClockStepped() {
+    hasClockStepped.set(true);
+  }
+
   /** Notes the certificate of a peer, whose admission may be missing. It does not block. */
   public void onCertificate(X509Certificate shown) {
     adoptions.onCertificate(shown);
@@ -138,6 +152,10 @@ public final class LocalMember {
     synchronized (renewer) {
       if (!lastAuthority.equals(state.authority())) {
         lastAuthority = state.authority();
+        renewer.retryNow();
+      }
+      if (hasClockStepped.getAndSet(false)) {
+        watch.onClockStepped();
         renewer.retryNow();
       }
       renewer.renewIfDue();

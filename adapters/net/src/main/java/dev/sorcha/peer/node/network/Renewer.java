@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.Issuer.Issued;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.authority.Authority;
+import dev.sorcha.peer.node.network.authority.MemberCertificate;
 import dev.sorcha.peer.node.network.authority.RootCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,16 +24,16 @@ import java.util.stream.Stream;
 
 /**
  * Renews this node's certificate after two thirds of its lifetime, and changes this node's key. It
- * verifies every certificate before it replaces the present one. Only {@link #problem} is
- * thread-safe.
+ * verifies every certificate before it replaces the present one. Only {@link #problem} and {@link
+ * #clockLead} are thread-safe.
  */
 final class Renewer {
 
   /** The longest pause between two attempts. */
   private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
-  /** The same for a member whose certificate has expired, because it can do nothing else. */
-  private static final Duration MAX_PAUSE_EXPIRED = Duration.ofMinutes(1);
+  /** The same for a member whose certificate is not valid, because it can do nothing else. */
+  private static final Duration MAX_PAUSE_INVALID = Duration.ofMinutes(1);
 
   private final MemberState state;
   private final Issuer issuer;
@@ -45,6 +46,10 @@ final class Renewer {
   private final Supplier<KeyPair> newKeys;
   private final RetryTimer retry = new RetryTimer();
   private volatile String problem = "";
+  private volatile Optional<Duration> clockLead = Optional.empty();
+
+  /** The lead that the present attempt has found. */
+  private Optional<Duration> foundLead = Optional.empty();
 
   /** Whether a certificate is needed whatever the dates of the present one say. */
   private boolean urgent;
@@ -74,6 +79,11 @@ final class Renewer {
     return problem;
   }
 
+  /** How far this clock was ahead of the authority's, if that made the last renewal fail. */
+  Optional<Duration> clockLead() {
+    return clockLead;
+  }
+
   /** Ends the pause after a failure, because there is a new reason to hope. */
   void retryNow() {
     retry.reset();
@@ -87,12 +97,21 @@ final class Renewer {
     boolean due =
         urgent
             || isReplaced()
-            || !isValid(own, now)
+            || !MemberCertificate.isValidAt(own, now)
             || !now.isBefore(end.minus(lifetime.dividedBy(3)));
+    if (!due) {
+      // An earlier attempt may have been due only by a wrong clock.
+      problem = "";
+      clockLead = Optional.empty();
+    }
     if (!due || keyChanged || !retry.isOver(now)) {
       return;
     }
-    retry.pause(now, lifetime.dividedBy(100), now.isBefore(end) ? MAX_PAUSE : MAX_PAUSE_EXPIRED);
+    retry.pause(
+        now,
+        lifetime.dividedBy(100),
+        MemberCertificate.isValidAt(own, now) ? MAX_PAUSE : MAX_PAUSE_INVALID);
+    foundLead = Optional.empty();
     try {
       renewOrFinishKeyChange();
       urgent = false;
@@ -101,6 +120,7 @@ final class Renewer {
       problem = String.valueOf(failed.getMessage());
       listener.onNotRenewed(end, problem);
     }
+    clockLead = foundLead;
   }
 
   /**
@@ -231,7 +251,7 @@ final class Renewer {
     X509Certificate own = state.certificate();
     AuthoritySearch.Reached<Issued> reached =
         search.call(target -> verified(contacts.renew(target, next, admission), key), true);
-    if (!isValid(own, clock.instant())) {
+    if (!MemberCertificate.isValidAt(own, clock.instant())) {
       accept(reached.response());
       rejoinAt(reached.address());
     }
@@ -263,7 +283,12 @@ final class Renewer {
       throw new IOException("the new certificate is for another key or network");
     }
     Instant now = clock.instant();
-    if (!isValid(certificate, now)) {
+    if (!MemberCertificate.isValidAt(certificate, now)) {
+      // An earlier release also issues an expired certificate once its root has ended.
+      foundLead =
+          Optional.of(Duration.between(Authority.issuedAt(certificate), now))
+              .filter(
+                  _ -> MemberCertificate.isValidAt(certificate, Authority.issuedAt(certificate)));
       throw new IOException(
           "the new certificate is valid from %s to %s, but this clock says %s: correct the clock here or at the authority"
               .formatted(
@@ -272,10 +297,5 @@ final class Renewer {
                   now));
     }
     return issued;
-  }
-
-  private static boolean isValid(X509Certificate certificate, Instant now) {
-    return !now.isBefore(certificate.getNotBefore().toInstant())
-        && now.isBefore(certificate.getNotAfter().toInstant());
   }
 }

@@ -31,13 +31,15 @@ final class Signer {
   private static final Duration ROOT_MARGIN = Duration.ofDays(365);
 
   private final MemberState state;
+  private final ClockRules clock;
   private final Instant now;
   private Authority authority;
 
   Signer(MemberState state, AuthorityKey key, Instant now) throws IOException {
     this.state = state;
-    this.now = now;
     state.followRoot();
+    this.clock = new ClockRules(state, now);
+    this.now = clock.dateOfStatements();
     this.authority = key.open(state.about().name(), state.root());
   }
 
@@ -45,6 +47,17 @@ final class Signer {
   static boolean isRootDue(X509Certificate root, Duration lifetime, Instant now) {
     Duration left = Duration.between(now, root.getNotAfter().toInstant());
     return left.compareTo(ROOT_MARGIN) < 0 || left.compareTo(lifetime.dividedBy(2)) < 0;
+  }
+
+  /** Returns this signer if its clock is good enough for certificates and invitations. */
+  Signer forIssuing() throws IOException {
+    clock.requirePlausible();
+    return this;
+  }
+
+  /** Whether the root certificate must be renewed by the time that the clock really shows. */
+  boolean mustRenewRoot() {
+    return isRootDue(state.root(), state.about().lifetime(), clock.now());
   }
 
   Instant now() {
@@ -124,7 +137,7 @@ final class Signer {
   }
 
   X509Certificate renewRoot() throws IOException {
-    authority = authority.renewed(now);
+    authority = authority.renewed(clock.now());
     sign(List.of(RootCertificates.claim(authority.certificate())));
     state.adoptRoot(authority.certificate());
     return state.root();

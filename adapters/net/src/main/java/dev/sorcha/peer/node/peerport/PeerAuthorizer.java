@@ -58,7 +58,7 @@ final class PeerAuthorizer {
   /** Certified peers, oldest first. Guarded by itself. */
   private final LinkedHashSet<PeerId> vouched = new LinkedHashSet<>();
 
-  private record Decision(String named, Admission admission, Instant until) {}
+  private record Decision(String named, Admission admission, Instant at) {}
 
   /**
    * @param identify derives the peer ID from a certificate
@@ -99,12 +99,17 @@ final class PeerAuthorizer {
     Instant now = clock.instant();
     if (session.getValue(DECISION) instanceof Decision last
         && last.named().equals(named)
-        && now.isBefore(last.until())) {
+        && isRecent(last.at(), DECISION_TTL, now)) {
       return last.admission();
     }
     Admission admission = judge(chain(session), peer, named);
-    session.putValue(DECISION, new Decision(named, admission, now.plus(DECISION_TTL)));
+    session.putValue(DECISION, new Decision(named, admission, now));
     return admission;
+  }
+
+  /** A time in the future is not recent: the clock has been set back since. */
+  private static boolean isRecent(Instant at, Duration limit, Instant now) {
+    return !now.isBefore(at) && now.isBefore(at.plus(limit));
   }
 
   static List<X509Certificate> chain(SSLSession session) throws SSLPeerUnverifiedException {
@@ -210,7 +215,7 @@ final class PeerAuthorizer {
 
   private synchronized boolean shouldReport(PeerId peer) {
     Instant now = clock.instant();
-    reported.values().removeIf(at -> at.plus(Duration.ofMinutes(QUIET_MINUTES)).isBefore(now));
+    reported.values().removeIf(at -> !isRecent(at, Duration.ofMinutes(QUIET_MINUTES), now));
     return reported.size() < MAX_REPORTED && reported.putIfAbsent(peer, now) == null;
   }
 }

@@ -115,8 +115,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
     OriginalMessages messages = new OriginalMessages(self, InstantSource.system());
     TrustRules rules = tls.rules();
     this.authorizer =
-        new PeerAuthorizer(
-            rules, new LeafCalls(tls.isLeaf()), inbox, PeerIds::of, InstantSource.system());
+        new PeerAuthorizer(rules, new LeafCalls(tls.isLeaf()), inbox, PeerIds::of, rules.clock());
     LinkCodec codec = new LinkCodec(messages, rules, authorizer::onRenewed);
     UnaryInbox unary = new UnaryInbox(inbox);
     this.timer =

@@ -11,6 +11,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -124,6 +125,14 @@ final class Authorities {
       return Optional.of(
           new Refused(Exclusion.BROKEN_CHAIN, "certificate chain: " + unusable.getMessage()));
     }
+  }
+
+  /** When the earliest path of a chain begins; empty if it has none. */
+  Optional<Instant> startOf(List<X509Certificate> chain) {
+    return paths.from(chain).stream()
+        .map(path ->
+            Collections.max(path.stream().map(it -> it.getNotBefore().toInstant()).toList()))
+        .min(Comparator.naturalOrder());
   }
 
   private Instant expiry(List<X509Certificate> path) {

@@ -73,6 +73,11 @@ public final class PeerTls {
     return identity.certificate().getNotAfter().toInstant();
   }
 
+  /** When the certificate of this node begins. */
+  public synchronized Instant certificateFrom() {
+    return identity.certificate().getNotBefore().toInstant();
+  }
+
   /** Shows renewed certificates from the next connection on. Open connections stay. */
   public synchronized void renew(NodeIdentity renewed) {
     identity = renewed;

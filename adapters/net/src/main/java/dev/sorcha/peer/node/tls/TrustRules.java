@@ -161,6 +161,16 @@ public class TrustRules {
     return network;
   }
 
+  /** The wall clock by which certificates are judged. */
+  public InstantSource clock() {
+    return clock;
+  }
+
+  /** Lets the watcher judge its certificates again. Call it on the thread of {@link #refresh}. */
+  public void onClockStepped() {
+    watcher.ifPresent(it -> it.onRefreshed(true));
+  }
+
   /** Sets the only watcher. */
   public void watch(Watcher next) {
     watcher = Optional.of(next);
@@ -192,6 +202,11 @@ public class TrustRules {
    * @param chain the peer's own certificate first
    */
   public Admission judge(List<X509Certificate> chain) {
+    return judgeAt(chain, clock.instant());
+  }
+
+  /** Decides about a certificate by the present rules, as if the clock showed this time. */
+  public Admission judgeAt(List<X509Certificate> chain, Instant time) {
     X509Certificate own = chain.getFirst();
     if (chain.size() > MAX_CERTIFICATES) {
       return new Refused(
@@ -215,13 +230,20 @@ public class TrustRules {
     if (authorities.isEmpty()) {
       return withoutCertificate(peer);
     }
-    return switch (authorities.get().check(chain, revocations, clock.instant())) {
+    return switch (authorities.get().check(chain, revocations, time)) {
       case Authorities.Valid(var until) -> byUri(own, until);
       case Authorities.Invalid(var refusal) ->
           mode == Mode.CA || refusal.why() == Exclusion.REVOKED
               ? refusal
               : withoutCertificate(peer);
     };
+  }
+
+  /** The earliest time at which a chain and one of its authorities have both begun. */
+  public Instant startOf(List<X509Certificate> chain) {
+    return authorities
+        .flatMap(it -> it.startOf(chain))
+        .orElse(chain.getFirst().getNotBefore().toInstant());
   }
 
   private Admission withoutCertificate(PeerId peer) {

@@ -9,12 +9,14 @@ import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.lifecycle.StartContext;
+import dev.sorcha.peer.node.loop.ClockSteps;
 import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.network.AuthorityKey;
 import dev.sorcha.peer.node.network.Issuer;
 import dev.sorcha.peer.node.network.LocalMember;
 import dev.sorcha.peer.node.network.MemberListener;
 import dev.sorcha.peer.node.network.PrivateNetwork;
+import dev.sorcha.peer.node.network.authority.MemberCertificate;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.network.calls.PeerContacts;
 import dev.sorcha.peer.node.network.calls.ServedMember;
@@ -65,7 +67,8 @@ public final class TrustMaintenance implements AutoCloseable {
       Supplier<List<BootstrapNode>> bootstrap,
       Runnable reconfigure,
       Runnable restart,
-      InstantSource clock) {}
+      InstantSource clock,
+      ClockSteps steps) {}
 
   private interface Task {
     void run() throws IOException;
@@ -135,7 +138,8 @@ public final class TrustMaintenance implements AutoCloseable {
                 bootstrap,
                 reconfigure,
                 context.stop()::restart,
-                context.clock()));
+                context.wallClock(),
+                new ClockSteps(context.clock(), context.wallClock())));
     context.parts().add(tasks);
     tasks.repeat(INTERVAL_SECONDS, tasks::reviewPeers);
     tasks.member.ifPresent(member -> {
@@ -170,7 +174,20 @@ public final class TrustMaintenance implements AutoCloseable {
     var _ = timer.scheduleWithFixedDelay(logged, delaySeconds, INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
+  private void onClockStepped(Duration step) {
+    LOG.info("clock-stepped seconds={}", step.toSeconds());
+    parts.setup().rules().onClockStepped();
+    member.ifPresent(LocalMember::onClockStepped);
+    redial(parts.mailbox());
+  }
+
+  /** Ends the long pauses between dials that refused certificates have caused. */
+  private static void redial(Mailbox mailbox) {
+    var _ = mailbox.<Report.Refreshing>ask(Input.RefreshAsked::new);
+  }
+
   private void reviewPeers() {
+    parts.steps().poll().ifPresent(this::onClockStepped);
     for (PeerId peer : parts.setup().rules().refresh()) {
       parts.mailbox().put(new Input.Vouched(peer, Roles.DEFAULT, Duration.ZERO));
     }
@@ -234,12 +251,8 @@ public final class TrustMaintenance implements AutoCloseable {
       List<X509Certificate> chain = List.of(renewed);
       parts.tls().renew(parts.setup().identity().with(chain));
       parts.port().showCertificates(chain);
-      if (parts.clock().instant().isAfter(before.getNotAfter().toInstant())) {
-        // All peers refused the old certificate, and are dialled with long pauses.
-        var _ =
-            parts
-                .mailbox()
-                .<Report.Refreshing>ask(asked -> new Input.RefreshAsked(Optional.empty(), asked));
+      if (!MemberCertificate.isValidAt(before, parts.clock().instant())) {
+        redial(parts.mailbox());
       }
       LOG.info(
           "certificate-renewed from={} until={}",

@@ -109,6 +109,7 @@ final class VirtualNetwork {
     Optional<Path> configuredKey = Optional.empty();
     List<Node> links = List.of();
     List<PeerId> relayed = List.of();
+    Duration clockError = Duration.ZERO;
     Tampering response = issued -> issued;
 
     private Node(int number) throws IOException {
@@ -175,7 +176,7 @@ final class VirtualNetwork {
                   key,
                   this,
                   this,
-                  clock,
+                  () -> now.plus(clockError),
                   KeyFiles::newKey,
                   new SecureRandom()));
       store.shown().subscribe(member::onCertificate);

@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.lifecycle.Errors;
-import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.network.Founding;
 import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.PrivateNetwork;
@@ -14,6 +13,7 @@ import dev.sorcha.peer.node.store.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 
 /** Creates private networks and joins them, in the data folder of a node that does not run. */
@@ -58,7 +58,7 @@ public final class Networks {
           open,
           passphrase.toCharArray(),
           lifetime,
-          NodeClock.PROCESS);
+          InstantSource.system());
       return new Created(identity.id(), folder.path().resolve("network/ca.key"));
     } catch (StoreException running) {
       throw new IOException(running.getMessage(), running);
@@ -103,7 +103,7 @@ public final class Networks {
       throws IOException {
     Invitation invitation = Joining.parse(line);
     try (DataDirectory folder = DataDirectory.open(dataDir)) {
-      return new Joining(folder.path(), settings, NodeClock.PROCESS).join(invitation);
+      return new Joining(folder.path(), settings, InstantSource.system()).join(invitation);
     } catch (StoreException running) {
       throw new JoinException(
           JoinException.Reason.FOLDER_IN_USE, Errors.messageOf(running), running);

@@ -81,7 +81,7 @@ public final class Sessions {
   /** Opens a session in exchange for a code, which expires with this. */
   public synchronized Optional<Session> redeem(String code) {
     Instant now = clock.instant();
-    links.removeIf(link -> !now.isBefore(link.until()));
+    links.removeIf(link -> hasEnded(link.until(), LINK_TTL, now));
     Optional<Link> found = links.stream().filter(link -> same(link.code(), code)).findFirst();
     found.ifPresent(links::remove);
     return found.map(link -> open(link.grant()));
@@ -126,7 +126,12 @@ public final class Sessions {
 
   private void forgetIdle() {
     Instant now = clock.instant();
-    sessions.removeIf(open -> !now.isBefore(open.until()));
+    sessions.removeIf(open -> hasEnded(open.until(), IDLE_TIMEOUT, now));
+  }
+
+  /** It also ends if the clock is set far back, which would otherwise prolong it. */
+  private static boolean hasEnded(Instant until, Duration lifetime, Instant now) {
+    return !now.isBefore(until) || now.isBefore(until.minus(lifetime.multipliedBy(2)));
   }
 
   private String secret() {

@@ -18,6 +18,17 @@ final class SessionsTest {
   private final Sessions sessions = new Sessions(() -> now);
 
   @Test
+  void clockThatIsSetBackProlongsNoLinkOrSession() {
+    String code = sessions.newCode(GRANT);
+    var session = sessions.open(GRANT);
+
+    pass(Duration.ofDays(-365));
+
+    assertThat(sessions.redeem(code)).isEmpty();
+    assertThat(sessions.grant(session.cookie(), session.key())).isEmpty();
+  }
+
+  @Test
   void aLinkSignsInOnce() {
     String code = sessions.newCode(GRANT);
 

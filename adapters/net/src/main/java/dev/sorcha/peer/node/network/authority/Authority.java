@@ -167,8 +167,13 @@ public final class Authority {
    * Returns this authority with a root certificate that is valid for another ten years. It keeps
    * the serial number as well as the key and the subject, because the certificates of earlier
    * versions name their issuer by it.
+   *
+   * <p>If a clock that was ahead has dated the present one, the new one begins now. It still ends
+   * later, or members would not adopt it.
    */
   public Authority renewed(Instant now) throws IOException {
+    Instant start = certificate.getNotBefore().toInstant();
+    Instant minEnd = certificate.getNotAfter().toInstant().plusSeconds(1);
     try {
       return new Authority(
           network,
@@ -177,8 +182,8 @@ public final class Authority {
               certificate.getSubjectX500Principal(),
               certificate.getSerialNumber(),
               new KeyPair(certificate.getPublicKey(), key),
-              certificate.getNotBefore().toInstant(),
-              now.plus(LIFETIME)));
+              now.isBefore(start) ? now.minus(SKEW) : start,
+              minEnd.isAfter(now.plus(LIFETIME)) ? minEnd : now.plus(LIFETIME)));
     } catch (GeneralSecurityException unusable) {
       throw new IOException("network: cannot sign: " + unusable.getMessage(), unusable);
     }

@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.facts.Member;
 import java.io.IOException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -109,5 +110,11 @@ public final class MemberCertificate {
       throw new CertificateParsingException(
           "the alternative names in the certificate cannot be read", damaged);
     }
+  }
+
+  /** Whether a time lies between the start and the end of a certificate. */
+  public static boolean isValidAt(X509Certificate certificate, Instant time) {
+    return !time.isBefore(certificate.getNotBefore().toInstant())
+        && time.isBefore(certificate.getNotAfter().toInstant());
   }
 }

@@ -1,0 +1,64 @@
+package dev.sorcha.peer.core.health;
+
+import dev.sorcha.peer.core.boundary.Exclusion;
+import dev.sorcha.peer.core.boundary.NodeEvent;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** Finds a wrong clock by the dates of certificates, when no link may be left to measure it. */
+final class CertificateDateRules {
+
+  private CertificateDateRules() {}
+
+  static Optional<Finding> of(Facts facts) {
+    ClockFacts clock = facts.machine().clock();
+    return clock
+        .lead()
+        .map(lead ->
+            "which is %s %s the authority's"
+                .formatted(Text.roundedSpan(lead.abs()), lead.isNegative() ? "behind" : "ahead of"))
+        .or(() -> ownCertificate(facts))
+        .or(() -> certificateOfPeer(facts))
+        .map(evidence ->
+            new Finding(
+                FindingCode.CLOCK_WRONG,
+                "this machine's clock says %s, %s"
+                    .formatted(clock.now().truncatedTo(ChronoUnit.MINUTES), evidence)));
+  }
+
+  private static Optional<String> ownCertificate(Facts facts) {
+    return Optional.of(facts.machine().clock().certificateFrom())
+        .filter(facts.wallTime()::isBefore)
+        .map(start -> "but its certificate begins at " + start);
+  }
+
+  private static Optional<String> certificateOfPeer(Facts facts) {
+    return facts.machine().clock().refused().stream()
+        .filter(refusal -> pointsToAClock(refusal, facts))
+        .findFirst()
+        .map(refusal ->
+            "so the certificate of %s %s"
+                .formatted(
+                    facts.names().label(refusal.peer()),
+                    refusal.why() == Exclusion.EXPIRED ? "has expired" : "is not valid yet"));
+  }
+
+  /**
+   * An expired certificate is ordinary, except at the authority, which renews its own. A node with
+   * links can measure its clock instead.
+   */
+  private static boolean pointsToAClock(NodeEvent.Excluded refusal, Facts facts) {
+    boolean isAuthority =
+        facts
+            .membership()
+            .flatMap(MembershipFacts::authority)
+            .filter(it -> it.id().equals(refusal.peer()))
+            .isPresent();
+    if (refusal.why() == Exclusion.EXPIRED) {
+      // If renewals fail for another reason, such as an offline key, the expiry is real.
+      return isAuthority
+          && facts.machine().renewal().stream().allMatch(it -> it.problem().isEmpty());
+    }
+    return isAuthority || (facts.status().reachable() == 0 && facts.status().leaves().isEmpty());
+  }
+}
