@@ -4,6 +4,8 @@ import type { Contents, Subscriber } from './api';
 
 export const NONE = '–';
 
+export const YEAR_MILLIS = 365 * 86_400_000;
+
 /** Formatters are kept, because making one for each cell of a table is slow. */
 const NUMBER = new Intl.NumberFormat('en');
 const DATE_AND_TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'short', timeStyle: 'medium' });
@@ -102,17 +104,20 @@ export function clock(at: number): string {
   return new Date(at).toLocaleTimeString('en-GB');
 }
 
-/** Formats a time, with its date if it is not today. */
+/** Formats a time, with its date if it is not today, and with its year if that differs too. */
 export function when(at: number, time: number): string {
   const then = new Date(at);
+  if (Number.isNaN(then.getTime())) {
+    return NONE;
+  }
   return then.toDateString() === new Date(time).toDateString()
     ? clock(at)
-    : `${then.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })} ${clock(at).slice(0, 5)}`;
+    : `${then.toLocaleDateString('en-GB', { day: 'numeric', month: 'short', ...(then.getFullYear() !== new Date(time).getFullYear() && { year: 'numeric' }) })} ${clock(at).slice(0, 5)}`;
 }
 
-/** Formats a time in local time and UTC, for tooltips. */
+/** Formats a time in local time and UTC, for tooltips. An origin can sign a time that is no valid date. */
 export function exact(at: number | null | undefined): string {
-  return at === null || at === undefined
+  return at === null || at === undefined || Number.isNaN(new Date(at).getTime())
     ? ''
     : `${DATE_AND_TIME.format(at)} local\n${new Date(at).toISOString()} UTC`;
 }

@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import { learnNames } from './directory';
-import { brief } from './format';
+import { brief, YEAR_MILLIS } from './format';
 import { everyPeer, now } from './live';
 import { needsAttention, useNetworkStatus } from './network-status';
 import type { Member, MemberStatus, Network, Peer } from './api';
@@ -26,7 +26,7 @@ export interface Nodes {
   sharing: boolean | undefined;
 }
 
-type State = Peer['state'] | 'slow' | 'self' | 'expired' | 'troubled' | 'away';
+type State = Peer['state'] | 'slow' | 'self' | 'expired' | 'troubled' | 'away' | 'unlinked';
 
 /** States in the order of the list, problems first. */
 export const STATES: Record<State, { tone: Tone; word: string; rank: number }> = {
@@ -38,6 +38,7 @@ export const STATES: Record<State, { tone: Tone; word: string; rank: number }> =
   slow: { tone: 'warn', word: 'Slow', rank: 5 },
   online: { tone: 'ok', word: 'Online', rank: 6 },
   self: { tone: 'ok', word: 'This node', rank: 7 },
+  unlinked: { tone: 'idle', word: 'Not linked', rank: 8 },
   unverified: { tone: 'idle', word: 'Unverified', rank: 8 },
   left: { tone: 'idle', word: 'Left', rank: 9 },
   away: { tone: 'idle', word: 'Away', rank: 10 },
@@ -56,6 +57,10 @@ export function stateOfNode({ id, peer, status, member }: KnownNode): State {
     return peer.presence;
   }
   const linked = peer?.status ?? peer?.state;
+  if (!status && member && peer?.presence === 'unlinked' && linked === 'online') {
+    // Only an earlier check speaks for it, as for the spare hub of a leaf.
+    return 'unlinked';
+  }
   if (!status) {
     const registered = member?.status === 'removed' ? undefined : member?.status;
     return linked ?? registered ?? (member?.connected ? 'online' : 'unverified');
@@ -79,15 +84,12 @@ export function isOtherLeaf(node: KnownNode): boolean {
 }
 
 export function isOnline(node: KnownNode): boolean {
-  return ['online', 'slow', 'self', 'troubled'].includes(stateOfNode(node));
+  return ['online', 'slow', 'self', 'troubled', 'unlinked'].includes(stateOfNode(node));
 }
 
 export function isTroubled(node: KnownNode): boolean {
   return STATES[stateOfNode(node)].rank <= STATES.troubled.rank || (node.status !== undefined && needsAttention(node.status));
 }
-
-/** A longer estimate says nothing about the time that is left. */
-const YEAR_MILLIS = 365 * 86_400_000;
 
 /** Estimates for how long this node can still keep what an absent member lacks, if traffic goes on as since it left. */
 export function timeLeft({ state, role, behind, retentionShare: share, heardAgeMillis: away }: MemberStatus): string {

@@ -1,6 +1,7 @@
 import { useMemo } from 'preact/hooks';
-import { count, millis } from '../format';
-import { now, seconds, thinned } from '../live';
+import type { Submissions } from '../api';
+import { amount, count, millis, when } from '../format';
+import { nodeTime, now, seconds, thinned } from '../live';
 import { Card } from '../ui/bits';
 import { Chart } from '../ui/chart';
 
@@ -33,6 +34,15 @@ function place(time: number): string {
   return `${(100 * Math.max(0.01, Math.min(1, part))).toFixed(1)}%`;
 }
 
+/** Only pushed transactions are timed, so the lack of a time does not mean that nothing was sent. */
+function untimed(own: Submissions | null | undefined): string {
+  if (!own || own.accepted === 0) {
+    return 'Nothing was submitted since the node started.';
+  }
+  const last = own.lastArrived === null ? '' : ` The last acknowledgement came at ${when(own.lastArrived, nodeTime.peek())}.`;
+  return `The node has accepted ${amount(own.acceptedContents, own.accepted)} since its start.${last} There is no recent measurement: transactions that peers fetch, as hubs do from a leaf, are not timed.`;
+}
+
 /** Shows the time until peers have own submissions. */
 function OwnLatency() {
   const own = now.value?.status.submissions;
@@ -43,7 +53,7 @@ function OwnLatency() {
   return (
     <Card title="Time to reach peers" aside={<span class="muted">submitted here, last 10 min</span>}>
       {own?.p95Ms == null ? (
-        <p class="muted">No submissions in this time.</p>
+        <p class="muted">{untimed(own)}</p>
       ) : (
         <>
           <ul class="latency">

@@ -1,4 +1,4 @@
-import { ago, amount, bytes, exact, plural, span, until } from '../format';
+import { ago, amount, bytes, exact, span, until } from '../format';
 import { nodeTime } from '../live';
 import { SEVERITY_TONES } from '../network-status';
 import { type KnownNode, timeLeft } from '../nodes';
@@ -6,6 +6,7 @@ import { Card } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { topicsText } from './leaf-rights';
 import { rolesOf } from './node-state';
+import { lagAge, outboxText, trafficText } from './site-figures';
 
 /** A self-signed certificate ends in the year 9999, which means that it does not expire. */
 const NO_EXPIRY_MILLIS = 1_000 * 365 * 86_400_000;
@@ -40,10 +41,11 @@ export function MemberCard({ node }: { node: KnownNode }) {
         </p>
       ))}
       <dl class="facts">
-        <Fact name="Behind" value={status && (status.behind === null ? 'unknown' : status.behind === 0 ? 'it lacks nothing' : `it lacks up to ${amount(status.behindContents, status.behind)}`)} />
+        <Fact name="Behind" value={status && (status.behind === null ? 'unknown' : status.behind === 0 ? 'it lacks nothing' : `it lacks up to ${amount(status.behindContents, status.behind)} (${lagAge(status)})`)} />
         <Fact name="Retention here" value={left && `${left}, at the rate since it was last heard`} />
         <Fact name="Retention here" value={status?.role === 'leaf' && status.retentionShare ? `${Math.min(100, Math.round(100 * status.retentionShare))} % used` : undefined} />
-        <Fact name="Outbox" value={summary && `${plural(summary.outbox, 'transaction')} waiting, ${plural(summary.deadLetters, 'dead letter')}`} />
+        <Fact name="Outbox" value={summary ? `${status?.state === 'online' ? '' : 'unknown; at its last report, '}${outboxText(summary)}` : 'unknown'} />
+        <Fact name="Traffic" value={summary ? trafficText(summary) : 'unknown'} tip="With all its peers, without the overhead of HTTP/2, TLS and TCP" />
         <Fact name="Free disk" value={summary && `${bytes(summary.diskFreeBytes)} of ${bytes(summary.diskTotalBytes)}`} />
         <Fact name="Role" value={rolesOf(node)} />
         <Fact name="Receives" value={member?.rights ? topicsText(member.rights.receive) : undefined} />

@@ -58,6 +58,13 @@ function Marks({ message: { order, missing = [], gap, beganEarlier, keyStatus } 
   );
 }
 
+/** From this difference on, a line shows both times. It may be a delay or a wrong clock, so it is not called either. */
+const NOTABLE_MILLIS = 10_000;
+
+function Received({ at }: { at: number }) {
+  return <span class="muted" title={exact(at)}>received {when(at, nodeTime.peek())}</span>;
+}
+
 /** Shows all that a message's line leaves out. */
 function Details({ message, format }: { message: Preview; format: Format }) {
   const headers = Object.entries(message.headers);
@@ -78,6 +85,8 @@ function Details({ message, format }: { message: Preview; format: Format }) {
       <Payload body={message} format={format} />
       <p class="message-facts muted">
         {message.application && <bdi title="The token that published it, as the origin states it">{visible(message.application)}</bdi>}
+        <span title={exact(message.publishedAt)}>published {when(message.publishedAt, nodeTime.peek())} by the origin's clock</span>
+        <Received at={message.receivedAt} />
         <span>no. {count(message.number)}</span>
         <span>{bytes(message.size)}</span>
         <a href={`/admin/transactions/${message.envelope}`}>Trace its envelope</a>
@@ -86,14 +95,15 @@ function Details({ message, format }: { message: Preview; format: Format }) {
   );
 }
 
-function Head({ message }: { message: Pick<Preview, 'id' | 'receivedAt' | 'origin'> }) {
+function Head({ message }: { message: Pick<Preview, 'id' | 'publishedAt' | 'receivedAt' | 'origin'> }) {
   return (
     <>
-      <time title={`Received\n${exact(message.receivedAt)}`}>{when(message.receivedAt, nodeTime.peek())}</time>
+      <time title={`Published, by the origin's clock\n${exact(message.publishedAt)}`}>{when(message.publishedAt, nodeTime.peek())}</time>
       <code class="message-id" title={message.id}>
         {shortId(message.id)}
       </code>
       <Signer origin={message.origin} />
+      {Math.abs(message.receivedAt - message.publishedAt) >= NOTABLE_MILLIS && <Received at={message.receivedAt} />}
     </>
   );
 }

@@ -82,7 +82,7 @@ function Facts({ network }: { network: Network }) {
             <dt>Role</dt>
             <dd>{self.role}</dd>
             <dt>{self.until < time ? 'Expired' : 'Expires'}</dt>
-            <dd title={exact(self.until)}>{self.until < time ? ago(self.until, time) : `${until(self.until, time)}; the node renews it before`}</dd>
+            <dd title={exact(self.until)}>{self.until < time ? ago(self.until, time) : `${until(self.until, time)}; the node renews its certificate automatically`}</dd>
             {problem && (
               <>
                 <dt>Not renewed</dt>

@@ -3,6 +3,7 @@ import { nodeTime, peers } from '../live';
 import type { MemberStatus } from '../api';
 import { type KnownNode, stateOfNode, STATES } from '../nodes';
 import { Chip } from '../ui/bits';
+import { lagAge, Unknown } from './site-figures';
 
 export function StateChip({ node }: { node: KnownNode }) {
   const { peer, status } = node;
@@ -11,6 +12,10 @@ export function StateChip({ node }: { node: KnownNode }) {
   if (state === 'silent' || state === 'gone' || state === 'left' || state === 'away') {
     const away = peer?.since ? nodeTime.value - peer.since : status?.heardAgeMillis;
     return <Chip tone={tone}>{away ? `${word} ${brief(away)}` : word}</Chip>;
+  }
+  if (state === 'slow' && node.member) {
+    // The sites of a private network are far apart, so a long round trip is no fault.
+    return <Chip tone="ok">Online, slow</Chip>;
   }
   if (state === 'failing' && peer) {
     return (
@@ -29,16 +34,16 @@ export function StateChip({ node }: { node: KnownNode }) {
 /** Shows what a member lacks. */
 export function Behind({ status }: { status: MemberStatus | undefined }) {
   if (!status || status.behind === null) {
-    return status?.summary ? <span title="Unknown">?</span> : <span class="muted">{NONE}</span>;
+    return status?.summary || status?.role === 'leaf' ? <Unknown /> : <span class="muted">{NONE}</span>;
   }
   if (status.behind === 0) {
     return <span class="muted">nothing</span>;
   }
   const [first, second] = amounts(status.behindContents, status.behind);
   return (
-    <div class={status.state !== 'online' && status.role !== 'leaf' ? 'lag warn-text' : 'lag'} title={`It lacks up to ${amount(status.behindContents, status.behind)}`}>
+    <div class={status.state !== 'online' && status.role !== 'leaf' ? 'lag warn-text' : 'lag'} title={`It lacks up to ${amount(status.behindContents, status.behind)} (${lagAge(status)})`}>
       {first}
-      {second && <div class="second-line">{second}</div>}
+      {second ? <div class="second-line">{second}</div> : status.role === 'leaf' && <div class="second-line muted">{lagAge(status)}</div>}
     </div>
   );
 }

@@ -46,7 +46,7 @@ function safety(own: Submissions, time: number): Answer {
 }
 
 /** Says who lacks transactions. Nodes that are away come first, because those that are online catch up by themselves. */
-function lack({ all, sharing }: Nodes): Answer {
+function lack({ all, sharing }: Nodes, hasLeaves: boolean): Answer {
   if (!sharing) {
     return { value: 'Unknown', note: sharing === undefined ? 'asking the node' : 'set ShareSummary on every node to see it' };
   }
@@ -62,7 +62,8 @@ function lack({ all, sharing }: Nodes): Answer {
   if (unknown[0]) {
     return { value: 'Unknown', note: `no figure for ${unknown.length === 1 ? nameOf(unknown[0].id) : plural(unknown.length, 'node')}; the others lack nothing` };
   }
-  return all.every(isOnline) ? { value: 'Nobody', note: 'no node reports that it lacks anything', tone: 'ok' } : { value: 'Nobody so far', note: 'nodes that are away lack nothing yet' };
+  const [none, kind] = hasLeaves ? ['None', 'hub'] : ['Nobody', 'node'];
+  return all.every(isOnline) ? { value: none, note: `no ${kind} reports that it lacks anything`, tone: 'ok' } : { value: `${none} so far`, note: `${kind}s that are away lack nothing yet` };
 }
 
 /** A leaf knows only whether it lacks something itself. */
@@ -82,10 +83,13 @@ function sumOfLeaves(leaves: KnownNode[]): Answer {
   const known = leaves.flatMap(({ status }) => (status && lagOf(status)) ?? []);
   const lags = known.filter((lag) => lag > 0);
   const troubled = leaves.filter(isTroubled).length;
+  const most = plural(Math.max(0, ...lags), 'message');
+  const unsent = leaves.filter(isOnline).reduce((sum, { status }) => sum + (status?.summary?.outbox ?? 0), 0);
   const notes = [
     troubled > 0 && `${count(troubled)} with problems`,
-    lags.length > 0 && `${count(lags.length)} behind by up to ${plural(Math.max(...lags), 'message')}`,
-    known.length < leaves.length && `no figure for ${count(leaves.length - known.length)}`,
+    lags.length > 0 && (lags.length === 1 ? `1 leaf lacks ${most}` : `${count(lags.length)} leaves lack up to ${most} each`),
+    unsent > 0 && `${plural(unsent, 'transaction waits', 'transactions wait')} at online leaves`,
+    known.length < leaves.length && `no figure for ${plural(leaves.length - known.length, 'leaf', 'leaves')}`,
   ];
   const value = `${count(leaves.filter(isOnline).length)} of ${count(leaves.length)} online`;
   return { value, note: notes.filter(Boolean).join('; ') || 'none lacks a message', href: '/admin/peers?show=leaves#members', ...(troubled > 0 && { tone: 'warn' }) };
@@ -110,7 +114,7 @@ function Answers({ nodes }: { nodes: Nodes }) {
   return status ? (
     <div class="tiles">
       {status.submissions && <Tile label="Sent from here" {...safety(status.submissions, nodeTime.value)} />}
-      <Tile label={leaves.length > 0 ? 'Behind, apart from leaves' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack({ ...nodes, all: nodes.all.filter((node) => !isLeaf(node)) }))} />
+      <Tile label={leaves.length > 0 ? 'Hubs that are behind' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack({ ...nodes, all: nodes.all.filter((node) => !isLeaf(node)) }, leaves.length > 0))} />
       {leaves.length > 0 && <Tile label="Leaves" {...sumOfLeaves(leaves)} />}
       <Tile label="Network" {...connection(status, atLeaf ? [] : nodes.all.filter((node) => node.member && !isLeaf(node)))} />
       {status.draining && <Tile label="Outbox" value="Draining" note="submissions are refused" tone="warn" href="/admin/outbox" />}

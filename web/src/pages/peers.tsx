@@ -17,6 +17,7 @@ import { invite } from './network-actions';
 import { invitationColumns, REMOVED } from './network-lists';
 import { Behind, rolesOf, StateChip } from './node-state';
 import { checkAll, pingPeer } from './peer-actions';
+import { Outbox, SiteTraffic, totalBytes, Unknown } from './site-figures';
 
 const GROUPS = ['all', 'attention', 'online', 'leaves', 'banned', 'removed', 'invitations'] as const;
 type Group = (typeof GROUPS)[number];
@@ -25,9 +26,9 @@ const filter = kept<string>('peers', 'filter', '');
 const shown = kept<Group>('peers', 'show', 'all', GROUPS);
 const order = kept<string>('peers', 'sort', 'state');
 
-/** Shows the last contact. Updates without repainting its row. */
+/** Shows the last contact, which a restart may have erased. Updates without repainting its row. */
 function Seen({ at }: { at: number | null }) {
-  return <time title={exact(at)}>{ago(at, nodeTime.value)}</time>;
+  return at === null ? <Unknown /> : <time title={exact(at)}>{ago(at, nodeTime.value)}</time>;
 }
 
 function lastSeen({ id, peer, status, member }: KnownNode): number | null {
@@ -69,23 +70,27 @@ function rank(node: KnownNode): number {
   return (node.status && !node.status.self && needsAttention(node.status) ? Math.min(usual, STATES.troubled.rank) : usual) - (node.peer?.failures ?? 0) / 1_000;
 }
 
+const NAME: Column<KnownNode> = {
+  id: 'id',
+  title: 'Name',
+  by: ({ id }) => nameOf(id),
+  cell: ({ id }) => (
+    <a class="peer-link stacked" href={`/admin/peers/${id}`} title={id}>
+      <Identicon id={id} size={22} />
+      <PeerName id={id} />
+    </a>
+  ),
+};
+const STATE: Column<KnownNode> = { id: 'state', title: 'State', width: '142px', by: rank, cell: (node) => <StateChip node={node} /> };
+const LACKS: Column<KnownNode> = { id: 'behind', title: 'Lacks', width: 'var(--lag-width)', end: true, by: ({ status }) => status && lagOf(status), cell: ({ status }) => <Behind status={status} /> };
+
 const COLUMNS: Column<KnownNode>[] = [
-  {
-    id: 'id',
-    title: 'Name',
-    by: ({ id }) => nameOf(id),
-    cell: ({ id }) => (
-      <a class="peer-link stacked" href={`/admin/peers/${id}`} title={id}>
-        <Identicon id={id} size={22} />
-        <PeerName id={id} />
-      </a>
-    ),
-  },
-  { id: 'state', title: 'State', width: '142px', by: rank, cell: (node) => <StateChip node={node} /> },
-  { id: 'behind', title: 'Lacks', width: 'var(--lag-width)', end: true, by: ({ status }) => status && lagOf(status), cell: ({ status }) => <Behind status={status} /> },
+  NAME,
+  STATE,
+  LACKS,
   { id: 'address', title: 'Address', wide: true, by: ({ peer }) => peer?.address || undefined, cell: ({ peer }) => <><span class="cut" title={peer?.address}>{peer?.address || <span class="muted">{NONE}</span>}</span>{peer?.bootstrap && <div class="second-line muted">bootstrap</div>}</> },
   { id: 'seen', title: 'Last seen', width: '100px', roomy: true, by: (node) => lastSeen(node) ?? undefined, cell: (node) => <Seen at={lastSeen(node)} /> },
-  { id: 'latency', title: 'Latency', width: '86px', end: true, roomy: true, by: ({ peer }) => peer?.latencyMs ?? undefined, cell: ({ peer }) => <span title={peer?.latencyAt ? `measured ${ago(peer.latencyAt, nodeTime.peek())}` : ''}>{millis(peer?.latencyMs)}</span> },
+  { id: 'latency', title: 'Latency', width: '86px', end: true, roomy: true, by: ({ peer }) => peer?.latencyMs ?? undefined, cell: ({ peer }) => <span title={peer?.latencyAt ? `measured ${ago(peer.latencyAt, nodeTime.peek())}` : ''}>{millis(peer?.latencyMs)}{peer?.latencyAt && !peer.path ? <div class="second-line muted">last check</div> : null}</span> },
   { id: 'path', title: 'Transport or problem', width: '18%', roomy: true, by: ({ peer }) => peer?.path || undefined, cell: (node) => <Note node={node} /> },
   { id: 'actions', title: 'Actions', width: '72px', end: true, wide: true, hiddenTitle: true, cell: ({ peer }) => peer && <Ping peer={peer} /> },
 ];
@@ -93,12 +98,24 @@ const COLUMNS: Column<KnownNode>[] = [
 /** Without summaries, nothing is known about what other nodes lack. */
 const WITHOUT_BEHIND = COLUMNS.filter((column) => column.id !== 'behind');
 
-function topicsColumn(id: keyof Rights, title: string): Column<KnownNode> {
-  const text = ({ member }: KnownNode) => (member?.rights ? topicsText(member.rights[id]) : NONE);
-  return { id, title, wide: true, by: text, cell: (node) => <span class="two-lines" title={text(node)}>{text(node)}</span> };
+function Topics({ rights }: { rights: Rights }) {
+  const lines = [`receives ${topicsText(rights.receive)}`, `publishes ${topicsText(rights.publish)}`];
+  return (
+    <div title={lines.join('\n')}>
+      {lines.map((line) => <div key={line} class="second-line cut">{line}</div>)}
+    </div>
+  );
 }
 
-const LEAVES = [...COLUMNS.filter(({ id }) => ['id', 'state', 'behind', 'seen'].includes(id)), topicsColumn('receive', 'Receives'), topicsColumn('publish', 'Publishes')];
+/** On a phone, the state moves below the name, which leaves room for both directions. */
+const LEAVES: Column<KnownNode>[] = [
+  { ...NAME, cell: (node) => <div class="leaf-name">{NAME.cell(node)}<div class="below muted cut">{STATES[stateOfNode(node)].word}</div></div> },
+  { ...STATE, wide: true },
+  { ...LACKS, width: 'var(--leaf-lag-width)' },
+  { id: 'outbox', title: 'Its outbox', width: 'var(--outbox-width)', end: true, by: ({ status }) => status?.summary?.outbox, cell: ({ status }) => <Outbox status={status} /> },
+  { id: 'traffic', title: 'Sent / received', width: '184px', end: true, roomy: true, by: ({ status }) => totalBytes(status), cell: ({ status }) => <SiteTraffic status={status} /> },
+  { id: 'topics', title: 'Topics', roomy: true, cell: ({ member }) => (member?.rights ? <Topics rights={member.rights} /> : NONE) },
+];
 
 const BANNED: Column<Ban>[] = [
   {
@@ -214,6 +231,7 @@ export function PeerList({ nodes: { all, removed, network, sharing } }: { nodes:
           {count(table.rows.size)} of {count(table.total)} peers are shown, connected ones first. <code>sorcha-peer peers</code> lists all.
         </p>
       )}
+      {group === 'leaves' && network?.self?.role !== 'leaf' && <p class="foot">Each leaf reports its own outbox and traffic. Select one to see its whole report.</p>}
       {network?.self?.role === 'leaf' && <p class="foot">A leaf sees only its hubs. The dashboard of a hub shows the state of all members.</p>}
       {isPrivate && !issues && <p class="foot">Invite and remove members on the dashboard of the authority.</p>}
     </Card>

@@ -32,7 +32,7 @@ const Entry = ({ row }: { row: QueueEntry | DeadLetter }) => (
   </>
 );
 
-/** Returns the reason for the wait: the last failure, or the node's general reason. */
+/** Returns the reason for the wait: the one that the node gives, or what follows from the stage. */
 function why(row: QueueEntry): string {
   const status = now.peek()?.status;
   if (row.lastReason) {
@@ -41,18 +41,30 @@ function why(row: QueueEntry): string {
   if (status?.peersReachable === 0) {
     return 'no peer is connected';
   }
-  return row.stage === 'queued' ? status?.submissions?.reason || 'no peer has taken it' : 'waiting for acknowledgements';
+  if (row.stage !== 'queued') {
+    return 'waiting for acknowledgements';
+  }
+  return row.custody > 0 ? `stored by ${plural(row.custody, 'peer')}; waiting for another copy` : 'waiting to be offered to a peer';
 }
 
+/** On a phone, an entry takes the whole width, with its reason below. */
+const WaitingEntry = ({ row }: { row: QueueEntry }) => (
+  <div class="waiting-entry">
+    <span class="below">{span(nodeTime.value - row.acceptedAt)} old</span>
+    <Entry row={row} />
+    <div class="below muted cut">{why(row)}</div>
+  </div>
+);
+
 const WAITING: Column<QueueEntry>[] = [
-  { id: 'hash', title: 'ID', cell: (row) => <Entry row={row} /> },
+  { id: 'hash', title: 'ID', cell: (row) => <WaitingEntry row={row} /> },
   { id: 'size', title: 'Size', width: '84px', end: true, wide: true, by: (row) => row.size, cell: (row) => bytes(row.size) },
-  { id: 'age', title: 'Age', width: '90px', by: (row) => row.acceptedAt, cell: (row) => <time title={exact(row.acceptedAt)}>{span(nodeTime.value - row.acceptedAt)}</time> },
-  { id: 'stage', title: 'Stage', width: '126px', by: (row) => row.stage, cell: (row) => <Chip tone={STAGES[row.stage]?.tone ?? 'idle'}>{STAGES[row.stage]?.word ?? row.stage}</Chip> },
+  { id: 'age', title: 'Age', width: '90px', wide: true, by: (row) => row.acceptedAt, cell: (row) => <time title={exact(row.acceptedAt)}>{span(nodeTime.value - row.acceptedAt)}</time> },
+  { id: 'stage', title: 'Stage', width: '126px', wide: true, by: (row) => row.stage, cell: (row) => <Chip tone={STAGES[row.stage]?.tone ?? 'idle'}>{STAGES[row.stage]?.word ?? row.stage}</Chip> },
   { id: 'custody', title: 'Confirmed by', width: '124px', end: true, wide: true, by: (row) => row.custody, cell: (row) => plural(row.custody, 'peer') },
   { id: 'tries', title: 'Tries', width: '70px', end: true, wide: true, by: (row) => row.attempts, cell: (row) => row.attempts },
   { id: 'next', title: 'Next try', width: '96px', wide: true, by: (row) => row.nextAttempt ?? undefined, cell: (row) => until(row.nextAttempt, nodeTime.value) },
-  { id: 'reason', title: 'Why it waits', wide: true, by: (row) => why(row), cell: (row) => <span class="cut muted" title={why(row)}>{why(row)}</span> },
+  { id: 'reason', title: 'Why it waits', wide: true, by: (row) => why(row), cell: (row) => <span class="two-lines muted" title={why(row)}>{why(row)}</span> },
 ];
 
 function choose(hash: string, on: boolean): void {

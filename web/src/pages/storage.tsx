@@ -1,4 +1,4 @@
-import { ago, bytes, count, exact, percent, plural, span, when } from '../format';
+import { ago, bytes, count, exact, percent, plural, span, when, YEAR_MILLIS } from '../format';
 import { nodeTime } from '../live';
 import { PeerLink } from '../names';
 import type { Disk, HistoryFetch, Retention, Storage } from '../api';
@@ -56,6 +56,15 @@ function DiskCard({ disk }: { disk: Disk }) {
   );
 }
 
+function Forecast({ capacity, configured }: { capacity: number | null; configured: number }) {
+  if (typeof capacity !== 'number') {
+    return <span class="muted">too little traffic to tell</span>;
+  }
+  const isShort = capacity < configured;
+  const room = isShort ? `only ${span(capacity)}` : capacity > YEAR_MILLIS ? 'over a year' : span(capacity);
+  return <span class={isShort ? 'warn-text' : ''}>at today's rate there is room for {room}</span>;
+}
+
 function RetentionCard({ retention }: { retention: Retention }) {
   const { maxBytes, configuredMillis, completeSince } = retention;
   return (
@@ -74,6 +83,14 @@ function RetentionCard({ retention }: { retention: Retention }) {
         <dd title={exact(completeSince)}>{completeSince === null ? 'nothing is stored' : when(completeSince, nodeTime.value)}</dd>
         <dt>Configured age</dt>
         <dd>{configuredMillis === null ? 'unlimited' : span(configuredMillis)}</dd>
+        {configuredMillis !== null && (
+          <>
+            <dt>Forecast</dt>
+            <dd>
+              <Forecast capacity={retention.capacityMillis} configured={configuredMillis} />
+            </dd>
+          </>
+        )}
       </dl>
     </Card>
   );

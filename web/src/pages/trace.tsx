@@ -27,6 +27,9 @@ const LEGEND = [
 
 const WORDS: Record<string, string> = { 'attempt-failed': 'attempt failed', 'passed-over': 'ignored', arrived: 'received via', again: 'received again', custody: 'confirmed by' };
 
+/** The steps that show that a peer has the bytes. The node evaluates them only for its peer table, which has no leaves. */
+const PROOFS = ['heard', 'arrived', 'served', 'custody'];
+
 const MOST_LANES = 48;
 
 /** Shows the path of a transaction as this node saw it: a lane per peer, and the peers without a known copy. */
@@ -64,7 +67,7 @@ export function TraceCard({ trace: data, failure, hops, has }: { trace: Trace | 
       >
         <ol class="timeline">
           {lanes.map(([peer, steps]) => {
-            const since = data.peers.find((one) => one.id === peer)?.since;
+            const since = data.peers.find((one) => one.id === peer)?.since ?? steps.find((step) => PROOFS.includes(step.what))?.at;
             return (
               <li key={peer}>
                 <a href={`/admin/peers/${peer}`}>
@@ -75,7 +78,7 @@ export function TraceCard({ trace: data, failure, hops, has }: { trace: Trace | 
                     <span key={i} class={`mark ${MARKS[step.what]?.mark}`} style={{ left: x(step.at) }} title={`${MARKS[step.what]?.word} after ${millis(step.at - start)}${step.detail ? `: ${step.detail}` : ''}`} />
                   ))}
                 </div>
-                <span class="lane-end">{since ? millis(since - start) : <span class="muted">no sign</span>}</span>
+                <span class="lane-end">{since ? millis(since - start) : <span class="muted">unconfirmed</span>}</span>
               </li>
             );
           })}

@@ -341,4 +341,16 @@ final class RelayedCopiesTest {
 
     assertThat(told()).containsExactly(Optional.empty(), Optional.of(List.of()));
   }
+
+  @Test
+  void memberThatIsSlowToConfirmItsCopyIsNotCalledMissing() {
+    hubNames(FAR);
+    submitAndWait(false);
+    passes(3);
+    assertThat(node.status().queue().waiting()).isOne();
+    assertThat(node.status().queue().peerMissing()).isFalse();
+
+    hubNames();
+    assertThat(node.status().queue().peerMissing()).isTrue();
+  }
 }

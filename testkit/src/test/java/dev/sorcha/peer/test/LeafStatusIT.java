@@ -47,6 +47,7 @@ final class LeafStatusIT {
 
     // The leaf may have stopped before it acknowledged the first price.
     await(hub, "members", "member-2 +\\w+ +(left|silent) +0 +[23] ");
+    await(hub, "members --traffic", "member-2 +[23] msg +\\d+ s +0 +- +\\d+ KB +\\d+ KB ");
     await(hub, "status", "leaves +1 linked");
     assertThat(run(hub, "members --output json"))
         .contains("member.leaf-away")

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.boundary;
 
+import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -366,15 +367,37 @@ public record NodeStatus(
    * @param done the records that this read has compared or fetched
    * @param remaining the records after them, of which this node may have some
    * @param elapsed the time since this read began
+   * @param doneBytes the bytes that have arrived in that time, including parts of large bodies
+   * @param remainingBytes an estimate of the bytes that are yet to come; 0 if there is none
    */
-  public record Backlog(PeerId from, long done, long remaining, Duration elapsed) {
+  public record Backlog(
+      PeerId from,
+      long done,
+      long remaining,
+      Duration elapsed,
+      long doneBytes,
+      long remainingBytes) {
 
-    /** The remaining time at the average rate so far; empty before any progress. */
+    /** The progress of a read whose bytes are unknown. */
+    public Backlog(PeerId from, long done, long remaining, Duration elapsed) {
+      this(from, done, remaining, elapsed, 0, 0);
+    }
+
+    /** The remaining time at the average rate so far; empty until that rate is known. */
     public Optional<Duration> timeLeft() {
-      return done <= 0
+      if (remainingBytes == 0) {
+        return extrapolate(done, remaining);
+      }
+      // A few small bodies measure the round trip, and say nothing about a long download.
+      boolean isRateKnown = doneBytes >= Math.min(Chunk.SIZE, remainingBytes / 10);
+      return isRateKnown ? extrapolate(doneBytes, remainingBytes) : Optional.empty();
+    }
+
+    private Optional<Duration> extrapolate(long past, long ahead) {
+      return past <= 0
           ? Optional.empty()
           : Optional.of(
-              Duration.ofSeconds((long) Math.ceil(elapsed.toMillis() / 1e3 * remaining / done)));
+              Duration.ofSeconds((long) Math.ceil(elapsed.toMillis() / 1e3 * ahead / past)));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.boundary;
 import dev.sorcha.peer.core.model.PrintableText;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a node says about itself to the operators of other nodes. The constructor limits every text,
@@ -131,6 +132,7 @@ public record NodeSummary(
    * @param outbox accepted transactions that are not in custody
    * @param behind transactions that the node knows of and has not fetched yet
    * @param historyRemaining positions of an archive's log that it has yet to read
+   * @param traffic empty from version 0.3.0 and earlier
    */
   public record Figures(
       long outbox,
@@ -138,7 +140,8 @@ public record NodeSummary(
       long diskFreeBytes,
       long diskTotalBytes,
       long behind,
-      long historyRemaining) {
+      long historyRemaining,
+      Optional<Traffic> traffic) {
 
     private static final long MAX = 1L << 53;
 
@@ -149,6 +152,47 @@ public record NodeSummary(
       diskTotalBytes = Math.clamp(diskTotalBytes, 0, MAX);
       behind = Math.clamp(behind, 0, MAX);
       historyRemaining = Math.clamp(historyRemaining, 0, MAX);
+    }
+
+    /** The figures of a node that does not report its traffic. */
+    public Figures(
+        long outbox,
+        long deadLetters,
+        long diskFreeBytes,
+        long diskTotalBytes,
+        long behind,
+        long historyRemaining) {
+      this(
+          outbox,
+          deadLetters,
+          diskFreeBytes,
+          diskTotalBytes,
+          behind,
+          historyRemaining,
+          Optional.empty());
+    }
+  }
+
+  /**
+   * What a node has exchanged with all its peers since its start, and what it has yet to send.
+   *
+   * @param outboxBytes the size of the outbox and the dead letters
+   * @param outboxWaitSeconds the wait of the oldest entry. It is limited to the uptime, because
+   *     only the wall clock, which may be wrong, could measure the time before the start
+   */
+  public record Traffic(
+      long uptimeSeconds,
+      long sentBytes,
+      long receivedBytes,
+      long outboxBytes,
+      long outboxWaitSeconds) {
+
+    public Traffic {
+      uptimeSeconds = Math.clamp(uptimeSeconds, 0, Integer.MAX_VALUE);
+      sentBytes = Math.clamp(sentBytes, 0, Figures.MAX);
+      receivedBytes = Math.clamp(receivedBytes, 0, Figures.MAX);
+      outboxBytes = Math.clamp(outboxBytes, 0, Figures.MAX);
+      outboxWaitSeconds = Math.clamp(outboxWaitSeconds, 0, uptimeSeconds);
     }
   }
 }

@@ -3,8 +3,10 @@ package dev.sorcha.peer.core.health;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,6 +19,9 @@ final class CatchUpRules {
 
   /** A shorter read has no rate yet, and ends before anybody looks. */
   private static final Duration MIN_READ_TIME = Duration.ofSeconds(2);
+
+  /** Sizes are shown in tenths of a megabyte. */
+  private static final long MIN_SHOWN_BYTES = 100_000;
 
   private CatchUpRules() {}
 
@@ -40,9 +45,16 @@ final class CatchUpRules {
                         read.done(),
                         read.done() + read.remaining(),
                         facts.names().label(read.from()),
-                        read.timeLeft()
-                            .map(time -> "; about " + Text.span(time) + " left")
-                            .orElse(""))));
+                        rest(read))));
+  }
+
+  private static String rest(NodeStatus.Backlog read) {
+    List<String> amounts = new ArrayList<>();
+    if (read.remainingBytes() >= MIN_SHOWN_BYTES) {
+      amounts.add(String.format(Locale.ROOT, "%.1f MB", read.remainingBytes() / 1e6));
+    }
+    read.timeLeft().map(Text::span).ifPresent(amounts::add);
+    return amounts.isEmpty() ? "" : "; about " + String.join(" and ", amounts) + " left";
   }
 
   private static Optional<Finding> unserved(Facts facts) {

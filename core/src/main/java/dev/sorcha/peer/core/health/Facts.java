@@ -114,8 +114,19 @@ public record Facts(
    * @param retentionShare their share of the tightest limit of retention; at least 1 once some are
    *     pruned
    * @param isLeaf whether the member is a leaf, for which the figure counts messages in its topics
+   * @param since when this node stored the first of them, by its wall clock; empty if unknown
    */
-  public record Unread(PeerId member, long transactions, double retentionShare, boolean isLeaf) {
+  public record Unread(
+      PeerId member,
+      long transactions,
+      double retentionShare,
+      boolean isLeaf,
+      Optional<Instant> since) {
+
+    /** Records of unknown age. */
+    public Unread(PeerId member, long transactions, double retentionShare, boolean isLeaf) {
+      this(member, transactions, retentionShare, isLeaf, Optional.empty());
+    }
 
     /** What a member that is no leaf has yet to read. */
     public Unread(PeerId member, long transactions, double retentionShare) {
@@ -126,6 +137,11 @@ public record Facts(
     public static Unread ofLeaf(PeerId leaf, long messages, double share, boolean areSomePruned) {
       return new Unread(
           leaf, messages, areSomePruned ? Math.max(1, share) : Math.min(0.99, share), true);
+    }
+
+    /** The same records with the time of the first. */
+    public Unread withSince(Optional<Instant> time) {
+      return new Unread(member, transactions, retentionShare, isLeaf, time);
     }
 
     /** Whether the figure may be too low, because a leaf's pruned messages are not counted. */

@@ -40,7 +40,9 @@ public final class LeafLags {
     // The cursor here stands still while the leaf reads from other hubs. Its own figure counts
     // envelopes, so only a zero is also a number of messages.
     boolean isMeasuredHere = lag != null && status.leaves().contains(leaf.id());
-    if (!isMeasuredHere && leaf.reportedBehind().equals(OptionalLong.of(0))) {
+    // A summary that names a link to this hub which has ended is older than the count here.
+    boolean isOutdated = lag != null && leaf.links().contains(SharedSummary.linkTo(status.self()));
+    if (!isMeasuredHere && !isOutdated && leaf.reportedBehind().equals(OptionalLong.of(0))) {
       return OptionalLong.of(0);
     }
     // A count in an index that lags is no upper bound.

@@ -5,8 +5,10 @@ import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Condenses the facts and findings of a node into its summary. */
 public final class OwnSummary {
@@ -42,7 +44,14 @@ public final class OwnSummary {
   }
 
   public static NodeSummary of(
-      String name, String version, Roles roles, Facts facts, HealthVerdict verdict, int sizeLimit) {
+      String name,
+      String version,
+      Roles roles,
+      Facts facts,
+      HealthVerdict verdict,
+      int sizeLimit,
+      long sentBytes,
+      long receivedBytes) {
     NodeStatus status = facts.status();
     Facts.Disk disk = facts.storage().disk();
     return new NodeSummary(
@@ -67,9 +76,20 @@ public final class OwnSummary {
                     status.pulling(),
                     status.catchingUp().backlog().map(NodeStatus.Backlog::remaining).orElse(0L))
                 + status.catchingUp().unservedTotal(),
-            status.history().remaining()),
+            status.history().remaining(),
+            Optional.of(traffic(facts, sentBytes, receivedBytes))),
         lags(facts),
         sizeLimit);
+  }
+
+  private static NodeSummary.Traffic traffic(Facts facts, long sentBytes, long receivedBytes) {
+    NodeStatus.Queue outbox = facts.status().queue();
+    return new NodeSummary.Traffic(
+        Duration.between(facts.settings().startedAt(), facts.now()).toSeconds(),
+        sentBytes,
+        receivedBytes,
+        outbox.waitingBytes(),
+        Duration.between(outbox.oldest().orElse(facts.now()), facts.now()).toSeconds());
   }
 
   /** A linked member speaks for itself, and its cursor would change the summary all the time. */

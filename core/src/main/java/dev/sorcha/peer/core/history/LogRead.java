@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
+import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
@@ -77,6 +78,9 @@ final class LogRead {
   private long fetched;
   private long fetchedBytes;
   private boolean lacksSome;
+
+  /** The bytes that this node lacked of each page when it was checked. */
+  private long lackedBytes;
 
   /** Whether the neighbour has left the latest request to its outbox. */
   private boolean isDeferred;
@@ -195,6 +199,7 @@ final class LogRead {
         // Gossip reports an oversized transaction to the applications.
         local.fetch(peer, page.onChecked(lacking, local.maxTransactionBytes()), now, out);
         local.fetch(peer, page.in(ReadPage.State.AWAITED), now, out);
+        lackedBytes += page.pendingBytes(local::arrivedBytes);
         lacksSome |= page.pending() > 0 && page.retried().isEmpty();
         return;
       }
@@ -431,6 +436,7 @@ final class LogRead {
   /** Drops pages beyond a thousand waiting transactions, which bounds a read without the turn. */
   void shrink() {
     while (pages.size() > 1 && pending() > HistoryPage.MAX) {
+      lackedBytes -= pages.getLast().pendingBytes(local::arrivedBytes);
       listed -= pages.removeLast().pending();
       next = pages.getLast().next();
       isAtEnd = false;
@@ -477,6 +483,20 @@ final class LogRead {
   /** The records that are compared or fetched. */
   long done() {
     return listed - pending();
+  }
+
+  /** Assumes that the records which are not checked yet resemble the others. */
+  NodeStatus.Backlog progress(Instant now) {
+    long pendingBytes = pages.stream().mapToLong(it -> it.pendingBytes(local::arrivedBytes)).sum();
+    long unchecked = count(ReadPage.State.UNCHECKED);
+    double bytesEach = (double) lackedBytes / Math.max(1, listed - unchecked);
+    return new NodeStatus.Backlog(
+        peer,
+        done(),
+        remaining(),
+        Duration.between(startedAt, now),
+        Math.max(0, lackedBytes - pendingBytes),
+        Math.round(pendingBytes + bytesEach * (unlisted + unchecked)));
   }
 
   long fetched() {

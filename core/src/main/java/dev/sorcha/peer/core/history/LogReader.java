@@ -40,6 +40,11 @@ public final class LogReader {
     /** Whether gossip is fetching or saving a transaction of a peer's log, or has it in line. */
     boolean isArriving(PeerId from, Announcement what);
 
+    /** The bytes of a large body that are here while the rest is not. */
+    default long arrivedBytes(Announcement what) {
+      return 0;
+    }
+
     /** Lets gossip fetch transactions without announcing them. */
     void fetch(PeerId from, List<Announcement> entries, Instant now, Effects out);
 
@@ -623,7 +628,12 @@ public final class LogReader {
     return progress.history(reading, readers);
   }
 
-  /** The progress of the read that has the most left to do, if one has found a backlog. */
+  /** Whether a read has found a backlog. */
+  public boolean hasBacklog() {
+    return progress.hasBacklog(reading);
+  }
+
+  /** The progress of the read that has the most left to do, if one has a backlog or is slow. */
   public Optional<NodeStatus.Backlog> backlog(Instant now) {
     return progress.backlog(reading, now);
   }

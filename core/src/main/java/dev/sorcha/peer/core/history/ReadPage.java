@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** A page of a neighbour's log at its reader, until each transaction on it is stored or missing. */
@@ -281,6 +282,15 @@ final class ReadPage {
   /** The number of transactions that are neither stored nor missing. */
   int pending() {
     return entries.size();
+  }
+
+  /** The bytes of those transactions that have yet to arrive; 0 until the page is checked. */
+  long pendingBytes(ToLongFunction<Announcement> arrived) {
+    return isChecked
+        ? entries.values().stream()
+            .mapToLong(it -> Math.max(0, it.what.sizeBytes() - arrived.applyAsLong(it.what)))
+            .sum()
+        : 0;
   }
 
   boolean isComplete() {

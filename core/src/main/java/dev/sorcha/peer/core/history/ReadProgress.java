@@ -15,6 +15,11 @@ import java.util.Optional;
 /** Tells operators how far the reads have come, by events and figures. It decides nothing. */
 final class ReadProgress {
 
+  /**
+   * On a thin line, even one message can take minutes. A read is shown after this time. A guess.
+   */
+  private static final Duration SLOW_READ = Duration.ofSeconds(10);
+
   private final HistoryConfig config;
 
   /** The linked archive nodes. */
@@ -130,17 +135,21 @@ final class ReadProgress {
         readers);
   }
 
+  boolean hasBacklog(Collection<LogSource> reading) {
+    return reading.stream().anyMatch(source -> begun.contains(source.peer()));
+  }
+
   Optional<NodeStatus.Backlog> backlog(Collection<LogSource> reading, Instant now) {
     return reading.stream()
-        .filter(source -> begun.contains(source.peer()))
-        .map(source -> {
-          LogRead read = source.read().orElseThrow();
-          return new NodeStatus.Backlog(
-              source.peer(),
-              read.done(),
-              read.remaining(),
-              Duration.between(read.startedAt(), now));
-        })
-        .max(Comparator.comparingLong(NodeStatus.Backlog::remaining));
+        .filter(source -> begun.contains(source.peer()) || isSlow(source.read().orElseThrow(), now))
+        .map(source -> source.read().orElseThrow())
+        .max(Comparator.comparingLong(LogRead::remaining))
+        .map(read -> read.progress(now));
+  }
+
+  private static boolean isSlow(LogRead read, Instant now) {
+    return read.lacksSome()
+        && read.remaining() > 0
+        && !now.isBefore(read.startedAt().plus(SLOW_READ));
   }
 }

@@ -185,7 +185,7 @@ final class Entries {
     return found;
   }
 
-  Report.TransactionStatus statusOf(TxId id, boolean held, List<PeerId> reachable) {
+  Report.TransactionStatus statusOf(TxId id, boolean held, PeerSnapshot peers) {
     Optional<Entry> entry = Optional.ofNullable(byId.get(id)).filter(Entry::isDurable);
     Optional<Holders> receipt =
         entry.map(it -> it.receipt).or(() -> Optional.ofNullable(receipts.get(id)));
@@ -199,8 +199,8 @@ final class Entries {
         receipt.map(it -> it.acceptedAt),
         receipt.flatMap(it -> it.releasedAt),
         entry.flatMap(Entry::nextAttempt),
-        entry.map(Entry::reason).orElse(""),
-        reachable,
+        entry.map(it -> it.reason(peers)).orElse(""),
+        peers.reachable(),
         receipt.map(Holders::traces).orElse(List.of()));
   }
 

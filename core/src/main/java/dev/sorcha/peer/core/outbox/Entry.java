@@ -156,7 +156,7 @@ final class Entry {
         receipt.acknowledgements(groupOf));
   }
 
-  Report.WaitingRow asWaitingRow() {
+  Report.WaitingRow asWaitingRow(PeerSnapshot peers) {
     return new Report.WaitingRow(
         id,
         sizeBytes,
@@ -166,7 +166,7 @@ final class Entry {
         attempts,
         receipt.custody(),
         nextAttempt(),
-        reason());
+        reason(peers));
   }
 
   boolean isDurable() {
@@ -212,13 +212,25 @@ final class Entry {
     return phase == Phase.HELD_BACK || phase == Phase.READY || phase == Phase.WAITING;
   }
 
+  /** Whether it waits for a peer that neither a link nor a relay reaches. */
+  boolean isPeerMissing(PeerSnapshot peers) {
+    return phase == Phase.WAITING
+        && peers.behindRelays().stream()
+            .filter(peers::countsForCustody)
+            .allMatch(member -> receipt.hasCustody(member) || refusers.contains(member));
+  }
+
   /** Why it is still in the outbox, as text; empty during a first attempt. */
-  String reason() {
+  String reason(PeerSnapshot peers) {
     if (phase != Phase.WAITING || receipt.custody() == 0) {
       return lastReason;
     }
-    String peers = receipt.custody() == 1 ? "1 peer" : receipt.custody() + " peers";
-    return "stored by " + peers + "; waiting for a missing peer";
+    String holders = receipt.custody() == 1 ? "1 peer" : receipt.custody() + " peers";
+    return "stored by "
+        + holders
+        + (isPeerMissing(peers)
+            ? "; waiting for a missing peer"
+            : "; waiting for another to confirm its copy");
   }
 
   Report.Stage stage() {

@@ -54,6 +54,7 @@ public final class Outbox {
 
   private OutboxConfig config;
   private final PeerSnapshot peers;
+  private final AcceptanceTimes times = new AcceptanceTimes();
   private final Entries entries;
   private final CustodyQueue queue;
   private final DeadLetters dead;
@@ -124,6 +125,7 @@ public final class Outbox {
 
   /** Restores the entries and dead letters from before the last start. */
   public void onStarted(StoredState stored, Instant now, Effects out) {
+    times.onStarted(stored, now);
     stored.dead().forEach(dead::add);
     backlog.onStarted(stored.backlog());
     queue.onStarted(stored.outbox(), now, out);
@@ -367,19 +369,20 @@ public final class Outbox {
       found.add(entry);
     }
     found.sort(Comparator.comparingLong(entry -> entry.sequence));
-    List<Report.WaitingRow> rows = found.stream().limit(max).map(Entry::asWaitingRow).toList();
+    List<Report.WaitingRow> rows =
+        found.stream().limit(max).map(it -> it.asWaitingRow(peers)).toList();
     return new Report.Waiting(queue(), rows, found.size() > max);
   }
 
   /** The figures of the outbox. */
   public NodeStatus.Queue queue() {
     Optional<Entry> inMemory = entries.oldest();
-    Optional<Instant> oldest = inMemory.map(entry -> entry.receipt.acceptedAt);
-    boolean isPeerMissing = inMemory.filter(it -> it.phase == Entry.Phase.WAITING).isPresent();
+    Optional<Instant> oldest = inMemory.map(it -> times.of(it.sequence, it.receipt.acceptedAt));
+    boolean isPeerMissing = inMemory.filter(it -> it.isPeerMissing(peers)).isPresent();
     BacklogGroup onDisk =
         backlog.isEmpty() ? null : backlog.groups().stream().findFirst().orElse(null);
-    if (onDisk != null && oldest.filter(onDisk.oldest()::isAfter).isEmpty()) {
-      oldest = Optional.of(onDisk.oldest());
+    if (onDisk != null && oldest.filter(times.of(onDisk)::isAfter).isEmpty()) {
+      oldest = Optional.of(times.of(onDisk));
       isPeerMissing = !onDisk.holders().isEmpty() && !queue.canProceed(queue.holdersOf(onDisk));
     }
     return new NodeStatus.Queue(
@@ -439,11 +442,11 @@ public final class Outbox {
   public Report.TransactionStatus statusOf(TxId id, boolean held) {
     return dead.find(id)
         .map(letter -> status(letter, held))
-        .orElse(entries.statusOf(id, held, peers.reachable()));
+        .orElse(entries.statusOf(id, held, peers));
   }
 
   private Report.TransactionStatus status(DeadLetter letter, boolean held) {
-    Report.TransactionStatus seen = entries.statusOf(letter.id(), held, peers.reachable());
+    Report.TransactionStatus seen = entries.statusOf(letter.id(), held, peers);
     return new Report.TransactionStatus(
         letter.id(),
         held,

@@ -21,6 +21,9 @@ final class Editions {
   private static final Duration FIGURES_INTERVAL_PER_MEMBER = Duration.ofMillis(200);
   private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
 
+  /** The outbox of a busy site changes all the time, and each edition costs about 200 bytes. */
+  private static final Duration METERED_OUTBOX_INTERVAL = Duration.ofSeconds(30);
+
   /** Other programs write to the disk all the time, so a change below this fraction is ignored. */
   private static final int DISK_TOLERANCE = 20;
 
@@ -37,7 +40,12 @@ final class Editions {
    * @param members the size of the network
    */
   static boolean isDue(
-      SharedSummary last, Duration age, NodeSummary now, List<Integer> links, int members) {
+      SharedSummary last,
+      Duration age,
+      NodeSummary now,
+      List<Integer> links,
+      int members,
+      boolean isMetered) {
     if (age.compareTo(STATE_INTERVAL) < 0) {
       return false;
     }
@@ -48,7 +56,10 @@ final class Editions {
         && age.compareTo(Durations.times(LINKS_INTERVAL_PER_MEMBER, members)) >= 0) {
       return true;
     }
-    return (!hasSameFigures(last.summary(), now) || hasGrownLag(last.summary(), now))
+    boolean isOutboxDue =
+        last.summary().figures().outbox() != now.figures().outbox()
+            && (!isMetered || age.compareTo(METERED_OUTBOX_INTERVAL) >= 0);
+    return (isOutboxDue || !hasSameFigures(last.summary(), now) || hasGrownLag(last.summary(), now))
         && age.compareTo(FIGURES_INTERVAL) >= 0
         && age.compareTo(Durations.times(FIGURES_INTERVAL_PER_MEMBER, members)) >= 0;
   }
@@ -78,11 +89,11 @@ final class Editions {
         });
   }
 
+  /** Leaves out the outbox, and the traffic, which every edition would itself change. */
   private static boolean hasSameFigures(NodeSummary last, NodeSummary now) {
     NodeSummary.Figures one = last.figures();
     NodeSummary.Figures other = now.figures();
-    return one.outbox() == other.outbox()
-        && one.deadLetters() == other.deadLetters()
+    return one.deadLetters() == other.deadLetters()
         && one.behind() == other.behind()
         && one.historyRemaining() == other.historyRemaining()
         && Math.abs(one.diskFreeBytes() - other.diskFreeBytes())

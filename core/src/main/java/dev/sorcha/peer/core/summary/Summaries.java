@@ -228,7 +228,7 @@ public final class Summaries {
     }
     NodeSummary summary = latest.shared.summary();
     Duration age = Duration.between(published.madeAt, now);
-    if (Editions.isDue(published.shared, age, summary, links(), table.size())) {
+    if (Editions.isDue(published.shared, age, summary, links(), table.size(), peers.isMetered())) {
       publish(published.shared.edition() + 1, summary, false, now, out);
     }
   }

@@ -42,7 +42,7 @@ final class LeafHealthTest {
 
   private NodeSummary summary() {
     return OwnSummary.of(
-        "name", "0.3.0", Roles.DEFAULT, world.facts(), new HealthVerdict(List.of()), 0);
+        "name", "0.3.0", Roles.DEFAULT, world.facts(), new HealthVerdict(List.of()), 0, 0, 0);
   }
 
   private void heard(PeerId id, Duration ago) {
@@ -109,7 +109,7 @@ final class LeafHealthTest {
     board.look(Rules.findings(shop.facts()), shop.now);
     HealthVerdict verdict =
         board.look(Rules.findings(shop.facts()), shop.now.plusSeconds(30)).verdict();
-    NodeSummary stale = OwnSummary.of("shop", "0.4.0", Roles.LEAF, shop.facts(), verdict, 0);
+    NodeSummary stale = OwnSummary.of("shop", "0.4.0", Roles.LEAF, shop.facts(), verdict, 0, 0, 0);
     var shared = new SharedSummary(SHOP, 1, stale, List.of(SharedSummary.linkTo(HUB)), false);
     summaries.add(new SharedSummary.Aged(shared, Duration.ZERO, Duration.ZERO));
 
@@ -342,7 +342,8 @@ final class LeafHealthTest {
     World shop = new World();
     shop.catchingUp = NodeStatus.CatchingUp.NONE.withUnserved(Map.of(HUB, 3));
     HealthVerdict verdict = new Board().look(Rules.findings(shop.facts()), shop.now).verdict();
-    NodeSummary waiting = OwnSummary.of("shop", "0.4.0", Roles.LEAF, shop.facts(), verdict, 0);
+    NodeSummary waiting =
+        OwnSummary.of("shop", "0.4.0", Roles.LEAF, shop.facts(), verdict, 0, 0, 0);
     var shared = new SharedSummary(SHOP, 1, waiting, List.of(SharedSummary.linkTo(HUB)), false);
     summaries.add(new SharedSummary.Aged(shared, Duration.ZERO, Duration.ZERO));
 
@@ -359,5 +360,33 @@ final class LeafHealthTest {
     assertThat(Rules.findings(world.facts()))
         .extracting(Finding::cause)
         .contains("none of 6 known peers can be reached; 1 leaf is still linked");
+  }
+
+  @Test
+  void leafWhoseLineHasJustDroppedStillLacksWhatThisHubCounts() {
+    List<Integer> links = List.of(SharedSummary.linkTo(world.facts().status().self()));
+    var shared = new SharedSummary(SHOP, 1, summary(), links, false);
+    summaries.add(new SharedSummary.Aged(shared, Duration.ofMinutes(1), Duration.ofSeconds(2)));
+
+    assertThat(lagOfShop(unread(SHOP, 1))).hasValue(1);
+  }
+
+  @Test
+  void reportedWaitOfTheOutboxIgnoresTheClockOfAnEarlierRun() {
+    world.waiting = 1;
+    world.oldest = Optional.of(world.now.minusSeconds(20));
+    assertThat(summary().figures().traffic().orElseThrow().outboxWaitSeconds()).isEqualTo(20);
+
+    world.oldest = Optional.of(Instant.EPOCH);
+    assertThat(summary().figures().traffic().orElseThrow().outboxWaitSeconds()).isEqualTo(60);
+  }
+
+  @Test
+  void progressOfADownloadNamesItsBytes() {
+    var read = new NodeStatus.Backlog(HUB, 50, 1, Duration.ofMinutes(3), 1_500_000, 3_500_000);
+    world.catchingUp = new NodeStatus.CatchingUp(Optional.of(read), Map.of(), List.of());
+
+    assertThat(CatchUpRules.of(world.facts()).getFirst().cause())
+        .endsWith("about 3.5 MB and 7 min left");
   }
 }

@@ -60,6 +60,7 @@ final class LogReaderTest implements LogReader.Local {
   private long maxBytes = 1_000_000;
   private boolean knowsNewKey = true;
   private int handled;
+  private long arrivedBytes;
   private boolean canLookUp = true;
   private boolean isLargeNetwork;
   private boolean isPrivate = true;
@@ -170,6 +171,38 @@ final class LogReaderTest implements LogReader.Local {
     withGossip.clear();
     pass(60);
     assertThat(sent(Frame.History.Get.class)).isEqualTo(1);
+  }
+
+  @Test
+  void timeLeftOfAResumedDownloadFollowsTheBytesOfThisRead() {
+    maxBytes = 5_000_000;
+    saved.add(BODY);
+    arrivedBytes = 1_340_000;
+    link(HUB);
+    page(HUB, List.of(has(BODY), new Announcement(tx("file").id(), 5_000_000)), List.of());
+    pass(20);
+    assertThat(reader.backlog(now).orElseThrow().timeLeft()).isEmpty();
+
+    arrivedBytes = 1_500_000;
+
+    assertThat(reader.backlog(now).orElseThrow().remainingBytes()).isEqualTo(3_500_000);
+    assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(438));
+  }
+
+  @Test
+  void singleDownloadOnAnEstablishedLinkIsShownOnceItIsSlow() {
+    maxBytes = 5_000_000;
+    link(HUB);
+    page(HUB, List.of(), List.of());
+    reader.plan(HUB, now);
+    pass(2);
+    page(HUB, List.of(new Announcement(BODY.id(), 5_000_000)), List.of());
+    assertThat(reader.backlog(now)).isEmpty();
+
+    pass(10);
+
+    assertThat(reader.backlog(now).orElseThrow().remaining()).isOne();
+    assertThat(reader.hasBacklog()).isFalse();
   }
 
   @Test
@@ -904,5 +937,10 @@ final class LogReaderTest implements LogReader.Local {
 
   private static LinkId linkTo(PeerId peer) {
     return new LinkId(peer.equals(HUB) ? 1 : 2);
+  }
+
+  @Override
+  public long arrivedBytes(Announcement what) {
+    return arrivedBytes;
   }
 }

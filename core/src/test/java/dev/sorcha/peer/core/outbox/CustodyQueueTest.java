@@ -349,6 +349,14 @@ final class CustodyQueueTest {
   }
 
   @Test
+  void restoredEntryIsAsOldAsTheRunAfterTheClockWasSetBack() {
+    bench.starts(with(new StoredState.OutboxRow(id(1), 10, 1, START.plusSeconds(20))));
+    bench.passes(Duration.ofSeconds(30));
+
+    assertThat(bench.outbox.queue().oldest()).hasValue(START);
+  }
+
+  @Test
   void resumesPauseAndAttemptsAfterRestart() {
     bench.starts(
         with(new StoredState.OutboxRow(id(1), 10, 1, START), tried(2, 4, START.plusSeconds(100))));

@@ -8,12 +8,20 @@ import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** When the lag of an absent member is worth a new edition of its neighbour's summary. */
+/** When a changed figure is worth a new edition of a summary. */
 final class EditionsTest {
 
+  private boolean isMetered;
+
   private static NodeSummary summary(NodeSummary.Lag... lags) {
+    return summary(0, 0, lags);
+  }
+
+  private static NodeSummary summary(long outbox, long bytes, NodeSummary.Lag... lags) {
+    var traffic = new NodeSummary.Traffic(60, bytes, bytes, 0, 0);
     return new NodeSummary(
         "hub",
         "1.0",
@@ -23,7 +31,7 @@ final class EditionsTest {
         "healthy",
         List.of(),
         List.of(),
-        new NodeSummary.Figures(0, 0, 1, 2, 0, 0),
+        new NodeSummary.Figures(outbox, 0, 1, 2, 0, 0, Optional.of(traffic)),
         List.of(lags));
   }
 
@@ -31,9 +39,9 @@ final class EditionsTest {
     return summary(new NodeSummary.Lag(7, transactions));
   }
 
-  private static boolean isDue(NodeSummary last, int ageSeconds, NodeSummary now) {
+  private boolean isDue(NodeSummary last, int ageSeconds, NodeSummary now) {
     SharedSummary shared = new SharedSummary(new PeerId("a".repeat(64)), 1, last, List.of(), false);
-    return Editions.isDue(shared, Duration.ofSeconds(ageSeconds), now, List.of(), 3);
+    return Editions.isDue(shared, Duration.ofSeconds(ageSeconds), now, List.of(), 3, isMetered);
   }
 
   @Test
@@ -51,5 +59,19 @@ final class EditionsTest {
   void smallerGrowthWaitsForTheRefresh() {
     assertThat(isDue(withLag(100), 299, withLag(110))).isFalse();
     assertThat(isDue(withLag(100), 300, withLag(110))).isTrue();
+  }
+
+  @Test
+  void trafficAloneCausesNoEdition() {
+    assertThat(isDue(summary(0, 0), 299, summary(0, 5_000_000))).isFalse();
+  }
+
+  @Test
+  void meteredNodeReportsItsOutboxTwiceAMinute() {
+    assertThat(isDue(summary(0, 0), 5, summary(50, 0))).isTrue();
+
+    isMetered = true;
+    assertThat(isDue(summary(0, 0), 29, summary(50, 0))).isFalse();
+    assertThat(isDue(summary(0, 0), 30, summary(50, 0))).isTrue();
   }
 }

@@ -78,7 +78,7 @@ public final class NodeHealth implements HealthProbes {
                   .metrics()
                   .onLeavesCounted(facts.leaves().size(), facts.status().leaves().size());
               journal.onHealthChecked(result);
-              node.summaries().onChecked(facts, result.verdict());
+              node.summaries().onChecked(facts, result.verdict(), node.network().port().traffic());
             });
     context.parts().add(monitor);
     // Without local listeners, only other nodes or a collector could read the results.

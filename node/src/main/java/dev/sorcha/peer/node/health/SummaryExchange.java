@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.loop.Mailbox;
+import dev.sorcha.peer.node.peerport.Traffic;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class SummaryExchange {
   }
 
   /** While the event loop is stuck, nothing more is added to its mailbox. */
-  synchronized void onChecked(Facts facts, HealthVerdict verdict) {
+  synchronized void onChecked(Facts facts, HealthVerdict verdict, Traffic traffic) {
     if (!request.isDone()) {
       return;
     }
@@ -85,7 +86,9 @@ public final class SummaryExchange {
                 roles,
                 facts,
                 verdict,
-                sizeLimits.update(limitsOfPeers(facts.status()), limitsOfSummaries()).nearby()),
+                sizeLimits.update(limitsOfPeers(facts.status()), limitsOfSummaries()).nearby(),
+                traffic.sentBytes(),
+                traffic.receivedBytes()),
             audience,
             admitted));
     CompletableFuture<Report.Summaries> asked = mailbox.ask(Input.SummariesAsked::new);

@@ -48,7 +48,9 @@ final class UnreadMonitor {
         held.put(leaf, backlog.firstSequence() - 1);
       }
     });
-    if (!held.isEmpty() && isMeasuring.compareAndSet(false, true)) {
+    if (held.isEmpty()) {
+      tails = Map.of();
+    } else if (isMeasuring.compareAndSet(false, true)) {
       store
           .pages()
           .measure(
@@ -73,9 +75,15 @@ final class UnreadMonitor {
         Stream.concat(
                 ofMembers,
                 backlogs.entrySet().stream().map(it -> ofLeaf(it.getKey(), it.getValue(), status)))
+            .map(this::dated)
             .toList();
     last = StaleCursors.removeFrom(all, status, overview);
     return last;
+  }
+
+  private Facts.Unread dated(Facts.Unread unread) {
+    LogPages.Tail tail = tails.get(unread.member());
+    return tail == null || unread.transactions() == 0 ? unread : unread.withSince(tail.since());
   }
 
   /** A leaf holds the whole log from its oldest unread message on, including other topics. */

@@ -32,6 +32,11 @@ final class LeavesIT {
         Page its = PrivateNodes.open(atLeaf, shop);
         assertThat(its.locator("main")).containsText("Up to date");
         MockedNode.look(its, "leaves-own");
+
+        shop.publish("sales.shop-1", "tea");
+        its.locator("a.tile[href*=outbox]").click();
+        assertThat(its.locator("main")).containsText("has accepted 1 message since its start");
+        assertThat(its.locator("main")).containsText("The last acknowledgement came");
       }
       Locator tile = page.locator("a.tile[href*=leaves]");
       assertThat(tile).containsText("1 of 1 online");
@@ -40,10 +45,11 @@ final class LeavesIT {
       shop.peer().close();
       nodes.first().publish("prices", "2");
       // The leaf may have stopped before it acknowledged the first price.
-      assertThat(tile).containsText(Pattern.compile("1 behind by up to [12] message"));
+      assertThat(tile).containsText(Pattern.compile("1 leaf lacks [12] message"));
       tile.click();
       Locator row = page.locator("tbody tr[data-row]");
       assertThat(row).containsText("Away");
+      assertThat(row).containsText(Pattern.compile("messages?oldest \\d+ sunknown.* ago"));
       assertThat(row).containsText("sales.shop-1");
       assertThat(page.locator(".affected")).hasCount(0);
       MockedNode.look(page, "leaves-list");
@@ -51,6 +57,11 @@ final class LeavesIT {
       row.locator("a").click();
       changeRights(page);
       assertThat(page.locator(".facts").first()).containsText("stock.shop-1");
+
+      String envelope = nodes.first().awaitMessages("sales.shop-1", 1).getFirst().envelope();
+      page.navigate(
+          nodes.first().api().orElseThrow().resolve("/admin/transactions/" + envelope).toString());
+      assertThat(page.locator(".timeline .lane-end")).containsText(" ms");
     }
   }
 

@@ -21,7 +21,7 @@ final class QueueIT {
   private static String entry(char digit, long acceptedAt) {
     return """
     {"hash":"%s","sequence":1,"size":4,"acceptedAt":%d,"attempts":0,"custody":0,"stage":"queued",
-     "nextAttempt":null,"lastReason":""}
+     "nextAttempt":null,"lastReason":"","messages":{"id":"ab","count":1,"topic":"data.ship-1.oil"}}
     """
         .formatted(String.valueOf(digit).repeat(64), acceptedAt);
   }
@@ -49,5 +49,10 @@ final class QueueIT {
     assertThat(page.locator("tbody tr[data-row]")).hasCount(1);
     assertThat(page.locator(".tile-value").first()).hasText("1 of 10,000");
     assertThat(page.locator("tbody tr[data-row]")).containsText("no peer is connected");
+
+    page.setViewportSize(390, 844);
+    assertThat(page.locator("tbody td").first().getByText("no peer is connected")).isVisible();
+    // A long table scrolls by this height.
+    assertThat(page.locator("tbody td").first()).hasCSS("height", "44px");
   }
 }

@@ -81,7 +81,8 @@ final class StoragePagesIT {
         {"disk":{"folder":"/data","usedBytes":2100000000,"freeBytes":30000000000,
           "totalBytes":120000000000,"neededBytes":67000000,"low":false},
          "retention":{"transactions":480000,"bytes":1990000000,"maxBytes":2000000000,
-          "configuredMillis":3600000,"completeSince":%d,"coveredMillis":720000,"limitedBy":"size"},
+          "configuredMillis":3600000,"completeSince":%d,"coveredMillis":720000,"limitedBy":"size",
+          "capacityMillis":780000},
          "history":{"archive":false,"phase":"fetching","from":"%s","transactions":4000,
           "bytes":9000000,"reached":4000,"end":10000,"readers":0},
          "scrub":{"passes":1,"running":true,"progress":0.62,"lastCompletedAt":null},
@@ -101,6 +102,7 @@ final class StoragePagesIT {
               "40 % fetched",
               "62 % checked in this pass"
             });
+    assertThat(page.locator("dd .warn-text")).containsText("room for only 13 min");
     MockedNode.look(page, "storage-busy");
   }
 

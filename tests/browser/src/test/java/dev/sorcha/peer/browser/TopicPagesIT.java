@@ -114,8 +114,9 @@ final class TopicPagesIT {
         """
         {"messages":[
          {%1$s,"id":"a1","position":1,"number":3,"order":"next","size":11,"text":"{\\"level\\":5}",
-          "missing":[{"first":1,"last":2}]},
-         {%1$s,"id":"a2","position":2,"number":1,"order":"late","size":9,"data":"/wABAgMEBQYH"}]}
+          "missing":[{"first":1,"last":2}],"publishedAt":1000000000000},
+         {%1$s,"id":"a2","position":2,"number":1,"order":"late","size":9,"data":"/wABAgMEBQYH",
+          "publishedAt":9000000000000000000}]}
         """
             .formatted(
                 "\"origin\":%s,\"receivedAt\":1,\"application\":\"till\",\"envelope\":\"cd\",\"headers\":{\"trace\":\"%s\"}"
@@ -131,6 +132,9 @@ final class TopicPagesIT {
     STAGE.open(page, "topics/stock.eu");
     assertThat(page.locator(".message-row .chip"))
         .hasText(new String[] {"Late", "2 messages missing before it"});
+    // The origin chooses its time, which need not even be a date.
+    assertThat(page.locator(".message-row time")).containsText(new String[] {"–", "2001"});
+    assertThat(page.locator(".message-row summary").last()).containsText("received");
     MockedNode.look(page, "topic-phone");
   }
 

@@ -138,6 +138,32 @@ final class WordsIT {
   }
 
   @Test
+  void outboxOfALeafIsShownWithItsAgeOrAsUnknown() {
+    BrowserContext context = STAGE.context();
+    String traffic =
+        """
+        "outbox":679,"traffic":{"uptimeMillis":120000,"sentBytes":41000000,"receivedBytes":900000,
+         "outboxBytes":185000,"outboxAgeMillis":120000}
+        """;
+    MockedNode.answer(
+        context,
+        "network/status",
+        MockedMembers.status(3, 1, "ship")
+            .replace("full", "leaf")
+            .replaceFirst("\"outbox\":3", traffic));
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.locator("a.tile[href*=leaves]").click();
+
+    assertThat(page.locator("tr:has-text('ship-0')"))
+        .containsText("679 transactionsoldest over 2 min41 MB / 900 KB");
+    assertThat(page.locator("tr:has-text('ship-1')"))
+        .containsText("3 transactionsage unknownunknown");
+    assertThat(page.locator("tr:has-text('ship-2')")).containsText("unknownhad 3, 4 s ago");
+    page.setViewportSize(390, 844);
+    assertThat(page.getByText("oldest over 2 min")).isVisible();
+  }
+
+  @Test
   void pagesShowSlowPeersWholeFailuresAndALoopbackAddress() {
     String peers =
         MockedNode.peers(2, "NOT_LISTENING: io exception: Connection refused: /10.0.0.0:5001")

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.facts;
 
+import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.health.Wording;
 import dev.sorcha.peer.core.model.PeerId;
@@ -61,7 +62,10 @@ public final class EventSentences {
       case "peer-suspected" -> "{peer} has been silent for {silent-for:time}";
       case "peer-refused" -> "This node refused {peer}";
       case "refused-by-peer" -> "{peer} refused this node";
-      case "member-removed" -> "The authority removed {name} from the network";
+      case "member-removed" ->
+          Removal.successorIn(fields.getOrDefault("reason", "")).isPresent()
+              ? "The authority retired the former key of {name}"
+              : "The authority removed {name} from the network";
       case "removed-from-network" -> "The authority removed this node from the network";
       case "partition-suspected" -> "The network may be split: {signs}";
       case "partition-over" -> "The signs of a split ended after {lasted:time}";

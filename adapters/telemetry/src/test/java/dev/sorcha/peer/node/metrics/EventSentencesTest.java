@@ -113,4 +113,12 @@ final class EventSentencesTest {
   void unknownEventHasNoSentence() {
     assertThat(EventSentences.of("from-a-later-release", Map.of("reason", "x"), NAMES)).isEmpty();
   }
+
+  @Test
+  void replacedMemberIsNotSaidToBeRemoved() {
+    Map<String, String> fields = Map.of("name", "ship-2", "reason", "replaced by " + PEER.hex());
+
+    assertThat(EventSentences.of("member-removed", fields, NAMES))
+        .startsWith("The authority retired the former key of ship-2");
+  }
 }

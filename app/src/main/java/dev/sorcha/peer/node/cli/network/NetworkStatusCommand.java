@@ -37,6 +37,12 @@ public final class NetworkStatusCommand extends WatchableCommand {
   private boolean listsLeaves;
 
   @Option(
+      names = "--traffic",
+      description =
+          "Show what waits for and at each member, how old it is, and the member's bytes.")
+  private boolean showsTraffic;
+
+  @Option(
       names = "--certificates",
       description = "Show the signed member list instead: roles, expiry and removed members.")
   private boolean listsCertificates;
@@ -74,6 +80,9 @@ public final class NetworkStatusCommand extends WatchableCommand {
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
+    if (listsCertificates && showsTraffic) {
+      throw new UsageException("give either --certificates or --traffic");
+    }
     if (listsCertificates) {
       CertificateList.print(client(), console(), format.listFormat, wide);
       return ExitCode.OK;
@@ -85,6 +94,8 @@ public final class NetworkStatusCommand extends WatchableCommand {
         client().get("/api/v1/network/status", NetworkStatusJson.Overview.class);
     if (format == Format.JSON) {
       console().print(response);
+    } else if (showsTraffic) {
+      TrafficTable.lines(response.value().members()).forEach(console()::print);
     } else {
       new NetworkStatusText(response.value(), client().now(), listsLeaves)
           .lines()

@@ -155,7 +155,7 @@ final class NetworkStatusText {
     return needsAttention && summary.health().equals("healthy") ? "warning" : summary.health();
   }
 
-  private static String behind(Member member) {
+  static String behind(Member member) {
     Long behind = member.behind();
     if (behind == null) {
       return member.summary() == null ? "-" : "?";
@@ -242,7 +242,7 @@ final class NetworkStatusText {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
-  private static PeerName name(Member member) {
+  static PeerName name(Member member) {
     return new PeerName(member.name(), member.nameCertified(), member.displayName());
   }
 
@@ -257,11 +257,11 @@ final class NetworkStatusText {
     return left.isNegative() ? "ended" : span(left);
   }
 
-  private static String span(Duration time) {
+  static String span(Duration time) {
     return time.toSeconds() == 0 ? "0 s" : Formats.amount(time);
   }
 
-  private static String bytes(long bytes) {
+  static String bytes(long bytes) {
     double amount = bytes / 1e6;
     for (String unit : List.of("MB", "GB", "TB")) {
       if (amount < 999.5) {

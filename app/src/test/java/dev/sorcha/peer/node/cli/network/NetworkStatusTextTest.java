@@ -36,12 +36,13 @@ final class NetworkStatusTextTest {
         summary == null || name.equals("east-2") ? null : summary.behind(),
         "",
         null,
+        null,
         null);
   }
 
   private static Summary summary(String text, long figure) {
     return new Summary(
-        14_000, text, false, "healthy", figure, 0, 41_000_000_000L, 0, figure, 0, List.of());
+        14_000, text, false, "healthy", figure, 0, 41_000_000_000L, 0, figure, 0, List.of(), null);
   }
 
   private static List<String> lines(Member... members) {
@@ -105,7 +106,8 @@ final class NetworkStatusTextTest {
   @Test
   void rowShowsWhatTheDashboardShows() {
     Summary fetching =
-        new Summary(14_000, "1", false, "healthy", 0, 0, 48_900_000_000L, 0, 500, 500, List.of());
+        new Summary(
+            14_000, "1", false, "healthy", 0, 0, 48_900_000_000L, 0, 500, 500, List.of(), null);
     Problem stuck = new Problem("subscriber.stuck", "warning", "Stuck", "billing", "");
 
     assertThat(lines(member("lab", "online", 0, fetching, stuck)))
@@ -118,7 +120,7 @@ final class NetworkStatusTextTest {
     Member open =
         new Member(
             "ab", "lab", false, false, false, "online", "ok", List.of(), 0, 0L, "", end, null, null,
-            "", null, null);
+            "", null, null, null);
 
     assertThat(lines(open)).anyMatch(line -> line.endsWith(" never  -"));
   }
@@ -158,6 +160,7 @@ final class NetworkStatusTextTest {
         number == 1 ? null : (long) number,
         "",
         null,
+        null,
         null);
   }
 
@@ -174,5 +177,27 @@ final class NetworkStatusTextTest {
         .containsOnlyOnce("Disk is low")
         .contains("190 more", "199 behind by up to 200 messages, 1 unknown");
     assertThat(lines(true, members)).filteredOn(line -> line.startsWith("shop-")).hasSize(200);
+  }
+
+  @Test
+  void trafficTableTellsUnknownValuesAndLowerBoundsFromMeasuredOnes() {
+    assertThat(
+            TrafficTable.lines(
+                List.of(
+                    member("busy", "online", 0, waitingFor(120_000)),
+                    member("restarted", "online", 0, waitingFor(3_600_000)),
+                    member("earlier", "online", 0, summary("0.3.0", 3)),
+                    member("unheard", "unverified", 0, null))))
+        .startsWith(
+            "NAME       BEHIND  OLDEST  OUTBOX  OLDEST  OUT    IN      UPTIME  AGE",
+            "busy       0       -       679 tx  2 min   72 GB  900 KB  1 h     14 s",
+            "restarted  0       -       679 tx  >1 h    72 GB  900 KB  1 h     14 s",
+            "earlier    3 tx    ?       3 tx    ?       ?      ?       ?       14 s",
+            "unheard    ?       ?       ?       ?       ?      ?       ?       ?");
+  }
+
+  private static Summary waitingFor(long millis) {
+    var traffic = new NetworkStatusJson.Traffic(3_600_000, 72_000_000_000L, 900_000, 1, millis);
+    return new Summary(14_000, "0.4.0", false, "healthy", 679, 0, 0, 0, 0, 0, List.of(), traffic);
   }
 }

@@ -426,7 +426,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
    */
   private boolean isFetching(Instant now) {
     Instant before = now.minus(TICK);
-    return reader.backlog(now).isPresent()
+    return reader.hasBacklog()
         || reader.isSuspended()
         || large.isAnyArriving()
         || reader.isFetchingFromMember(before)
@@ -462,6 +462,13 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     return gossip.holdings().isSaving(what.id())
         || gossip.pulls().isPendingAtNonLeaf(what.id())
         || (what.sizeBytes() > Frame.MAX_WHOLE && large.isExpected(from, what.id()));
+  }
+
+  @Override
+  public long arrivedBytes(Announcement what) {
+    return what.sizeBytes() > Frame.MAX_WHOLE
+        ? large.arriving(what.id()).map(Report.Arriving::bytes).orElse(0L)
+        : 0;
   }
 
   @Override

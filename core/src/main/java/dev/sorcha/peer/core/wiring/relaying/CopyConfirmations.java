@@ -86,14 +86,14 @@ public final class CopyConfirmations {
           id,
           now,
           out,
-          (stored, at, next) -> response.set(index, stateOf(id, stored, at), next));
+          (stored, _, next) -> response.set(index, stateOf(id, stored), next));
     }
     if (request.ids().isEmpty()) {
       response.send(out);
     }
   }
 
-  private CopyStates.State stateOf(TxId id, boolean isStored, Instant now) {
+  private CopyStates.State stateOf(TxId id, boolean isStored) {
     if (gossip.holdings().isRejected(id)) {
       return CopyStates.State.REFUSED;
     }
@@ -101,9 +101,7 @@ public final class CopyConfirmations {
     if (isStored && gossip.acks().mayConfirm(id)) {
       return CopyStates.State.STORED;
     }
-    return !gossip.acks().mayConfirm(id)
-            || large.arriving(id).isPresent()
-            || reader.backlog(now).isPresent()
+    return !gossip.acks().mayConfirm(id) || large.arriving(id).isPresent() || reader.hasBacklog()
         ? CopyStates.State.ARRIVING
         : CopyStates.State.MISSING;
   }

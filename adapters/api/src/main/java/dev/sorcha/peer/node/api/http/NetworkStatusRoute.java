@@ -79,7 +79,8 @@ final class NetworkStatusRoute {
             view.authority().map(NetworkAdmin.AuthorityInfo::node),
             admitted,
             names,
-            shares);
+            shares,
+            unreadAges(overview, status));
     List<MemberHealth> members = overview.members();
     List<OptionalLong> behind = behind(overview, status, leaves);
     Map<PeerId, Contents> contents = contents(members, behind, status);
@@ -118,6 +119,27 @@ final class NetworkStatusRoute {
     return behind;
   }
 
+  /** Leaves out the members that read from other nodes, because their cursors here stand still. */
+  private Map<PeerId, Long> unreadAges(NetworkOverview overview, NodeStatus status) {
+    Set<PeerId> elsewhere = new HashSet<>();
+    overview.members().stream()
+        .filter(MemberHealth::isOnline)
+        .forEach(it -> elsewhere.add(it.id()));
+    status.leaves().forEach(elsewhere::remove);
+    status.peers().stream()
+        .filter(NodeStatus.PeerView::reachable)
+        .forEach(peer -> elsewhere.remove(peer.info().id()));
+    long now = NodeClock.shownMillis(NodeClock.PROCESS.instant());
+    Map<PeerId, Long> ages = new LinkedHashMap<>();
+    for (Facts.Unread unread : monitor.unread()) {
+      unread
+          .since()
+          .filter(_ -> !elsewhere.contains(unread.member()))
+          .ifPresent(since -> ages.put(unread.member(), Math.max(0, now - since.toEpochMilli())));
+    }
+    return ages;
+  }
+
   /** Expresses in messages what the members lack, as far as this node can tell. */
   private Map<PeerId, Contents> contents(
       List<MemberHealth> members, List<OptionalLong> behind, NodeStatus status) {
@@ -154,7 +176,8 @@ final class NetworkStatusRoute {
       Optional<PeerId> authority,
       Map<PeerId, Member> admitted,
       PeerNames names,
-      Map<PeerId, Double> retentionShares) {
+      Map<PeerId, Double> retentionShares,
+      Map<PeerId, Long> unreadAges) {
 
     NetworkStatusJson.Member of(
         MemberHealth member, int group, OptionalLong behind, Map<PeerId, Contents> contents) {
@@ -187,7 +210,8 @@ final class NetworkStatusRoute {
           behind.isPresent() ? behind.getAsLong() : null,
           names.displayName(id),
           retentionShares.get(id),
-          contents.get(id));
+          contents.get(id),
+          behind.orElse(0) > 0 ? unreadAges.get(id) : null);
     }
   }
 
@@ -216,6 +240,16 @@ final class NetworkStatusRoute {
         figures.diskTotalBytes(),
         figures.behind(),
         figures.historyRemaining(),
-        summary.stuckSubscribers());
+        summary.stuckSubscribers(),
+        figures.traffic().map(it -> traffic(it, figures.outbox())).orElse(null));
+  }
+
+  private static NetworkStatusJson.Traffic traffic(NodeSummary.Traffic traffic, long outbox) {
+    return new NetworkStatusJson.Traffic(
+        1_000 * traffic.uptimeSeconds(),
+        traffic.sentBytes(),
+        traffic.receivedBytes(),
+        traffic.outboxBytes(),
+        outbox == 0 ? null : 1_000 * traffic.outboxWaitSeconds());
   }
 }

@@ -48,6 +48,8 @@ public final class NetworkStatusJson {
    *     the member has not read; above 1 once some of that is pruned, and null if unknown
    * @param behindContents an upper bound for what it lacks, in messages and other transactions;
    *     null if this node has not counted them
+   * @param behindAgeMillis for how long this node has had the oldest of what the member may lack;
+   *     null if it lacks nothing, or if this node cannot tell
    */
   public record Member(
       String id,
@@ -66,7 +68,8 @@ public final class NetworkStatusJson {
       @Nullable Long behind,
       String displayName,
       @Nullable Double retentionShare,
-      @Nullable Contents behindContents) {}
+      @Nullable Contents behindContents,
+      @Nullable Long behindAgeMillis) {}
 
   /** A problem of a member. Its texts may come from that member. */
   public record Problem(String code, String severity, String title, String detail, String remedy) {}
@@ -77,6 +80,7 @@ public final class NetworkStatusJson {
    * @param ageMillis the age of all these values
    * @param behind transactions that it knows of and has not fetched yet
    * @param historyRemaining positions of an archive's log that it has yet to read
+   * @param traffic null if the member runs version 0.3.0 or earlier
    */
   public record Summary(
       long ageMillis,
@@ -89,7 +93,24 @@ public final class NetworkStatusJson {
       long diskTotalBytes,
       long behind,
       long historyRemaining,
-      List<String> stuckSubscribers) {}
+      List<String> stuckSubscribers,
+      @Nullable Traffic traffic) {}
+
+  /**
+   * A member's traffic when it made its summary. Its wall clock has no part in these times.
+   *
+   * @param sentBytes bytes sent to all peers during the uptime, without HTTP/2, TLS and TCP
+   * @param receivedBytes the same for the other direction
+   * @param outboxBytes the size of its outbox and dead letters
+   * @param outboxAgeMillis for how long the oldest entry had waited; null for an empty outbox. If
+   *     it equals the uptime, the entry may be older
+   */
+  public record Traffic(
+      long uptimeMillis,
+      long sentBytes,
+      long receivedBytes,
+      long outboxBytes,
+      @Nullable Long outboxAgeMillis) {}
 
   /**
    * A link between the members at two indexes.

@@ -23,6 +23,7 @@ public final class PreviewJson {
    *
    * @param text the start of the payload, unless that is binary
    * @param truncated whether the payload is longer than that start
+   * @param publishedAt by the origin's clock
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record MessagePreview(
@@ -34,7 +35,8 @@ public final class PreviewJson {
       String envelope,
       int size,
       @Nullable String text,
-      boolean truncated) {
+      boolean truncated,
+      long publishedAt) {
 
     public static MessagePreview of(OpenedMessage message) {
       int size = message.content().payload().size();
@@ -47,7 +49,8 @@ public final class PreviewJson {
           message.entry().hash().hex(),
           size,
           startOf(message).orElse(null),
-          size > PREVIEW_BYTES);
+          size > PREVIEW_BYTES,
+          message.header().time());
     }
   }
 

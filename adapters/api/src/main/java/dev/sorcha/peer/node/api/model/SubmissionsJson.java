@@ -66,8 +66,11 @@ public record SubmissionsJson(
     if (now.queue().peerMissing()) {
       return "every connected peer has it; waiting for a missing peer";
     }
-    return now.queue().inFlight() > 0
-        ? "announced to peers; waiting for acknowledgements"
+    if (now.queue().inFlight() > 0) {
+      return "announced to peers; waiting for acknowledgements";
+    }
+    return now.queue().copied() > 0
+        ? "stored by a peer; waiting for another to confirm its copy"
         : "no peer has taken it; the node will retry";
   }
 

@@ -13,11 +13,13 @@ import dev.sorcha.peer.wire.link.Summary;
 import dev.sorcha.peer.wire.link.SummaryAges;
 import dev.sorcha.peer.wire.link.SummaryFinding;
 import dev.sorcha.peer.wire.link.SummaryLag;
+import dev.sorcha.peer.wire.link.SummaryTraffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Converts the frames that spread summaries to and from wire messages. Too many summaries or keys
@@ -65,7 +67,9 @@ final class SummaryCodec {
     SharedSummary shared = aged.shared();
     NodeSummary summary = shared.summary();
     NodeSummary.Figures figures = summary.figures();
-    return Summary.newBuilder()
+    Summary.Builder message = Summary.newBuilder();
+    figures.traffic().map(SummaryCodec::message).ifPresent(message::setTraffic);
+    return message
         .setPeerId(ByteString.fromHex(shared.id().hex()))
         .setEdition(shared.edition())
         .setAgeMillis(aged.age().toMillis())
@@ -88,6 +92,16 @@ final class SummaryCodec {
         .setHistoryRemaining(figures.historyRemaining())
         .setSizeLimit(summary.sizeLimit())
         .addAllLags(summary.lags().stream().map(SummaryCodec::message).toList())
+        .build();
+  }
+
+  private static SummaryTraffic message(NodeSummary.Traffic traffic) {
+    return SummaryTraffic.newBuilder()
+        .setUptimeSeconds(traffic.uptimeSeconds())
+        .setSentBytes(traffic.sentBytes())
+        .setReceivedBytes(traffic.receivedBytes())
+        .setOutboxBytes(traffic.outboxBytes())
+        .setOutboxWaitSeconds(traffic.outboxWaitSeconds())
         .build();
   }
 
@@ -187,12 +201,22 @@ final class SummaryCodec {
             message.getDiskFreeBytes(),
             message.getDiskTotalBytes(),
             message.getBehind(),
-            message.getHistoryRemaining()),
+            message.getHistoryRemaining(),
+            message.hasTraffic() ? Optional.of(traffic(message.getTraffic())) : Optional.empty()),
         message.getLagsList().stream()
             .limit(NodeSummary.MAX_LAGS)
             .map(lag -> new NodeSummary.Lag(lag.getMember(), lag.getTransactions()))
             .toList(),
         message.getSizeLimit());
+  }
+
+  private static NodeSummary.Traffic traffic(SummaryTraffic message) {
+    return new NodeSummary.Traffic(
+        message.getUptimeSeconds(),
+        message.getSentBytes(),
+        message.getReceivedBytes(),
+        message.getOutboxBytes(),
+        message.getOutboxWaitSeconds());
   }
 
   private static void requireAtMost(String field, int count, int max)

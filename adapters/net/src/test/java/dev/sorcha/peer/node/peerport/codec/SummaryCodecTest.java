@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class SummaryCodecTest {
@@ -34,7 +35,14 @@ final class SummaryCodecTest {
           "unhealthy",
           List.of(new NodeSummary.Problem("disk.low", "critical", "Disk is full", "17 MB free")),
           List.of("billing"),
-          new NodeSummary.Figures(1, 2, 3L << 32, 4L << 32, 5, 6),
+          new NodeSummary.Figures(
+              1,
+              2,
+              3L << 32,
+              4L << 32,
+              5,
+              6,
+              Optional.of(new NodeSummary.Traffic(86_400, 900_000_000, 80_000_000, 185_000, 120))),
           List.of(),
           32_768);
 
@@ -125,5 +133,27 @@ final class SummaryCodecTest {
       assertThatExceptionOfType(MalformedMessageException.class)
           .isThrownBy(() -> SummaryCodec.decode(frame));
     }
+  }
+
+  @Test
+  void trafficOfAnEarlierReleaseIsUnknownAndStaysSoWhenPassedOn() throws Exception {
+    LinkFrame earlier =
+        LinkFrame.newBuilder().setSummaries(Summaries.newBuilder().addSummaries(summary())).build();
+    LinkFrame.Builder passedOn = LinkFrame.newBuilder();
+
+    SummaryCodec.encode(SummaryCodec.decode(earlier), passedOn);
+
+    assertThat(passedOn.getSummaries().getSummaries(0).hasTraffic()).isFalse();
+  }
+
+  @Test
+  void trafficOfABusyDayAddsFewBytesToASummary() {
+    LinkFrame.Builder frame = LinkFrame.newBuilder();
+    SummaryCodec.encode((Frame.Summary) FRAMES.getLast(), frame);
+    Summary with = frame.getSummaries().getSummaries(0);
+
+    assertThat(
+            with.getSerializedSize() - with.toBuilder().clearTraffic().build().getSerializedSize())
+        .isEqualTo(24);
   }
 }

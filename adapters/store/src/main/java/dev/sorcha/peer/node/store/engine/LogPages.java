@@ -155,8 +155,18 @@ public final class LogPages {
     return reader.readBlocking(() -> read(identity, listing -> listing.memory(maxIds)));
   }
 
-  /** The records after a position, and an estimate of their bytes. */
-  public record Tail(long records, long bytes) {}
+  /**
+   * The records after a position, and an estimate of their bytes.
+   *
+   * @param since when the record at the next position was stored; empty if that is unknown
+   */
+  public record Tail(long records, long bytes, Optional<Instant> since) {
+
+    /** Records of unknown age. */
+    public Tail(long records, long bytes) {
+      this(records, bytes, Optional.empty());
+    }
+  }
 
   /** Measures what each reader has yet to read; nothing after a failure. Never blocks. */
   public void measure(Map<PeerId, Long> cursors, Consumer<Map<PeerId, Tail>> then) {
@@ -165,9 +175,14 @@ public final class LogPages {
           Map<PeerId, Tail> tails = new LinkedHashMap<>();
           for (Map.Entry<PeerId, Long> cursor : cursors.entrySet()) {
             long position = cursor.getValue();
+            long count = records.recordsAfter(position);
+            Optional<LogRecord> first =
+                count == 0
+                    ? Optional.empty()
+                    : readableHeadAt(position + 1).filter(it -> it.position() == position + 1);
             tails.put(
                 cursor.getKey(),
-                new Tail(records.recordsAfter(position), records.bytesAfter(position)));
+                new Tail(count, records.bytesAfter(position), first.map(LogRecord::at)));
           }
           return tails;
         },
