@@ -166,7 +166,7 @@ public final class PeerCore {
     Relays relays = new Relays(config.self().id());
     KnownPeers knownPeers = new KnownPeers(directory, links, members, relays, isLeaf);
     gossip.broadcast().setDependents(knownPeers::dependsOnAnnouncements);
-    this.outbox = new Outbox(config.outbox(), knownPeers, random);
+    this.outbox = new Outbox(config.outbox(), !config.priority().isEmpty(), knownPeers, random);
     this.guard = new Guard(config.guard(), members::isRemoved);
     this.budgets = new Budgets(config.limits());
     gossip.storeChecks().limit(config.limits().bytes());

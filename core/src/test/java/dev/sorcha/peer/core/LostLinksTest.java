@@ -272,7 +272,7 @@ final class LostLinksTest {
         case Effect.Respond(var replyTo, var response) ->
             Optional.ofNullable(callers.remove(replyTo))
                 .ifPresent(caller -> caller.accept(response));
-        case Effect.Save(Change.Accept(var body, _)) -> {
+        case Effect.Save(Change.Accept(var body, _, _)) -> {
           boolean fresh = disk.put(body.id(), body) == null;
           after(2, () -> happens(new Input.Accepted(body.id(), ++numbers, fresh)));
         }

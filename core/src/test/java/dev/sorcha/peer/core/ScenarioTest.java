@@ -355,7 +355,7 @@ final class ScenarioTest {
           say("saves " + change.getClass().getSimpleName());
         }
         switch (change) {
-          case Change.Accept(var body, _) -> {
+          case Change.Accept(var body, _, _) -> {
             boolean fresh = bodies.putIfAbsent(body.id(), body) == null;
             outbox.put(body.id(), new StoredState.OutboxRow(body.id(), body.size(), 1, now));
             step(new Input.Accepted(body.id(), bodies.size(), fresh));

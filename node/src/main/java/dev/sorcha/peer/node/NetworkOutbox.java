@@ -25,8 +25,8 @@ final class NetworkOutbox implements EnvelopeOutbox {
 
   @Override
   public CompletableFuture<Report.OfSubmission> submit(
-      Transaction envelope, String application, boolean isUrgent) {
-    return submitter.submitEnvelope(envelope, application, isUrgent);
+      Transaction envelope, String application, boolean isUrgent, boolean hasPriority) {
+    return submitter.submitEnvelope(envelope, application, isUrgent, hasPriority);
   }
 
   @Override

@@ -1,7 +1,10 @@
 package dev.sorcha.peer.core.boundary;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The entries of the outbox that are only on disk, and that the same peers have acknowledged.
@@ -10,17 +13,44 @@ import java.util.List;
  * @param count the number of entries, at least 1
  * @param firstSequence the lowest sequence of an entry
  * @param oldest when that entry was accepted
+ * @param usage the part of each named account
  */
 public record BacklogGroup(
-    List<Holder> holders, int count, long bytes, long firstSequence, Instant oldest) {
+    List<Holder> holders,
+    int count,
+    long bytes,
+    long firstSequence,
+    Instant oldest,
+    Map<OutboxAccount, OutboxUsage> usage) {
 
   public BacklogGroup {
     holders = List.copyOf(holders);
+    usage = Collections.unmodifiableMap(new TreeMap<>(usage));
+  }
+
+  /** A group whose applications are unknown. */
+  public BacklogGroup(
+      List<Holder> holders, int count, long bytes, long firstSequence, Instant oldest) {
+    this(holders, count, bytes, firstSequence, oldest, Map.of());
+  }
+
+  /** Returns the group of a single entry. */
+  public static BacklogGroup of(StoredState.OutboxRow row) {
+    Map<OutboxAccount, OutboxUsage> usage = new TreeMap<>();
+    OutboxUsage.ofEntry(row.sizeBytes()).addTo(usage, row.account());
+    return new BacklogGroup(
+        row.holders(), 1, row.sizeBytes(), row.sequence(), row.acceptedAt(), usage);
+  }
+
+  public BacklogGroup withUsage(Map<OutboxAccount, OutboxUsage> known) {
+    return new BacklogGroup(holders, count, bytes, firstSequence, oldest, known);
   }
 
   /** Returns this group with later entries added. */
   public BacklogGroup plus(BacklogGroup later) {
+    Map<OutboxAccount, OutboxUsage> sums = new TreeMap<>(usage);
+    later.usage.forEach((account, used) -> used.addTo(sums, account));
     return new BacklogGroup(
-        holders, count + later.count, bytes + later.bytes, firstSequence, oldest);
+        holders, count + later.count, bytes + later.bytes, firstSequence, oldest, sums);
   }
 }

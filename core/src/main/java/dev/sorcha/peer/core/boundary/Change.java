@@ -25,7 +25,12 @@ public sealed interface Change {
    * @param urgent whether the submitter waits for copies: the store then reports {@link
    *     Input.Appended} before its fsync, so that the network works at the same time as the disk
    */
-  record Accept(Transaction transaction, boolean urgent) implements OfBody {
+  record Accept(Transaction transaction, boolean urgent, OutboxAccount account) implements OfBody {
+
+    /** A submission of an unknown application. */
+    public Accept(Transaction transaction, boolean urgent) {
+      this(transaction, urgent, OutboxAccount.NONE);
+    }
 
     /** A submission whose submitter waits for this node's disk only. */
     public Accept(Transaction transaction) {
@@ -113,7 +118,14 @@ public sealed interface Change {
      * {@link Input.Accepted}. It discards the staged bytes if it refuses the submission or has them
      * already.
      */
-    record Accept(TxId id, int sizeBytes, long stage) implements Large, OfBody {}
+    record Accept(TxId id, int sizeBytes, long stage, OutboxAccount account)
+        implements Large, OfBody {
+
+      /** A submission of an unknown application. */
+      public Accept(TxId id, int sizeBytes, long stage) {
+        this(id, sizeBytes, stage, OutboxAccount.NONE);
+      }
+    }
   }
 
   /**

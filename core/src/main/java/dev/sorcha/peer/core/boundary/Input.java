@@ -42,14 +42,25 @@ public sealed interface Input {
    * @param urgent whether the application waits for the copies of peers, see {@link CopiesAsked}
    * @param afterFsync whether no peer may get it while a power cut can still take it from this
    *     node. Only envelopes ask for that, so a leaf takes nothing else
+   * @param hasPriority whether it is a priority envelope, which may use the reserve of the outbox
    */
   record Submitted(
       Transaction transaction,
       String application,
       boolean urgent,
       boolean afterFsync,
-      ReplyTo<Report.OfSubmission> replyTo)
+      ReplyTo<Report.OfSubmission> replyTo,
+      boolean hasPriority)
       implements Question {
+
+    public Submitted(
+        Transaction transaction,
+        String application,
+        boolean urgent,
+        boolean afterFsync,
+        ReplyTo<Report.OfSubmission> replyTo) {
+      this(transaction, application, urgent, afterFsync, replyTo, false);
+    }
 
     public Submitted(
         Transaction transaction,

@@ -167,10 +167,37 @@ public record StoredState(
       Optional<Instant> nextAttempt,
       String lastReason,
       int retried,
-      List<Holder> holders) {
+      List<Holder> holders,
+      OutboxAccount account) {
 
     public OutboxRow {
       holders = List.copyOf(holders);
+    }
+
+    /** An entry of an unknown application. */
+    public OutboxRow(
+        TxId id,
+        int sizeBytes,
+        long sequence,
+        Instant acceptedAt,
+        int attempts,
+        Optional<Instant> firstAttempt,
+        Optional<Instant> nextAttempt,
+        String lastReason,
+        int retried,
+        List<Holder> holders) {
+      this(
+          id,
+          sizeBytes,
+          sequence,
+          acceptedAt,
+          attempts,
+          firstAttempt,
+          nextAttempt,
+          lastReason,
+          retried,
+          holders,
+          OutboxAccount.NONE);
     }
 
     /** An entry that was not announced. */
@@ -186,6 +213,21 @@ public record StoredState(
           "",
           0,
           List.of());
+    }
+
+    public OutboxRow chargedTo(OutboxAccount owner) {
+      return new OutboxRow(
+          id,
+          sizeBytes,
+          sequence,
+          acceptedAt,
+          attempts,
+          firstAttempt,
+          nextAttempt,
+          lastReason,
+          retried,
+          holders,
+          owner);
     }
   }
 }

@@ -1,129 +1,83 @@
 package dev.sorcha.peer.core.outbox;
 
+import dev.sorcha.peer.core.boundary.OutboxAccount;
+import dev.sorcha.peer.core.boundary.OutboxUsage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.Optional;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * Divides the outbox between applications. One that is alone may use all of it. While others
- * submit, too, the last quarter is only for those with less than an equal share.
+ * Knows how much of the outbox each application uses, and which ones are active. Submissions
+ * without the name of an application are not counted.
  *
- * <p>A refused application counts as submitting for a minute, so it gets the room that becomes
- * free. Submissions without the name of an application are neither counted nor limited here.
+ * <p>An application is active while it has entries, and for a minute after it has asked for room.
+ * So one that was refused gets the room that becomes free.
  */
 final class Applications {
 
   /** Twelve retries at the pause that the API recommends. A guess. */
   private static final Duration MEMORY = Duration.ofMinutes(1);
 
-  /** Far more than a node has API tokens; further applications are not limited here. */
-  private static final int MAX = 1_000;
+  /** Far more than a node has API tokens. */
+  private static final int MAX_REMEMBERED = 1_000;
 
-  private final LinkedHashMap<String, Use> uses = new LinkedHashMap<>();
+  private final OutboxBacklog backlog;
 
-  private static final class Use {
-    int entries;
-    long bytes;
+  /** The entries in memory, and the submissions on their way to the disk. */
+  private final Map<OutboxAccount, OutboxUsage> inMemory = new LinkedHashMap<>();
 
-    /** An estimate of its part of the backlog, which does not record applications. */
-    double backlogEntries;
+  /** The oldest request comes first. */
+  private final LinkedHashMap<OutboxAccount, Instant> lastAsked = new LinkedHashMap<>();
 
-    double backlogBytes;
-    Instant lastAsked = Instant.MIN;
-
-    long allEntries() {
-      return entries + (long) backlogEntries;
-    }
-
-    boolean isActive(Instant now) {
-      return allEntries() > 0 || lastAsked.plus(MEMORY).isAfter(now);
-    }
+  Applications(OutboxBacklog backlog) {
+    this.backlog = backlog;
   }
 
   /** An application submits a transaction, which may be refused. */
-  void onAsked(String name, Instant now) {
-    if (!name.isEmpty() && !uses.containsKey(name)) {
-      if (uses.size() == MAX) {
-        uses.values().removeIf(use -> !use.isActive(now));
-      }
-      if (uses.size() < MAX) {
-        uses.put(name, new Use());
-      }
+  void onAsked(OutboxAccount account, Instant now) {
+    if (account.isNamed()) {
+      lastAsked.putLast(account, now);
     }
-    Use use = uses.get(name);
-    if (use != null) {
-      use.lastAsked = now;
+    if (lastAsked.size() > MAX_REMEMBERED) {
+      lastAsked.pollFirstEntry();
     }
   }
 
-  /** The outbox has a further transaction of this application. */
-  void add(String name, int sizeBytes) {
-    Use use = uses.get(name);
-    if (use != null) {
-      use.entries++;
-      use.bytes += sizeBytes;
-    }
+  void add(OutboxAccount account, int sizeBytes) {
+    OutboxUsage.ofEntry(sizeBytes).addTo(inMemory, account);
   }
 
-  /** A transaction of this application has left the outbox. */
-  void remove(String name, int sizeBytes) {
-    Use use = uses.get(name);
-    if (use != null) {
-      use.entries--;
-      use.bytes -= sizeBytes;
-    }
+  /** A transaction has left the outbox, or has joined the backlog. */
+  void remove(OutboxAccount account, int sizeBytes) {
+    OutboxUsage.ofEntry(sizeBytes).negated().addTo(inMemory, account);
   }
 
-  /** A transaction that was just removed from memory has joined the backlog. */
-  void addToBacklog(String name, int sizeBytes) {
-    Use use = uses.get(name);
-    if (use != null) {
-      use.backlogEntries++;
-      use.backlogBytes += sizeBytes;
-    }
+  OutboxUsage usageOf(OutboxAccount account) {
+    return inMemory
+        .getOrDefault(account, OutboxUsage.NONE)
+        .plus(backlog.usage().getOrDefault(account, OutboxUsage.NONE));
   }
 
-  /** Transactions have left the backlog. Each application keeps this fraction of its part. */
-  void onBacklogShrunk(double fraction) {
-    for (Use use : uses.values()) {
-      use.backlogEntries *= fraction;
-      use.backlogBytes *= fraction;
-    }
+  /** The usage of both accounts of an application. */
+  OutboxUsage totalOf(OutboxAccount account) {
+    return usageOf(account.withPriority(false)).plus(usageOf(account.withPriority(true)));
   }
 
-  /**
-   * Whether the remaining room is for other applications, as text; empty if the submission may use
-   * it.
-   *
-   * @param entries in the outbox, of all applications
-   * @param bytes in the outbox with this submission
-   */
-  Optional<String> shareExceeded(
-      String name, int sizeBytes, int entries, long bytes, OutboxConfig config, Instant now) {
-    boolean manyEntries = isInLastQuarter(entries + 1L, config.entryLimit());
-    boolean manyBytes = isInLastQuarter(bytes, config.maxBytes());
-    Use own = manyEntries || manyBytes ? uses.get(name) : null;
-    if (own == null) {
-      return Optional.empty();
-    }
-    long active = uses.values().stream().filter(use -> use.isActive(now)).count();
-    boolean isOver =
-        (manyEntries && own.allEntries() >= config.entryLimit() / active)
-            || (manyBytes
-                && own.bytes + (long) own.backlogBytes + sizeBytes > config.maxBytes() / active);
-    return active > 1 && isOver
-        ? Optional.of(
-            own.allEntries()
-                + " transactions of "
-                + name
-                + " wait for peers, and the remaining room is for other applications; try again"
-                + " when some have left")
-        : Optional.empty();
+  boolean hasEntriesOfOthers(OutboxAccount account) {
+    return withEntries().anyMatch(other -> !other.equals(account));
   }
 
-  /** Whether only the last quarter of a bound is left. */
-  private static boolean isInLastQuarter(long used, long max) {
-    return used > max - max / 4;
+  long countActive(Instant now) {
+    lastAsked.values().removeIf(at -> !at.plus(MEMORY).isAfter(now));
+    return Stream.concat(withEntries(), lastAsked.keySet().stream())
+        .map(account -> account.withPriority(false))
+        .distinct()
+        .count();
+  }
+
+  private Stream<OutboxAccount> withEntries() {
+    return Stream.concat(inMemory.keySet().stream(), backlog.usage().keySet().stream());
   }
 }

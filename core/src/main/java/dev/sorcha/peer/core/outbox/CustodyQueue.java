@@ -189,7 +189,7 @@ public final class CustodyQueue {
 
   /** Removes an entry from memory, and returns what the backlog must know of it. */
   StoredState.OutboxRow defer(Entry entry) {
-    entries.defer(entry);
+    entries.forget(entry);
     lanes.remove(entry);
     relayed.remove(entry);
     return entry.asRow(peers::groupOf);

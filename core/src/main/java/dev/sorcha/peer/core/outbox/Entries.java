@@ -65,7 +65,7 @@ final class Entries {
     receipts.remove(entry.id);
     bytes += entry.sizeBytes;
     copied += copiedCount(entry);
-    applications.add(entry.application, entry.sizeBytes);
+    applications.add(entry.account, entry.sizeBytes);
   }
 
   /** The fsync of an entry has returned. Reports show it from now on. */
@@ -85,12 +85,6 @@ final class Entries {
     }
   }
 
-  /** Removes an entry that stays in the outbox, as part of its backlog. */
-  void defer(Entry entry) {
-    forget(entry);
-    applications.addToBacklog(entry.application, entry.sizeBytes);
-  }
-
   /** Removes an entry without keeping its receipt. */
   void forget(Entry entry) {
     byId.remove(entry.id);
@@ -98,7 +92,7 @@ final class Entries {
     bySequence.remove(entry.sequence, entry);
     bytes -= entry.sizeBytes;
     copied -= copiedCount(entry);
-    applications.remove(entry.application, entry.sizeBytes);
+    applications.remove(entry.account, entry.sizeBytes);
     entry.hasLeft = true;
   }
 

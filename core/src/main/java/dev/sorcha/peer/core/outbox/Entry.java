@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.outbox;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.Holder;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.NetGroup;
@@ -46,8 +47,7 @@ final class Entry {
   /** How often an operator returned it to the outbox. */
   final int retried;
 
-  /** Application that submitted it since the start; empty if unknown. */
-  final String application;
+  final OutboxAccount account;
 
   final Holders receipt;
   final EntryQueue.Place place = new EntryQueue.Place();
@@ -103,12 +103,17 @@ final class Entry {
   final List<Holder> unsaved = new ArrayList<>();
 
   Entry(TxId id, int sizeBytes, long sequence, int retried, Instant acceptedAt) {
-    this(id, sizeBytes, sequence, retried, acceptedAt, "");
+    this(id, sizeBytes, sequence, retried, acceptedAt, OutboxAccount.NONE);
   }
 
   Entry(
-      TxId id, int sizeBytes, long sequence, int retried, Instant acceptedAt, String application) {
-    this.application = application;
+      TxId id,
+      int sizeBytes,
+      long sequence,
+      int retried,
+      Instant acceptedAt,
+      OutboxAccount account) {
+    this.account = account;
     this.id = id;
     this.sizeBytes = sizeBytes;
     this.sequence = sequence;
@@ -120,7 +125,13 @@ final class Entry {
   /** Restores an entry with those of its acknowledgements that still count. */
   static Entry of(StoredState.OutboxRow row, List<Holder> holders) {
     Entry entry =
-        new Entry(row.id(), row.sizeBytes(), row.sequence(), row.retried(), row.acceptedAt());
+        new Entry(
+            row.id(),
+            row.sizeBytes(),
+            row.sequence(),
+            row.retried(),
+            row.acceptedAt(),
+            row.account());
     entry.restored = true;
     entry.hasWaited = true;
     entry.hasSpread = !holders.isEmpty();
@@ -153,7 +164,8 @@ final class Entry {
         Optional.empty(),
         "",
         0,
-        receipt.acknowledgements(groupOf));
+        receipt.acknowledgements(groupOf),
+        account);
   }
 
   Report.WaitingRow asWaitingRow(PeerSnapshot peers) {

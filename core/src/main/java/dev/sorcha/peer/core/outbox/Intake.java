@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
@@ -63,6 +64,7 @@ final class Intake {
     final TxId id;
     final int sizeBytes;
     final String application;
+    final OutboxAccount account;
     final boolean isUrgent;
 
     /** Null for a large transaction, whose bytes are staged on disk. */
@@ -81,27 +83,34 @@ final class Intake {
     /** As in the entry, if a strict caller waits before there is one. */
     Optional<Instant> strictUntil = Optional.empty();
 
-    Saving(Transaction body, String application, boolean isUrgent, OutcomeReceiver receiver) {
-      this(body.id(), body.size(), application, isUrgent, body, receiver);
+    Saving(
+        Transaction body,
+        String application,
+        OutboxAccount account,
+        boolean isUrgent,
+        OutcomeReceiver receiver) {
+      this(body.id(), body.size(), application, account, isUrgent, body, receiver);
     }
 
     Saving(
         TxId id,
         int sizeBytes,
         String application,
+        OutboxAccount account,
         boolean isUrgent,
         @Nullable Transaction body,
         OutcomeReceiver receiver) {
       this.id = id;
       this.sizeBytes = sizeBytes;
       this.application = application;
+      this.account = account;
       this.isUrgent = isUrgent;
       this.body = body;
       this.receiver = receiver;
     }
 
     Entry newEntry(long sequence, Instant now) {
-      Entry made = new Entry(id, sizeBytes, sequence, 0, now, application);
+      Entry made = new Entry(id, sizeBytes, sequence, 0, now, account);
       made.urgent = isUrgent;
       made.strictUntil = strictUntil;
       return made;
@@ -124,18 +133,30 @@ final class Intake {
   }
 
   void onSubmitted(Input.Submitted it, Instant now, Effects out) {
+    OutboxAccount account = OutboxAccount.of(it.application()).withPriority(it.hasPriority());
     Saving submission =
-        new Saving(it.transaction(), it.application(), it.urgent(), replyingTo(it.replyTo()));
+        new Saving(
+            it.transaction(), it.application(), account, it.urgent(), replyingTo(it.replyTo()));
     submission.waitsForFsync = it.afterFsync();
     admit(
-        submission, new Change.Accept(it.transaction(), it.urgent() && !it.afterFsync()), now, out);
+        submission,
+        new Change.Accept(it.transaction(), it.urgent() && !it.afterFsync(), account),
+        now,
+        out);
   }
 
   void onSubmitted(Input.SubmittedStaged it, Instant now, Effects out) {
+    OutboxAccount account = OutboxAccount.of(it.application());
     admit(
         new Saving(
-            it.id(), it.sizeBytes(), it.application(), false, null, replyingTo(it.replyTo())),
-        new Change.Large.Accept(it.id(), it.sizeBytes(), it.stage()),
+            it.id(),
+            it.sizeBytes(),
+            it.application(),
+            account,
+            false,
+            null,
+            replyingTo(it.replyTo())),
+        new Change.Large.Accept(it.id(), it.sizeBytes(), it.stage(), account),
         now,
         out);
   }
@@ -202,13 +223,14 @@ final class Intake {
       }
       Optional<Report.Refused> refusal = next.check().apply(body);
       if (refusal.isEmpty()) {
-        refusal = refusal(body.id(), body.size(), batch.application, now);
+        refusal = refusal(body.id(), body.size(), batch.application, batch.account, now);
       }
       if (refusal.isEmpty()) {
         // A stream that waits for the regular flushes of peers would move one outbox a second.
         boolean isUrgent = batch.isUrgent() || (mayWait && room.isHalfFullWithNext());
-        Saving submission = new Saving(body, batch.application, isUrgent, batch.advance());
-        save(submission, new Change.Accept(body, batch.isUrgent()), now, out);
+        Saving submission =
+            new Saving(body, batch.application, batch.account, isUrgent, batch.advance());
+        save(submission, new Change.Accept(body, batch.isUrgent(), batch.account), now, out);
       } else if (mayWait
           && refusal.get().code() == Report.Refusal.QUEUE_FULL
           && isRoomExpected(batch, now)) {
@@ -231,14 +253,14 @@ final class Intake {
   }
 
   private void admit(Saving submission, Change accept, Instant now, Effects out) {
-    refusal(submission.id, submission.sizeBytes, submission.application, now)
+    refusal(submission.id, submission.sizeBytes, submission.application, submission.account, now)
         .ifPresentOrElse(
             refused -> submission.receiver.onOutcome(refused, null, now, out),
             () -> save(submission, accept, now, out));
   }
 
   private Optional<Report.Refused> refusal(
-      TxId id, int sizeBytes, String application, Instant now) {
+      TxId id, int sizeBytes, String application, OutboxAccount account, Instant now) {
     if (saving.containsKey(id)) {
       return Optional.empty();
     }
@@ -247,7 +269,7 @@ final class Intake {
           isStopping ? "the node is stopping" : "the node is being drained; submit to another node";
       return Optional.of(new Report.Refused(id, Report.Refusal.SHUTTING_DOWN, detail));
     }
-    return room.request(id, sizeBytes, application, now)
+    return room.request(id, sizeBytes, application, account, now)
         .map(limit -> room.refusal(id, sizeBytes, limit));
   }
 
@@ -265,7 +287,7 @@ final class Intake {
     if (room.isIdle()) {
       busySince = now;
     }
-    room.reserve(submission.application, submission.sizeBytes);
+    room.reserve(submission.account, submission.sizeBytes);
     out.save(accept);
   }
 
@@ -279,7 +301,7 @@ final class Intake {
         || dead.find(id).isPresent()) {
       return Optional.empty();
     }
-    room.unreserve(saved.application, saved.sizeBytes);
+    room.unreserve(saved.account, saved.sizeBytes);
     Entry entry = saved.newEntry(Entry.NOT_DURABLE, now);
     saved.entry = entry;
     queue.add(entry, now, out);
@@ -350,7 +372,7 @@ final class Intake {
   private @Nullable Saving finishSaving(TxId id) {
     Saving saved = saving.remove(id);
     if (saved != null && saved.entry == null) {
-      room.unreserve(saved.application, saved.sizeBytes);
+      room.unreserve(saved.account, saved.sizeBytes);
     }
     return saved;
   }

@@ -49,9 +49,6 @@ import java.util.random.RandomGenerator;
  */
 public final class Outbox {
 
-  /** The outbox reports that it is full once less than this fraction of its bytes is free. */
-  private static final int FULL_FRACTION = 256;
-
   private OutboxConfig config;
   private final PeerSnapshot peers;
   private final AcceptanceTimes times = new AcceptanceTimes();
@@ -62,7 +59,6 @@ public final class Outbox {
   private final CopyCallers callers = new CopyCallers();
   private final OutboxRoom room;
   private final Intake intake;
-  private final Applications applications = new Applications();
   private final OutboxBacklog backlog = new OutboxBacklog();
   private final Lanes lanes;
   private final Paging paging;
@@ -93,13 +89,22 @@ public final class Outbox {
   public record Own(Announcement what, Optional<Transaction> body, boolean wasAppended) {}
 
   public Outbox(OutboxConfig config, PeerSnapshot peers, RandomGenerator random) {
+    this(config, false, peers, random);
+  }
+
+  /**
+   * @param hasPriorityTopics whether a part of the outbox is kept for priority envelopes
+   */
+  public Outbox(
+      OutboxConfig config, boolean hasPriorityTopics, PeerSnapshot peers, RandomGenerator random) {
     this.config = config;
     this.dead = new DeadLetters(config.maxDead(), config.maxDeadBytes());
     this.peers = peers;
+    Applications applications = new Applications(backlog);
     this.entries = new Entries(config.receipts(), applications);
     this.lanes = new Lanes(config);
     this.queue = new CustodyQueue(config, peers, random, entries, dead, lanes, backlog, callers);
-    this.room = new OutboxRoom(config, entries, dead, backlog, applications);
+    this.room = new OutboxRoom(config, hasPriorityTopics, entries, dead, backlog, applications);
     this.intake = new Intake(room, entries, dead, queue, callers, drain);
     this.paging =
         new Paging(
@@ -140,9 +145,6 @@ public final class Outbox {
   }
 
   private void restore(List<OutboxRow> rows, boolean isRefused, Instant now, Effects out) {
-    if (!rows.isEmpty()) {
-      applications.onBacklogShrunk((double) backlog.size() / (backlog.size() + rows.size()));
-    }
     for (OutboxRow row : rows) {
       queue.onLoaded(row, intake.isSaving(row.id()), now, out).staysInMemory = isRefused;
     }
@@ -395,9 +397,8 @@ public final class Outbox {
         drain.isBegun(),
         room.copied(),
         isPeerMissing,
-        size() - room.copied() >= config.entryLimit()
-            || config.maxBytes() - room.bytes() < config.maxBytes() / FULL_FRACTION,
-        config.maxBytes());
+        room.isFull(),
+        room.capacityBytes());
   }
 
   /** Whether entries that have waited are yet to be offered, in the order of their acceptance. */

@@ -4,6 +4,8 @@ import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
+import dev.sorcha.peer.core.boundary.OutboxUsage;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.TxId;
@@ -11,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -41,6 +44,7 @@ final class OutboxBacklog {
   private boolean isTakingPage;
 
   // The sums of the groups and of the entries that are on their way to them.
+  private final Map<OutboxAccount, OutboxUsage> usage = new LinkedHashMap<>();
   private int size;
   private int copied;
   private long bytes;
@@ -118,7 +122,12 @@ final class OutboxBacklog {
     bytes = 0;
     firstUnsent = Long.MAX_VALUE;
     groups.forEach(it -> count(it.holders().isEmpty(), it.count(), it.bytes(), it.firstSequence()));
-    deferring().forEach(it -> count(it.holders().isEmpty(), 1, it.sizeBytes(), it.sequence()));
+    usage.clear();
+    groups.forEach(it -> it.usage().forEach((account, used) -> used.addTo(usage, account)));
+    for (OutboxRow row : deferring()) {
+      count(row.holders().isEmpty(), 1, row.sizeBytes(), row.sequence());
+      OutboxUsage.ofEntry(row.sizeBytes()).addTo(usage, row.account());
+    }
   }
 
   private void count(boolean isUnsent, int entries, long sizeBytes, long firstSequence) {
@@ -153,6 +162,10 @@ final class OutboxBacklog {
   /** The groups of the store's last response, oldest first. */
   List<BacklogGroup> groups() {
     return groups;
+  }
+
+  Map<OutboxAccount, OutboxUsage> usage() {
+    return usage;
   }
 
   boolean isTakingPage() {

@@ -62,6 +62,9 @@ public record OutboxConfig(
   /** Keeps all counts far from an overflow. */
   private static final int MAX_ENTRIES = 100_000_000;
 
+  /** Each reserve is this fraction of its limit. A guess. */
+  static final int RESERVE_FRACTION = 16;
+
   /** The defaults. */
   public static final OutboxConfig DEFAULT =
       new OutboxConfig(
@@ -123,6 +126,24 @@ public record OutboxConfig(
     return maxEntries == ANY_NUMBER
         ? Math.clamp(maxBytes / MIN_ENTRY_BYTES, 1, MAX_ENTRIES)
         : maxEntries;
+  }
+
+  /** Returns the limits that are left beside the reserve for priority envelopes. */
+  OutboxConfig withoutReserve() {
+    return withBounds(
+        maxEntries == ANY_NUMBER ? ANY_NUMBER : (int) minusReserve(maxEntries),
+        minusReserve(maxBytes));
+  }
+
+  private static long minusReserve(long limit) {
+    return Math.max(1, limit - Math.ceilDiv(limit, RESERVE_FRACTION));
+  }
+
+  /**
+   * Returns a limit with the reserve beyond it, which is for those whom others have crowded out.
+   */
+  public static long plusReserve(long limit) {
+    return limit + Math.min(limit / RESERVE_FRACTION, Long.MAX_VALUE - limit);
   }
 
   /** Returns a copy with these limits for dead letters. */

@@ -1,11 +1,24 @@
 package dev.sorcha.peer.core.outbox;
 
+import dev.sorcha.peer.core.boundary.OutboxAccount;
+import dev.sorcha.peer.core.boundary.OutboxUsage;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Decides whether a further submission fits into the limits of the outbox. */
+/**
+ * Decides whether a further submission fits into the limits of the outbox. Three rules keep one
+ * kind of submission from crowding out the others.
+ *
+ * <ul>
+ *   <li>While several applications are active, the last quarter is only for those with less than an
+ *       equal share.
+ *   <li>If the node has priority topics, the last sixteenth is only for their envelopes.
+ *   <li>An application that is alone may fill the outbox. So an account with next to nothing may
+ *       exceed the limits, and all such accounts together by a sixteenth.
+ * </ul>
+ */
 final class OutboxRoom {
 
   /**
@@ -27,7 +40,20 @@ final class OutboxRoom {
   /** The size of an entry that an empty outbox assumes for its capacity. A guess. */
   private static final int ASSUMED_ENTRY_BYTES = 1024;
 
+  /** The outbox reports that it is full once less than this fraction of its bytes is free. */
+  private static final int FULL_FRACTION = 256;
+
+  /** An account may exceed the limits while it has at most this fraction of them. A guess. */
+  private static final int SMALL_FRACTION = 64;
+
+  private final boolean hasPriorityTopics;
+
+  /** The configured limits. */
+  private OutboxConfig whole;
+
+  /** The limits for submissions without priority. */
   private OutboxConfig config;
+
   private final Entries entries;
   private final DeadLetters dead;
   private final OutboxBacklog backlog;
@@ -43,11 +69,14 @@ final class OutboxRoom {
 
   OutboxRoom(
       OutboxConfig config,
+      boolean hasPriorityTopics,
       Entries entries,
       DeadLetters dead,
       OutboxBacklog backlog,
       Applications applications) {
-    this.config = config;
+    this.hasPriorityTopics = hasPriorityTopics;
+    this.whole = config;
+    this.config = hasPriorityTopics ? config.withoutReserve() : config;
     this.entries = entries;
     this.dead = dead;
     this.backlog = backlog;
@@ -55,7 +84,8 @@ final class OutboxRoom {
   }
 
   void onReconfigured(OutboxConfig changed) {
-    config = changed;
+    whole = changed;
+    config = hasPriorityTopics ? changed.withoutReserve() : changed;
   }
 
   /** Refuses a request that has met a limit. What exceeds the whole outbox is not worth a retry. */
@@ -73,53 +103,110 @@ final class OutboxRoom {
   }
 
   /** Notes that an application asks for room, and describes the limit that has none, if any. */
-  Optional<String> request(TxId id, int sizeBytes, String application, Instant now) {
-    applications.onAsked(application, now);
+  Optional<String> request(
+      TxId id, int sizeBytes, String application, OutboxAccount account, Instant now) {
+    applications.onAsked(account, now);
     if (entries.get(id) != null) {
       return Optional.empty();
     }
-    if (counted() >= config.entryLimit()) {
-      return Optional.of(
-          config.entryLimit() + " transactions wait for peers; try again when some have left");
-    }
-    if (entries.size() + reserved >= MAX_IN_MEMORY) {
-      return Optional.of(
-          MAX_IN_MEMORY
-              + " transactions that are awaited, retried or resubmitted wait for peers; try again"
-              + " when some have left");
-    }
     boolean isDead = dead.find(id).isPresent();
-    if (!isDead && bytes() + reservedBytes + sizeBytes > config.maxBytes()) {
+    OutboxUsage total = new OutboxUsage(counted() + 1L, bytes() + reservedBytes + sizeBytes);
+    return limitExceeded(account.hasPriority() ? whole : config, total, isDead)
+        .or(() ->
+            isDead ? Optional.empty() : shareExceeded(application, account, sizeBytes, total, now))
+        .filter(_ -> !mayExceedLimits(account, sizeBytes, total))
+        .or(() -> memoryExceeded(account.hasPriority(), sizeBytes));
+  }
+
+  private Optional<String> limitExceeded(OutboxConfig limits, OutboxUsage total, boolean isDead) {
+    if (total.entries() > limits.entryLimit()) {
+      return Optional.of(
+          limits.entryLimit() + " transactions wait for peers; try again when some have left");
+    }
+    if (!isDead && total.bytes() > limits.maxBytes()) {
       return Optional.of(
           (bytes() - dead.bytes())
               + " bytes wait for peers and "
               + dead.bytes()
               + " are dead letters (together at most "
-              + config.maxBytes()
+              + limits.maxBytes()
               + "); try again when some have left");
     }
-    if (reserved > 0 && reservedBytes + sizeBytes > config.maxSavingBytes()) {
-      return Optional.of(reservedBytes + " bytes wait for the disk; try again in a moment");
+    return Optional.empty();
+  }
+
+  private Optional<String> shareExceeded(
+      String application, OutboxAccount account, int sizeBytes, OutboxUsage total, Instant now) {
+    boolean manyEntries = isInLastQuarter(total.entries(), config.entryLimit());
+    boolean manyBytes = isInLastQuarter(total.bytes(), config.maxBytes());
+    if (!(manyEntries || manyBytes)
+        || !account.isNamed()
+        || (account.hasPriority()
+            && staysWithin(OutboxConfig.RESERVE_FRACTION, account, sizeBytes))) {
+      return Optional.empty();
     }
-    return isDead
-        ? Optional.empty()
-        : applications.shareExceeded(
-            application, sizeBytes, counted(), bytes() + reservedBytes + sizeBytes, config, now);
+    OutboxUsage own = applications.totalOf(account);
+    long active = applications.countActive(now);
+    boolean isOver =
+        (manyEntries && own.entries() >= config.entryLimit() / active)
+            || (manyBytes && own.bytes() + sizeBytes > config.maxBytes() / active);
+    return active > 1 && isOver
+        ? Optional.of(
+            own.entries()
+                + " transactions of "
+                + application
+                + " wait for peers, and the remaining room is for other applications; try again"
+                + " when some have left")
+        : Optional.empty();
+  }
+
+  private static boolean isInLastQuarter(long used, long max) {
+    return used > max - max / 4;
+  }
+
+  /** With priority topics, other submissions must not, because they would take the reserve. */
+  private boolean mayExceedLimits(OutboxAccount account, int sizeBytes, OutboxUsage total) {
+    return account.isNamed()
+        && staysWithin(SMALL_FRACTION, account, sizeBytes)
+        && (hasPriorityTopics ? account.hasPriority() : applications.hasEntriesOfOthers(account))
+        && total.entries() <= OutboxConfig.plusReserve(whole.entryLimit())
+        && total.bytes() <= OutboxConfig.plusReserve(whole.maxBytes());
+  }
+
+  /** Whether an account has at most a fraction of both limits after a further submission. */
+  private boolean staysWithin(int fraction, OutboxAccount account, int sizeBytes) {
+    OutboxUsage own = applications.usageOf(account);
+    return own.entries() < whole.entryLimit() / fraction
+        && own.bytes() + sizeBytes <= whole.maxBytes() / fraction;
+  }
+
+  private Optional<String> memoryExceeded(boolean hasPriority, int sizeBytes) {
+    long maxEntries = hasPriority ? OutboxConfig.plusReserve(MAX_IN_MEMORY) : MAX_IN_MEMORY;
+    if (entries.size() + reserved >= maxEntries) {
+      return Optional.of(
+          maxEntries
+              + " transactions that are awaited, retried or resubmitted wait for peers; try again"
+              + " when some have left");
+    }
+    // The publisher limits the bytes of the priority envelopes on their way.
+    return !hasPriority && reserved > 0 && reservedBytes + sizeBytes > config.maxSavingBytes()
+        ? Optional.of(reservedBytes + " bytes wait for the disk; try again in a moment")
+        : Optional.empty();
   }
 
   /** Holds room for a submission on its way to the disk. */
-  void reserve(String application, int sizeBytes) {
+  void reserve(OutboxAccount account, int sizeBytes) {
     refusedBytes = sizeBytes >= refusedBytes ? 0 : refusedBytes;
     reserved++;
     reservedBytes += sizeBytes;
-    applications.add(application, sizeBytes);
+    applications.add(account, sizeBytes);
   }
 
   /** Ends a reservation, because the submission becomes an entry or is refused. */
-  void unreserve(String application, int sizeBytes) {
+  void unreserve(OutboxAccount account, int sizeBytes) {
     reserved--;
     reservedBytes -= sizeBytes;
-    applications.remove(application, sizeBytes);
+    applications.remove(account, sizeBytes);
   }
 
   /**
@@ -174,6 +261,15 @@ final class OutboxRoom {
         size() == 0 ? ASSUMED_ENTRY_BYTES : Math.max(1, (bytes() - dead.bytes()) / size());
     long further = Math.clamp((config.maxBytes() - bytes()) / averageBytes, 0, config.entryLimit());
     return Math.clamp(size() - copied() + further, 1, config.entryLimit());
+  }
+
+  long capacityBytes() {
+    return config.maxBytes();
+  }
+
+  boolean isFull() {
+    return size() - copied() >= config.entryLimit()
+        || config.maxBytes() - bytes() < config.maxBytes() / FULL_FRACTION;
   }
 
   int freeEntries() {

@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.outbox;
 
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SubmissionBatch implements CopyCallers.Caller {
 
   final String application;
+  final OutboxAccount account;
   final Instant arrivedAt;
 
   private final WantedCopies copies;
@@ -39,6 +41,7 @@ final class SubmissionBatch implements CopyCallers.Caller {
   SubmissionBatch(
       Input.SubmittedBatch request, CustodyQueue queue, CopyCallers callers, Instant now) {
     this.application = request.application();
+    this.account = OutboxAccount.of(application);
     this.arrivedAt = now;
     this.copies = new WantedCopies(request.copies(), request.strict());
     this.copyTimeout = request.copyTimeout();

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.PeerId;
@@ -134,9 +135,7 @@ final class BatchTest {
 
     bench.stored(A, one);
 
-    assertThat(bench.saved())
-        .contains(new Change.Accept(two))
-        .doesNotContain(new Change.Accept(three));
+    assertThat(bench.saved()).contains(saveOf(two, "app")).doesNotContain(saveOf(three, "app"));
   }
 
   @Test
@@ -149,10 +148,10 @@ final class BatchTest {
     bench.written();
 
     submit(0, true, one, two, three);
-    assertThat(bench.saved()).containsExactly(new Change.Accept(one), new Change.Accept(two));
+    assertThat(bench.saved()).containsExactly(saveOf(one, "app"), saveOf(two, "app"));
 
     bench.passes(Duration.ofSeconds(2));
-    assertThat(bench.saved()).containsExactly(new Change.Accept(three));
+    assertThat(bench.saved()).containsExactly(saveOf(three, "app"));
   }
 
   @Test
@@ -203,8 +202,8 @@ final class BatchTest {
     bench.stored(A, two);
 
     assertThat(bench.saved())
-        .containsSubsequence(new Change.Accept(two), new Change.Accept(other))
-        .doesNotContain(new Change.Accept(three));
+        .containsSubsequence(saveOf(two, "app"), saveOf(other, "other"))
+        .doesNotContain(saveOf(three, "app"));
   }
 
   @Test
@@ -274,5 +273,9 @@ final class BatchTest {
     assertThat(outcomes(answer())).containsExactly("STORAGE_ERROR", "DISK_LOW");
     assertThat(bench.outbox.size()).isZero();
     assertThat(bench.status(one).stage()).isEqualTo(Report.Stage.NOT_OURS);
+  }
+
+  private static Change saveOf(Transaction body, String application) {
+    return new Change.Accept(body, false, OutboxAccount.of(application));
   }
 }

@@ -59,7 +59,11 @@ final class OutboxBench implements PeerSnapshot {
   private int uncheckedSteps;
 
   OutboxBench(OutboxConfig config) {
-    outbox = new Outbox(config, this, new SplittableRandom(1));
+    this(config, false);
+  }
+
+  OutboxBench(OutboxConfig config, boolean hasPriorityTopics) {
+    outbox = new Outbox(config, hasPriorityTopics, this, new SplittableRandom(1));
   }
 
   // Peers.

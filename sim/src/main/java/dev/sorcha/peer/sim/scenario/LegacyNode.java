@@ -70,7 +70,7 @@ final class LegacyNode implements Party {
     List<Effect> out = new ArrayList<>();
     switch (input) {
       case Input.Started _, Input.TimerFired _ -> refresh(out);
-      case Input.Submitted(var transaction, var application, _, _, var reply) -> {
+      case Input.Submitted(var transaction, var application, _, _, var reply, _) -> {
         submitted.put(transaction.id(), reply);
         held.put(transaction.id(), transaction);
         out.add(new Effect.Save(new Change.Accept(transaction)));

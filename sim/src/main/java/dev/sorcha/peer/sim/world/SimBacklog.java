@@ -68,10 +68,7 @@ final class SimBacklog {
   List<BacklogGroup> groups() {
     Map<Set<PeerId>, BacklogGroup> groups = new LinkedHashMap<>();
     for (OutboxRow row : rows.values()) {
-      groups.merge(
-          peersOf(row.holders()),
-          new BacklogGroup(row.holders(), 1, row.sizeBytes(), row.sequence(), row.acceptedAt()),
-          BacklogGroup::plus);
+      groups.merge(peersOf(row.holders()), BacklogGroup.of(row), BacklogGroup::plus);
     }
     return List.copyOf(groups.values());
   }

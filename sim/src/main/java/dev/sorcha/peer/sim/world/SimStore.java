@@ -159,7 +159,7 @@ final class SimStore {
       commit(change);
       return;
     }
-    if (change instanceof Change.Accept(var transaction, var urgent)
+    if (change instanceof Change.Accept(var transaction, var urgent, _)
         && urgent
         && !sequences.containsKey(transaction.id())) {
       Input appended = new Input.Appended(List.of(transaction.id()));
@@ -269,7 +269,7 @@ final class SimStore {
 
   private void commit(Change change) {
     switch (change) {
-      case Change.Accept(var transaction, _) -> {
+      case Change.Accept(var transaction, _, _) -> {
         boolean fresh = put(transaction);
         TxId id = transaction.id();
         long sequence = sequences.getOrDefault(id, 0L);

@@ -61,7 +61,7 @@ final class FlightRecorder {
   private static boolean isLarge(Input input) {
     return switch (input) {
       case Input.Started _ -> true;
-      case Input.Submitted(var body, var application, _, _, var replyTo) -> isLarge(body);
+      case Input.Submitted(var body, var application, _, _, var replyTo, _) -> isLarge(body);
       case Input.SubmittedBatch _ -> true;
       case Input.Loaded(var id, var body, var reader) ->
           body.filter(FlightRecorder::isLarge).isPresent();

@@ -77,7 +77,7 @@ public final class TxSteps {
           Optional.ofNullable(links.remove(down.link()))
               .map(TxStep.LinkLost::new)
               .ifPresent(steps::add);
-      case Input.Submitted(var transaction, var application, _, _, var replyTo) ->
+      case Input.Submitted(var transaction, var application, _, _, var replyTo, _) ->
           steps.add(new TxStep.Submitted(transaction.id()));
       case Input.SubmittedBatch batch ->
           each(batch.transactions(), it -> new TxStep.Submitted(it.id()));
@@ -199,7 +199,7 @@ public final class TxSteps {
   /** Adds a step of the transaction that a change makes durable, if there is one. */
   private void saved(Change change, Function<TxId, TxStep> step) {
     switch (change) {
-      case Change.Accept(var transaction, _) -> steps.add(step.apply(transaction.id()));
+      case Change.Accept(var transaction, _, _) -> steps.add(step.apply(transaction.id()));
       case Change.Keep(var transaction, var from, _, _, _) ->
           steps.add(step.apply(transaction.id()));
       case Change.Large.Accept accept -> steps.add(step.apply(accept.id()));

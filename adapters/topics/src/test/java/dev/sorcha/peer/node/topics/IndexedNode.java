@@ -125,7 +125,7 @@ final class IndexedNode implements AutoCloseable, Neighbours {
                         .map(Origin::id)
                         .toList()),
             PriorityTopics.NONE);
-    Topics opened = new Topics(context, (_, _, _) -> new CompletableFuture<>(), limits);
+    Topics opened = new Topics(context, (_, _, _, _) -> new CompletableFuture<>(), limits);
     indexer = new SteppedWorker();
     publisher = new SteppedWorker();
     opened.start(indexer, publisher);

@@ -37,6 +37,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class PublisherTest {
 
-  private record Submission(Transaction envelope, CompletableFuture<Report.OfSubmission> outcome) {
+  private record Submission(
+      Transaction envelope,
+      String application,
+      boolean hasPriority,
+      CompletableFuture<Report.OfSubmission> outcome) {
 
     EnvelopeHeader header() throws InvalidEnvelopeException {
       return Envelope.parse(envelope.bytes()).header();
@@ -91,7 +96,7 @@ final class PublisherTest {
             TopicSettings.DEFAULT.maxWait(),
             TopicSettings.DEFAULT.retryWindow(),
             AdmittedOrigins.UNKNOWN,
-            PriorityTopics.NONE);
+            new PriorityTopics(List.of("alarms")));
     createTopics();
     startTopics();
   }
@@ -100,8 +105,9 @@ final class PublisherTest {
     topics =
         new Topics(
             context,
-            (envelope, _, _) -> {
-              var submission = new Submission(envelope, new CompletableFuture<>());
+            (envelope, application, _, hasPriority) -> {
+              var submission =
+                  new Submission(envelope, application, hasPriority, new CompletableFuture<>());
               submissions.add(submission);
               return submission.outcome();
             });
@@ -200,5 +206,67 @@ final class PublisherTest {
     assertThat(results.get(1).get()).isInstanceOf(PublishResult.Published.class);
     assertThat(results.get(2).get()).isInstanceOf(PublishResult.Refused.class);
     assertThat(topics.counts().published()).isEqualTo(2);
+  }
+
+  private CompletableFuture<PublishResult> publishAs(String application, String topic, int size) {
+    var message = new MessageContent(ByteString.copyFrom(new byte[size]), Map.of());
+    return topics.publish(
+        topic, new MessageBatch(application, "", List.of(message)), false, new RequestChain());
+  }
+
+  @Test
+  void excessOfOneApplicationRefusesOnlyItsOwnMessages() throws Exception {
+    topics.close();
+    createTopics();
+    var results =
+        Stream.of("photos", "till", "photos", "till")
+            .map(it -> publishAs(it, "events", 1))
+            .toList();
+    startTopics();
+    submissions.take().refuse(Report.Refusal.QUEUE_FULL);
+    await().until(() -> results.get(1).isDone() || !submissions.isEmpty());
+    assertThat(results).noneMatch(CompletableFuture::isDone);
+
+    Submission photos = submissions.take();
+    photos.refuse(Report.Refusal.QUEUE_FULL);
+    Submission till = submissions.take();
+    till.accept();
+
+    assertThat(List.of(photos.application(), till.application())).containsExactly("photos", "till");
+    assertThat(
+            results.stream()
+                .map(it ->
+                    it.join() instanceof PublishResult.Published published
+                        ? published.firstNumber()
+                        : 0L))
+        .containsExactly(0L, 1L, 0L, 2L);
+  }
+
+  @Test
+  void priorityTopicIsPackedIntoEnvelopesThatKeepTheirPriority() throws Exception {
+    topics.close();
+    createTopics();
+    for (int size : List.of(6_000, 6_000, 6_000, 20_000)) {
+      var _ = publishAs("ship", "alarms", size);
+    }
+    startTopics();
+
+    for (long firstNumber : List.of(1L, 3L, 4L)) {
+      Submission next = submissions.take();
+      assertThat(next.header().firstNumber()).isEqualTo(firstNumber);
+      assertThat(next.hasPriority()).isEqualTo(firstNumber < 4);
+      next.accept();
+    }
+  }
+
+  @Test
+  void readingsThatFillTheMemoryLeaveRoomForAnAlarm() {
+    for (int size = 8 << 20; size > 0; ) {
+      size = publishAs("ship", "readings", size).isDone() ? size / 8 : size;
+    }
+
+    assertThat(publishAs("ship", "log", 100))
+        .isCompletedWithValueMatching(PublishResult.Busy.class::isInstance);
+    assertThat(publishAs("ship", "alarms", 100)).isNotDone();
   }
 }

@@ -153,7 +153,7 @@ public final class Imports {
   public void onNotSaved(Change.OfBody change, Report.Refusal why, String detail, Effects out) {
     TxId id =
         switch (change) {
-          case Change.Accept(var submission, _) -> submission.id();
+          case Change.Accept(var submission, _, _) -> submission.id();
           case Change.Keep keep -> keep.transaction().id();
           case Change.Large.Stage stage -> stage.id();
           case Change.Large.Keep keep -> keep.id();

@@ -82,14 +82,14 @@ public final class StoreResults {
   public void onNotSaved(
       Change.OfBody change, Report.Refusal code, String detail, Instant now, Effects out) {
     switch (change) {
-      case Change.Accept(var transaction, _) ->
+      case Change.Accept(var transaction, _, _) ->
           submissions.onNotSaved(transaction.id(), code, detail, now, out);
       case Change.Keep(var transaction, var from, _, _, _) -> {
         gossip.onSaveFailed(transaction.id(), detail, out);
         catchUp.recovery().comparisons().onSaveFailed();
         catchUp.reader().onSaveFailed(transaction.id(), detail, now, out);
       }
-      case Change.Large.Accept(var id, var size, var stage) ->
+      case Change.Large.Accept(var id, var size, var stage, _) ->
           submissions.onNotSaved(id, code, detail, now, out);
       case Change.Large.Stage stage -> {
         large.onSaveFailed(stage.id(), detail, out);

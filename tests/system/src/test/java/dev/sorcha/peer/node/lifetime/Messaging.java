@@ -233,7 +233,10 @@ final class Messaging {
             TopicSettings.DEFAULT.retryWindow(),
             AdmittedOrigins.UNKNOWN,
             PriorityTopics.NONE);
-    return new Topics(context, (envelope, _, isUrgent) -> submit(run, envelope, signer, isUrgent));
+    return new Topics(
+        context,
+        (envelope, _, isUrgent, hasPriority) ->
+            submit(run, envelope, signer, isUrgent, hasPriority));
   }
 
   /** Without certificates, a node has no member list to show that its network is private. */
@@ -276,7 +279,11 @@ final class Messaging {
   }
 
   private CompletableFuture<Report.OfSubmission> submit(
-      NodeRun run, Transaction intended, EnvelopeSigner signer, boolean isUrgent) {
+      NodeRun run,
+      Transaction intended,
+      EnvelopeSigner signer,
+      boolean isUrgent,
+      boolean hasPriority) {
     Envelope parsed = parse(intended);
     Transaction envelope = sabotage.replace(parsed, signer).orElse(intended);
     if (bug == Bug.ACCEPTS_WITHOUT_STORING && all.size() % 4 == 0) {
@@ -286,7 +293,7 @@ final class Messaging {
         envelopes.computeIfAbsent(envelope.id(), _ -> track(envelope, parsed)).tracked;
     world.ledger.submitted(run.node, tracked);
     return run.submitter
-        .submitEnvelope(envelope, "", isUrgent)
+        .submitEnvelope(envelope, "", isUrgent, hasPriority)
         .whenComplete((answer, _) -> {
           if (answer != null) {
             world.ledger.answered(run.node, tracked, answer);

@@ -42,6 +42,11 @@ public final class Backend {
     return mailbox.ask(request);
   }
 
+  /** Asks even a busy core. The caller must limit its open questions. */
+  <A> CompletableFuture<A> askInternally(Function<ReplyTo<A>, Input> request) {
+    return mailbox.askInternally(request);
+  }
+
   /** Sends a request to the core and waits for the response. */
   <A> A call(Function<ReplyTo<A>, Input> request) {
     return await(mailbox.ask(request));

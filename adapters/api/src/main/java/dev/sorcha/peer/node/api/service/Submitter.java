@@ -83,7 +83,12 @@ public final class Submitter {
 
   /** Submits an envelope of any size, as {@code EnvelopeOutbox} requires it. */
   public CompletableFuture<Report.OfSubmission> submitEnvelope(
-      Transaction envelope, String application, boolean isUrgent) {
+      Transaction envelope, String application, boolean isUrgent, boolean hasPriority) {
+    if (hasPriority) {
+      // A topic submits one envelope at a time, so these cannot flood a busy core.
+      return backend.askInternally(
+          replyTo -> new Input.Submitted(envelope, application, isUrgent, true, replyTo, true));
+    }
     return envelope.size() > Frame.MAX_WHOLE
         ? submit(envelope, application)
         : backend.ask(
@@ -245,7 +250,7 @@ public final class Submitter {
         backend.call(replyTo -> new Input.StatusAsked(published.envelope(), replyTo));
     return status.stage() == Report.Stage.NOT_OURS
         && Backend.read(() -> backend.store().find(published.envelope()))
-            .map(envelope -> backend.await(submitEnvelope(envelope, "", true)))
+            .map(envelope -> backend.await(submitEnvelope(envelope, "", true, false)))
             .filter(Report.Accepted.class::isInstance)
             .isPresent();
   }

@@ -9,13 +9,16 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.VerdictRows;
+import dev.sorcha.peer.node.store.log.LogCursor;
 import dev.sorcha.peer.node.store.log.LogReads;
 import dev.sorcha.peer.node.store.log.LogRecord;
 import dev.sorcha.peer.node.store.log.SegmentEntry;
 import dev.sorcha.peer.node.store.outbox.OutboxRows;
 import dev.sorcha.peer.node.store.outbox.OutboxState;
 import dev.sorcha.peer.node.store.peers.PeersFile;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -67,8 +70,9 @@ public final class CoreLoader {
     Predicate<SegmentEntry> isHeld =
         it -> !isWithheld.test(it.position()) || it.is(LogRecord.OWN) || outbox.has(it.id());
     PeersFile.Known known = reader.readBlocking(() -> PeersFile.load(peersFile));
+    List<StoredState.OutboxRow> waiting = reader.query(OutboxRows::waiting);
     return new StoredState(
-            reader.query(OutboxRows::waiting),
+            reader.readBlocking(() -> withAccounts(waiting)),
             reader.query(OutboxRows::dead),
             reader.readBlocking(() -> records.newest(heldIds, isHeld)),
             known.pins(),
@@ -77,6 +81,22 @@ public final class CoreLoader {
             known.reputations(),
             reader.query(on -> VerdictRows.rejected(on, MAX_REJECTED)))
         .withBacklog(outbox.backlog());
+  }
+
+  /** Takes the account of each row from its record. The rows are in order of sequence. */
+  private List<StoredState.OutboxRow> withAccounts(List<StoredState.OutboxRow> rows) {
+    List<StoredState.OutboxRow> charged = new ArrayList<>(rows.size());
+    LogCursor at = records.after(0);
+    for (StoredState.OutboxRow row : rows) {
+      Optional<LogRecord> head = Optional.empty();
+      try {
+        head = at.advanceTo(row.sequence()) ? at.head() : head;
+      } catch (IOException unreadable) {
+        // Sending the entry finds and reports the damage, which must not prevent a start.
+      }
+      charged.add(head.map(it -> row.chargedTo(it.account())).orElse(row));
+    }
+    return charged;
   }
 
   /** Reads a body up to 1 MiB; ends in a Loaded, or in a LoadFailed if that is not possible. */

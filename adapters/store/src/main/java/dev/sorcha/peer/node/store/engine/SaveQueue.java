@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.store.engine;
 
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.node.worker.Turns;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -114,6 +115,13 @@ final class SaveQueue {
     this.maxBytes = maxBytes;
   }
 
+  private synchronized boolean fitsIntoReserve(Change change) {
+    return change instanceof Change.Accept accept
+        && accept.account().hasPriority()
+        && sizedCount < OutboxConfig.plusReserve(maxBodies)
+        && waitingBytes + bytes(change) <= OutboxConfig.plusReserve(maxBytes);
+  }
+
   Verdict offer(Change change) {
     synchronized (this) {
       if (closed) {
@@ -124,7 +132,7 @@ final class SaveQueue {
           hasSize(change)
               ? sizedCount < maxBodies && (waitingBytes == 0 || waitingBytes + bytes <= maxBytes)
               : size() < 2L * maxBodies;
-      if (!fits) {
+      if (!fits && !fitsIntoReserve(change)) {
         return Verdict.FULL;
       }
       if (change instanceof Change.Large.OfChunks) {
@@ -242,7 +250,7 @@ final class SaveQueue {
 
   private static long bytes(Change change) {
     return switch (change) {
-      case Change.Accept(var transaction, _) -> transaction.size();
+      case Change.Accept(var transaction, _, _) -> transaction.size();
       case Change.Keep(var transaction, var from, _, _, _) -> transaction.size();
       case Change.Large.Stage(var id, var index, var chunk) -> chunk.size();
       case Change.Peers(var gone, var put) -> ROW_BYTES * (put.size() + gone.size());

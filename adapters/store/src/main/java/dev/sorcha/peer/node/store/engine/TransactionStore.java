@@ -452,6 +452,11 @@ public final class TransactionStore implements AutoCloseable {
     return config.maxRows();
   }
 
+  /** The bytes of the outbox and the dead letters. */
+  public long outboxBytes() {
+    return files.outbox.bytes();
+  }
+
   /** The limit for the bytes of the outbox and the dead letters. */
   public long maxOutboxBytes() {
     return config.maxQueuedBytes();

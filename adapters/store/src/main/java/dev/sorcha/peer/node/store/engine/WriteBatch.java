@@ -2,11 +2,13 @@ package dev.sorcha.peer.node.store.engine;
 
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DiskSpaceMonitor;
@@ -134,12 +136,12 @@ final class WriteBatch {
         outbox.onResubmitted(idOf(change)).ifPresent(sink);
       }
       switch (change) {
-        case Change.Accept(var body, var urgent) -> {
+        case Change.Accept(var body, var urgent, _) -> {
           isUrgent |= urgent;
           addSmall(change, body, Optional.empty());
         }
         case Change.Keep(var body, var from, _, _, _) -> addSmall(change, body, Optional.of(from));
-        case Change.Large.Accept(var id, var size, var stage) ->
+        case Change.Large.Accept(var id, var size, var stage, _) ->
             addLarge(change, id, size, stage, Optional.empty());
         case Change.Large.Keep(var id, var size, var from, _, _) ->
             addLarge(change, id, size, stages.of(id), Optional.of(from));
@@ -170,6 +172,14 @@ final class WriteBatch {
       case Change.Large.Accept it -> it.id();
       case Change.Large.Keep it -> it.id();
       case Change.Large.Stage it -> it.id();
+    };
+  }
+
+  private static OutboxAccount accountOf(Change.OfBody change) {
+    return switch (change) {
+      case Change.Accept it -> it.account();
+      case Change.Large.Accept it -> it.account();
+      case Change.Keep _, Change.Large.Keep _, Change.Large.Stage _ -> OutboxAccount.NONE;
     };
   }
 
@@ -297,7 +307,11 @@ final class WriteBatch {
       answers.add(refusal::get);
       return;
     }
-    LogRecord stored = sequence.map(record::returned).orElseGet(() -> dated(record, change));
+    LogRecord stored =
+        sequence
+            .map(record::returned)
+            .orElseGet(() -> dated(record, change))
+            .chargedTo(accountOf(change));
     if (!isStored) {
       records.put(id, stored);
     }
@@ -331,7 +345,9 @@ final class WriteBatch {
    * @param queuesBytes bytes that the change adds to the outbox
    */
   private Optional<Input.OfStore> refusal(Change.OfBody change, boolean isStored, int queuesBytes) {
-    long max = maxQueuedBytes;
+    // The core decides which applications may use the reserve.
+    long max =
+        accountOf(change).isNamed() ? OutboxConfig.plusReserve(maxQueuedBytes) : maxQueuedBytes;
     if (diskSpace.isLow() && !isStored && !(change instanceof Change.Large.Keep)) {
       return Optional.of(diskSpace.refusal(change));
     }

@@ -60,6 +60,19 @@ public final class LogCursor {
     return true;
   }
 
+  /** Moves forward to a position, and returns whether the log has a record there. */
+  public boolean advanceTo(long target) throws IOException {
+    while (position < target) {
+      if (!following.hasNext()) {
+        position = target - 1;
+      }
+      if (!next()) {
+        return false;
+      }
+    }
+    return entry != null && entry.position() == target;
+  }
+
   public SegmentEntry entry() {
     return Objects.requireNonNull(entry);
   }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.log;
 
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
@@ -19,8 +20,10 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   crc32c of the rest of the head : 4, crc32c of the content : 4, flags : 1, size : 4, position : 8, sequence : 8,
- *   received at, ms : 8, hash : 32, key of the peer or zeros : 32, content
+ *   received at, ms : 8, hash : 32, sender : 32, content
  * </pre>
+ *
+ * <p>The sender is the key of the peer. For a submission it is the account : 8, and then zeros.
  *
  * @param flags sum of {@link #OWN} and the others
  * @param position ascending within the log
@@ -43,7 +46,8 @@ public record LogRecord(
     Instant at,
     Optional<PeerId> from,
     Optional<Instant> firstSeen,
-    byte[] content) {
+    byte[] content,
+    OutboxAccount account) {
 
   /** A record that was not fetched late. */
   public LogRecord(
@@ -55,7 +59,17 @@ public record LogRecord(
       Instant at,
       Optional<PeerId> from,
       byte[] content) {
-    this(flags, position, sequence, id, sizeBytes, at, from, Optional.empty(), content);
+    this(
+        flags,
+        position,
+        sequence,
+        id,
+        sizeBytes,
+        at,
+        from,
+        Optional.empty(),
+        content,
+        OutboxAccount.NONE);
   }
 
   /** A submission to this node. */
@@ -77,8 +91,6 @@ public record LogRecord(
 
   /** Size and flags share a number in the index, so sizes stay below 2^28. */
   static final int SIZE_BITS = 28;
-
-  private static final byte[] NOBODY = new byte[TxId.BYTES];
 
   public boolean is(int flag) {
     return (flags & flag) != 0;
@@ -126,7 +138,16 @@ public record LogRecord(
   /** This record as a body that came again after it was pruned. */
   public LogRecord returned(long firstSequence) {
     return new LogRecord(
-        flags | RETURNED, position, firstSequence, id, sizeBytes, at, from, content);
+        flags | RETURNED,
+        position,
+        firstSequence,
+        id,
+        sizeBytes,
+        at,
+        from,
+        Optional.empty(),
+        content,
+        account);
   }
 
   /** Whether the transaction had spread long before this record brought it from a peer. */
@@ -137,12 +158,28 @@ public record LogRecord(
   /** This record without its body. */
   public LogRecord pruned() {
     return new LogRecord(
-        flags | PRUNED, position, sequence, id, sizeBytes, at, from, firstSeen, new byte[0]);
+        flags | PRUNED,
+        position,
+        sequence,
+        id,
+        sizeBytes,
+        at,
+        from,
+        firstSeen,
+        new byte[0],
+        account);
   }
 
   /** This record of a transaction that reached its peer long ago. */
   public LogRecord late(Optional<Instant> seenAt) {
-    return new LogRecord(flags, position, sequence, id, sizeBytes, at, from, seenAt, content);
+    return new LogRecord(
+        flags, position, sequence, id, sizeBytes, at, from, seenAt, content, account);
+  }
+
+  /** This record of a submission with the account of its application. */
+  public LogRecord chargedTo(OutboxAccount owner) {
+    return new LogRecord(
+        flags, position, sequence, id, sizeBytes, at, from, firstSeen, content, owner);
   }
 
   /** The head in the file. */
@@ -152,7 +189,12 @@ public record LogRecord(
 
   /** The sender as the head has it. */
   byte[] senderKey() {
-    return from.map(peer -> HexFormat.of().parseHex(peer.hex())).orElse(NOBODY);
+    return from.map(peer -> HexFormat.of().parseHex(peer.hex()))
+        .orElseGet(() -> ByteBuffer.allocate(TxId.BYTES).putLong(account.number()).array());
+  }
+
+  boolean hasSenderOf(LogRecord other) {
+    return from.equals(other.from) && account.equals(other.account);
   }
 
   /** The head, with a {@link #senderKey} that the records of a batch can share. */
@@ -208,7 +250,8 @@ public record LogRecord(
             at,
             from,
             firstSeen,
-            new byte[0]));
+            new byte[0],
+            from.isEmpty() ? new OutboxAccount(head.getLong()) : OutboxAccount.NONE));
   }
 
   /** Reads a head with its content; empty if either checksum is wrong. */
@@ -223,7 +266,8 @@ public record LogRecord(
 
   /** This record with a content. */
   public LogRecord with(byte[] bytes) {
-    return new LogRecord(flags, position, sequence, id, sizeBytes, at, from, firstSeen, bytes);
+    return new LogRecord(
+        flags, position, sequence, id, sizeBytes, at, from, firstSeen, bytes, account);
   }
 
   /** Reads the 32 bytes of a hash. */

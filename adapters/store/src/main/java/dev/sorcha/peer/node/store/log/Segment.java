@@ -219,7 +219,7 @@ public final class Segment implements LogPart {
     LogRecord previous = null;
     byte[] senderKey = {};
     for (LogRecord record : records) {
-      if (previous == null || !previous.from().equals(record.from())) {
+      if (previous == null || !previous.hasSenderOf(record)) {
         senderKey = record.senderKey();
       }
       previous = record;

@@ -83,29 +83,42 @@ public record BacklogRange(
     return ranges;
   }
 
-  private static BacklogRange of(ResultSet row) throws SQLException {
+  static List<Holder> parseHolders(String column) {
     List<Holder> holders = new ArrayList<>();
-    for (Matcher line = HOLDER.matcher(row.getString(6)); line.find(); ) {
+    for (Matcher line = HOLDER.matcher(column); line.find(); ) {
       Instant since = Instant.ofEpochMilli(Long.parseLong(line.group(2)));
       holders.add(new Holder(new PeerId(line.group(1)), new NetGroup(line.group(3)), since));
     }
+    return holders;
+  }
+
+  private static BacklogRange of(ResultSet row) throws SQLException {
     return new BacklogRange(
         row.getLong(1),
         row.getLong(2),
         row.getInt(3),
         row.getLong(4),
         Instant.ofEpochMilli(row.getLong(5)),
-        holders);
+        parseHolders(row.getString(6)));
   }
 
   /** Replaces all rows, within the open transaction. */
-  static void writeAll(Connection on, Collection<BacklogRange> ranges) throws SQLException {
+  static void writeAll(Connection on, Collection<BacklogRange> ranges, BacklogUsage usage)
+      throws SQLException {
+    Map<Long, String> lines = usage.linesFor(ranges);
     Sql.update(on, "DELETE FROM backlog");
     Sql.updateEach(
         on,
         "INSERT INTO backlog VALUES (?, ?, ?, ?, ?, ?)",
         List.copyOf(ranges),
-        it -> List.of(it.first, it.last, it.count, it.bytes, it.since, it.holdersAsText()));
+        it ->
+            List.of(
+                it.first,
+                it.last,
+                it.count,
+                it.bytes,
+                it.since,
+                it.holdersAsText() + lines.getOrDefault(it.first, "")));
   }
 
   private String holdersAsText() {

@@ -2,6 +2,8 @@ package dev.sorcha.peer.node.store.outbox;
 
 import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Holder;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
+import dev.sorcha.peer.core.boundary.OutboxUsage;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.log.Horizon;
@@ -50,6 +52,7 @@ final class StoredBacklog {
   private final Horizon horizon;
   private final NavigableMap<Long, BacklogRange> ranges;
   private final Predicate<SegmentEntry> isInRange;
+  private final BacklogUsage usage;
   private volatile long bytes;
   private boolean isDirty;
 
@@ -57,6 +60,7 @@ final class StoredBacklog {
     this.records = records;
     this.horizon = horizon;
     this.ranges = BacklogRange.readAll(on);
+    this.usage = new BacklogUsage(on);
     this.isInRange = BacklogRange.within(ranges);
     publish(List.of(), List.of());
   }
@@ -75,6 +79,7 @@ final class StoredBacklog {
     for (BacklogRange range : ranges.values()) {
       groups.merge(BacklogRange.peersOf(range.holders()), range.asGroup(), BacklogGroup::plus);
     }
+    groups.replaceAll((holders, group) -> group.withUsage(usage.of(holders)));
     return List.copyOf(groups.values());
   }
 
@@ -97,12 +102,15 @@ final class StoredBacklog {
           continue;
         }
         SegmentEntry entry = at.entry();
+        // The record decides, as it does when the entry is taken out again.
+        OutboxAccount account = accountOf(at.head());
         BacklogRange before = valueOf(ranges.lowerEntry(row.sequence()));
         boolean follows = before != null && (isConsecutive || isNext(before.last(), entry));
         at = nextSubmission(at, Long.MAX_VALUE) ? at : null;
         BacklogRange after = at == null ? null : ranges.get(at.entry().position());
         if (insert(follows ? before : null, rangeOf(row), after)) {
           added.add(row);
+          usage.add(row.holders(), account, OutboxUsage.ofEntry(row.sizeBytes()));
           joined.add(entry);
         } else {
           at = null;
@@ -208,7 +216,7 @@ final class StoredBacklog {
                 range.last(),
                 Math.max(1, range.count() - count),
                 Math.max(entry.sizeBytes(), range.bytes() - passedBytes),
-                acceptedAt(range, at),
+                acceptedAt(range, at.head()),
                 range.holders()));
         return split;
       }
@@ -245,30 +253,39 @@ final class StoredBacklog {
     for (Split split : splits) {
       ranges.remove(split.range.first());
       split.rest.forEach(range -> ranges.put(range.first(), range));
+      split.rows.forEach(row ->
+          usage.add(row.holders(), row.account(), OutboxUsage.ofEntry(row.sizeBytes()).negated()));
       isDirty = true;
     }
+    usage.retainGroupsOf(ranges.values());
     publish(List.of(), splits.stream().flatMap(it -> it.entries.stream()).toList());
     return splits.stream().flatMap(it -> it.rows.stream()).toList();
   }
 
   private static OutboxRow row(BacklogRange range, LogCursor at) throws IOException {
     SegmentEntry entry = at.entry();
+    Optional<LogRecord> head = at.head();
     return new OutboxRow(
         entry.id(),
         entry.sizeBytes(),
         entry.position(),
-        acceptedAt(range, at),
+        acceptedAt(range, head),
         0,
         Optional.empty(),
         Optional.empty(),
         "",
         0,
-        range.holders());
+        range.holders(),
+        accountOf(head));
+  }
+
+  private static OutboxAccount accountOf(Optional<LogRecord> head) {
+    return head.map(LogRecord::account).orElse(OutboxAccount.NONE);
   }
 
   /** The record of a transaction that was submitted again is older than its entry. */
-  private static Instant acceptedAt(BacklogRange range, LogCursor at) throws IOException {
-    return at.head().map(LogRecord::at).filter(range.since()::isBefore).orElse(range.since());
+  private static Instant acceptedAt(BacklogRange range, Optional<LogRecord> head) {
+    return head.map(LogRecord::at).filter(range.since()::isBefore).orElse(range.since());
   }
 
   private @Nullable LogCursor submissionAfter(long position) throws IOException {
@@ -304,7 +321,7 @@ final class StoredBacklog {
   /** Writes the table within the open transaction; {@link #written} must follow its commit. */
   void write(Connection on) throws SQLException {
     if (isDirty) {
-      BacklogRange.writeAll(on, ranges.values());
+      BacklogRange.writeAll(on, ranges.values(), usage);
     }
   }
 

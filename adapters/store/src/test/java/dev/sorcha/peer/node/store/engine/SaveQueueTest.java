@@ -4,6 +4,7 @@ import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.worker.Turns;
 import dev.sorcha.peer.node.worker.Worker;
@@ -170,5 +171,17 @@ final class SaveQueueTest {
     assertThat(queue.take()).containsExactly(change);
     assertThat(queue.isDrained()).isTrue();
     assertThat(queue.take()).isEmpty();
+  }
+
+  @Test
+  void fullQueueHasAReserveForPriorityEnvelopes() {
+    SaveQueue queue = new SaveQueue(new Turns(), 100, 16);
+    Change alarm =
+        new Change.Accept(transaction("x"), false, OutboxAccount.NONE.withPriority(true));
+    var _ = queue.offer(new Change.Accept(Transaction.of(new byte[16])));
+
+    assertThat(queue.offer(new Change.Accept(transaction("x")))).isEqualTo(SaveQueue.Verdict.FULL);
+    assertThat(queue.offer(alarm)).isEqualTo(SaveQueue.Verdict.TAKEN);
+    assertThat(queue.offer(alarm)).isEqualTo(SaveQueue.Verdict.FULL);
   }
 }

@@ -11,6 +11,8 @@ import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
+import dev.sorcha.peer.core.boundary.OutboxUsage;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.NetGroup;
@@ -25,6 +27,7 @@ import java.sql.Connection;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -247,6 +250,41 @@ final class StoredBacklogTest {
       defer(open, rows);
       open.settle();
       assertThat(open.ask(RANGES)).isEqualTo("1-3:3");
+    }
+  }
+
+  @Test
+  void entriesKeepTheirAccountsAcrossRestartsEvenWithoutTheDatabase() throws Exception {
+    OutboxAccount photos = OutboxAccount.of("photos");
+    OutboxAccount till = OutboxAccount.of("till");
+    List<OutboxAccount> owners = List.of(photos, till, photos, till, photos, till);
+    try (OpenStore open = OpenStore.in(folder)) {
+      for (int i = 0; i < owners.size(); i++) {
+        open.store.enqueue(new Change.Accept(own(i), false, owners.get(i)));
+      }
+      open.store.flushQueue();
+      List<OutboxRow> rows = new ArrayList<>();
+      for (int i = 0; i < owners.size(); i++) {
+        rows.add(row(own(i), ((Input.Accepted) open.next()).sequence(), i == 0 ? AT_BOB : NOBODY));
+      }
+      defer(open, rows.subList(0, 5));
+      assertThat(ask(open, new Change.TakeOne(2, own(2).id())))
+          .extracting(OutboxRow::account)
+          .containsExactly(photos);
+    }
+    try (OpenStore open = OpenStore.in(folder)) {
+      StoredState stored = open.storedState();
+      assertThat(stored.outbox()).extracting(OutboxRow::account).containsExactly(photos, till);
+      assertThat(stored.backlog().stream().map(BacklogGroup::usage).toList())
+          .isEqualTo(
+              List.of(
+                  Map.of(photos, new OutboxUsage(1, 9)),
+                  Map.of(photos, new OutboxUsage(1, 9), till, new OutboxUsage(2, 18))));
+    }
+    Database.delete(folder.resolve(TransactionStore.QUEUE_FILE));
+
+    try (OpenStore open = OpenStore.in(folder)) {
+      assertThat(open.storedState().outbox()).extracting(OutboxRow::account).isEqualTo(owners);
     }
   }
 }

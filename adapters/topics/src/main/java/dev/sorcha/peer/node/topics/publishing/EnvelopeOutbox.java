@@ -19,9 +19,10 @@ public interface EnvelopeOutbox {
    * Must not block. The future fails if the node is overloaded or has stopped.
    *
    * @param isUrgent whether a publisher waits for the copies of peers
+   * @param hasPriority whether it may use the reserves for priority topics
    */
   CompletableFuture<Report.OfSubmission> submit(
-      Transaction envelope, String application, boolean isUrgent);
+      Transaction envelope, String application, boolean isUrgent, boolean hasPriority);
 
   /** The size that other nodes are known to limit an envelope to. It may block briefly. */
   default int sizeLimit() {

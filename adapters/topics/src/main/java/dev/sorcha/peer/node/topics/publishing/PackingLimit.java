@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics.publishing;
 
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 
 /**
@@ -10,6 +11,7 @@ import dev.sorcha.peer.node.topics.envelope.Envelope;
  * much to carry before them.
  */
 final class PackingLimit {
+  static final int PRIORITY_BYTES = PriorityTopics.MAX_ENVELOPE_BYTES - Envelope.MAX_OVERHEAD_BYTES;
   static final int MIN_BYTES = EnvelopeOutbox.BASE_PACKED_BYTES - Envelope.MAX_OVERHEAD_BYTES;
   static final int MAX_BYTES = EnvelopeOutbox.MAX_PACKED_BYTES - Envelope.MAX_OVERHEAD_BYTES;
 

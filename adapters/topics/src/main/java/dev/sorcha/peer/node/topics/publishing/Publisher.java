@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.topics.publishing;
 
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.MessageCounter;
@@ -32,6 +33,9 @@ public final class Publisher implements Worker {
   /** The limit for requests without a response. The APIs slow their callers down before. */
   public static final long MAX_WAITING_BYTES = 48 << 20;
 
+  /** Small requests in priority topics may hold this much, whatever the others hold. A guess. */
+  private static final long PRIORITY_RESERVE_BYTES = MAX_WAITING_BYTES / 16;
+
   /** What a request takes beside its messages. */
   private static final int REQUEST_BYTES = 512;
 
@@ -53,6 +57,7 @@ public final class Publisher implements Worker {
   private final MessageCounter counter;
   private final Queue<TopicWriter.Request> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
+  private final AtomicLong priorityBytes = new AtomicLong();
   private final PublicationHistory history;
 
   /** The least recently used first. */
@@ -135,6 +140,14 @@ public final class Publisher implements Worker {
               Report.Refusal.TOO_LARGE,
               "messages: %d bytes with their headers (expected: at most %d)"
                   .formatted(bytes, Math.max(0, maxBytes))));
+    }
+    if (bytes <= PriorityTopics.MAX_ENVELOPE_BYTES && context.priority().matches(request.topic())) {
+      long held = priorityBytes.addAndGet(bytes + REQUEST_BYTES);
+      var _ =
+          request.result().whenComplete((_, _) -> priorityBytes.addAndGet(-bytes - REQUEST_BYTES));
+      if (held <= PRIORITY_RESERVE_BYTES) {
+        return Optional.empty();
+      }
     }
     return before > 0 && before + bytes > MAX_WAITING_BYTES
         ? Optional.of(new PublishResult.Busy("too many messages wait for the disk; try again"))

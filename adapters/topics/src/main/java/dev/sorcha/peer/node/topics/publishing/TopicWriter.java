@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.topics.publishing;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.lifecycle.Errors;
@@ -27,16 +28,23 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 
 /**
  * Packs, numbers and signs the requests of one topic. Only the publisher's thread uses it.
  *
  * <p>Invariant: at most one envelope is neither accepted nor certainly refused, so the accepted
  * numbers of an epoch have no holes. Requests gather meanwhile, and share the next envelope.
+ *
+ * <p>The outbox charges an envelope to one application. So several share one only while the outbox
+ * is nearly empty, and try again separately if it is refused.
  */
 final class TopicWriter {
 
   private static final Duration RESUBMIT_INTERVAL = Duration.ofSeconds(1);
+
+  /** Applications share envelopes until this fraction of the outbox's bytes is used. A guess. */
+  private static final int SHARING_FRACTION = 16;
 
   /** A request on its way. */
   record Request(
@@ -47,6 +55,10 @@ final class TopicWriter {
       boolean isUrgent,
       RequestChain chain,
       CompletableFuture<PublishResult> result) {
+
+    String application() {
+      return batch.application();
+    }
 
     int count() {
       return batch.messages().size();
@@ -83,6 +95,7 @@ final class TopicWriter {
 
   private final String topic;
   private final boolean isLeaf;
+  private final boolean hasPriority;
   private final TopicContext context;
   private final EnvelopeOutbox outbox;
   private final PublicationHistory history;
@@ -92,6 +105,9 @@ final class TopicWriter {
   private final ArrayDeque<Request> queue = new ArrayDeque<>();
   private Optional<Sealed> sealed = Optional.empty();
   private OwnHeads.Place place;
+
+  /** The requests of a refused envelope of several applications, until all have ended. */
+  private List<Request> retried = List.of();
 
   TopicWriter(
       String topic,
@@ -103,6 +119,7 @@ final class TopicWriter {
       throws StoreException {
     this.topic = topic;
     this.isLeaf = context.ownRights().isPresent();
+    this.hasPriority = context.priority().matches(topic);
     this.context = context;
     this.outbox = outbox;
     this.history = history;
@@ -124,6 +141,9 @@ final class TopicWriter {
     sealed.ifPresent(
         it -> it.attempt.filter(Future::isDone).ifPresent(done -> settle(it, done, now)));
     if (sealed.isEmpty()) {
+      if (retried.stream().allMatch(request -> request.result().isDone())) {
+        retried = List.of();
+      }
       sealed = pack(now);
     }
   }
@@ -164,24 +184,45 @@ final class TopicWriter {
     CompletableFuture<Report.OfSubmission> attempt =
         outbox.submit(
             envelope.transaction,
-            envelope.requests.getFirst().batch().application(),
-            envelope.requests.stream().anyMatch(Request::isUrgent));
+            envelope.requests.getFirst().application(),
+            envelope.requests.stream().anyMatch(Request::isUrgent),
+            hasPriority && envelope.transaction.size() <= PriorityTopics.MAX_ENVELOPE_BYTES);
     envelope.attempt = Optional.of(attempt);
     var _ = attempt.whenComplete((_, _) -> onOutcome.run());
   }
 
-  private Optional<Sealed> pack(long now) {
+  /** The limit for the requests that share an envelope. */
+  private long maxPackedBytes(long now) {
     // Each request may fit the limit of another node, although all of them together do not.
     int limit =
         Math.min(
             context.maxTransactionBytes(),
             queue.size() > 1 ? outbox.sizeLimit() : Integer.MAX_VALUE);
-    long maxBytes = Math.min(packing.bytes(now), limit - Envelope.MAX_OVERHEAD_BYTES);
+    return Math.min(
+        hasPriority ? PackingLimit.PRIORITY_BYTES : packing.bytes(now),
+        limit - Envelope.MAX_OVERHEAD_BYTES);
+  }
+
+  private boolean mayMixApplications() {
+    return retried.isEmpty()
+        && context.store().outboxBytes() < context.store().maxOutboxBytes() / SHARING_FRACTION;
+  }
+
+  private Optional<Sealed> pack(long now) {
+    long maxBytes = maxPackedBytes(now);
+    boolean mayMix = mayMixApplications();
+    List<Request> passedOver = new ArrayList<>();
     List<Request> taken = new ArrayList<>();
     Set<UUID> keys = new HashSet<>();
     long bytes = 0;
     int count = 0;
     for (Request next = queue.peek(); next != null; next = queue.peek()) {
+      if (!mayMix
+          && !taken.isEmpty()
+          && !next.application().equals(taken.getFirst().application())) {
+        passedOver.add(queue.remove());
+        continue;
+      }
       Optional<PublishResult> known =
           next.chain().isBroken() || next.result().isDone()
               ? Optional.of(new PublishResult.Skipped())
@@ -199,6 +240,7 @@ final class TopicWriter {
       }
       taken.add(queue.remove());
     }
+    passedOver.reversed().forEach(queue::addFirst);
     return taken.isEmpty() ? Optional.empty() : Optional.of(seal(taken));
   }
 
@@ -219,7 +261,9 @@ final class TopicWriter {
         return Optional.of(
             new PublishResult.Refused(Report.Refusal.STORAGE_ERROR, Errors.messageOf(unreadable)));
       }
-      if (!history.window().hasRoomFor(key)) {
+      if (!(hasPriority
+          ? history.window().hasPriorityRoomFor(key)
+          : history.window().hasRoomFor(key))) {
         return Optional.of(
             new PublishResult.Refused(
                 Report.Refusal.QUEUE_FULL,
@@ -285,12 +329,13 @@ final class TopicWriter {
       envelope.failedAt = OptionalLong.of(now);
       fail(new PublishResult.Busy(Errors.rootMessageOf(attempt.exceptionNow())));
     } else if (attempt.resultNow() instanceof Report.Refused(_, var code, var detail)) {
-      fail(new PublishResult.Refused(code, detail));
       if (envelope.failedAt.isPresent()
           || code == Report.Refusal.STORAGE_ERROR
           || code == Report.Refusal.SHUTTING_DOWN) {
         envelope.failedAt = OptionalLong.of(now);
+        fail(new PublishResult.Refused(code, detail));
       } else {
+        refuse(envelope.requests, new PublishResult.Refused(code, detail));
         // Its numbers were signed once, and are never signed again.
         sealed = Optional.empty();
         place = history.heads().newEpochAfter(place.head());
@@ -301,6 +346,19 @@ final class TopicWriter {
     } else {
       packing.onAccepted(envelope.transaction.size(), now);
       onAccepted(envelope);
+    }
+  }
+
+  /** Ends the requests of one application, including its later ones, which must not overtake. */
+  private void refuse(List<Request> requests, PublishResult refusal) {
+    String application = requests.getFirst().application();
+    Predicate<Request> isMeant = request -> request.application().equals(application);
+    requests.reversed().forEach(queue::addFirst);
+    if (requests.stream().allMatch(isMeant)) {
+      queue.stream().filter(isMeant).forEach(request -> request.end(refusal));
+      queue.removeIf(isMeant);
+    } else {
+      retried = requests;
     }
   }
 

@@ -31,6 +31,11 @@ final class KeyShares {
         && (free > max / 32 || applications[bucket(key.application())] <= max / BUSY_PART);
   }
 
+  /** Priority topics may also use half of the last thirty-second, however busy their users are. */
+  boolean admitsWithPriority(RequestKey key, int total) {
+    return max - total > max / 64 || admits(key, total);
+  }
+
   private static int bucket(short hash) {
     return Math.floorMod(hash, BUCKETS);
   }

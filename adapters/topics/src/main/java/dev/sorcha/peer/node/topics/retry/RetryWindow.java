@@ -126,6 +126,11 @@ public final class RetryWindow {
     return shares.admits(key, size);
   }
 
+  /** Whether there is room for a key of a priority topic. */
+  public boolean hasPriorityRoomFor(RequestKey key) {
+    return shares.admitsWithPriority(key, size);
+  }
+
   /** Adds a key, even beyond the limit. It reaches the store with the next {@link #save}. */
   public void add(KeyUse use) {
     open.add(new KeyBlock.Entry(use, uptimeMillis()));

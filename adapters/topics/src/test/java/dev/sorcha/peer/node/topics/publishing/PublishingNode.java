@@ -87,7 +87,7 @@ final class PublishingNode implements AutoCloseable {
     publisher =
         new Publisher(
             context,
-            (envelope, _, _) -> submit(envelope),
+            (envelope, _, _, _) -> submit(envelope),
             CompletableFuture.allOf(),
             _ -> indexed,
             new Turns(),

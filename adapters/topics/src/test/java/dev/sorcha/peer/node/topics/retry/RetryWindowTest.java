@@ -78,6 +78,8 @@ final class RetryWindowTest {
     fill(i -> key("shop", "order." + i, 0));
 
     assertThat(window.hasRoomFor(key("till", "payments", 0))).isTrue();
+    assertThat(window.hasRoomFor(key("shop", "alarms", 0))).isFalse();
+    assertThat(window.hasPriorityRoomFor(key("shop", "alarms", 0))).isTrue();
     fill(i -> key("till-" + i, "payments", 0));
     assertThat(window.size()).isEqualTo(MAX_KEYS);
   }

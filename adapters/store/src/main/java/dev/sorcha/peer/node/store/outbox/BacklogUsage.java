@@ -1,0 +1,86 @@
+package dev.sorcha.peer.node.store.outbox;
+
+import dev.sorcha.peer.core.boundary.Holder;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
+import dev.sorcha.peer.core.boundary.OutboxUsage;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.store.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What each account has in each group of the backlog. The sums are saved with the ranges, so that a
+ * start need not read a record for each entry.
+ *
+ * <p>They are further lines in the column {@code holders} of a group's first range. Version 0.3.0
+ * ignores those lines and drops them when it changes the backlog, so they never become stale.
+ */
+final class BacklogUsage {
+
+  private static final Pattern LINE =
+      Pattern.compile("^account ([0-9a-f]{1,16}) ([0-9]{1,15}) ([0-9]{1,15})$", Pattern.MULTILINE);
+
+  private final Map<Set<PeerId>, Map<OutboxAccount, OutboxUsage>> byHolders = new HashMap<>();
+
+  BacklogUsage(Connection on) throws SQLException {
+    Sql.each(on, "SELECT holders FROM backlog", row -> parse(row.getString(1)));
+  }
+
+  private void parse(String column) {
+    for (Matcher line = LINE.matcher(column); line.find(); ) {
+      add(
+          BacklogRange.parseHolders(column),
+          new OutboxAccount(Long.parseUnsignedLong(line.group(1), 16)),
+          new OutboxUsage(Long.parseLong(line.group(2)), Long.parseLong(line.group(3))));
+    }
+  }
+
+  void add(List<Holder> holders, OutboxAccount account, OutboxUsage change) {
+    change.addTo(
+        byHolders.computeIfAbsent(BacklogRange.peersOf(holders), _ -> new TreeMap<>()), account);
+  }
+
+  Map<OutboxAccount, OutboxUsage> of(Set<PeerId> holders) {
+    return byHolders.getOrDefault(holders, Map.of());
+  }
+
+  /**
+   * Forgets the groups that have no range left, and with them any records that the log has lost.
+   */
+  void retainGroupsOf(Collection<BacklogRange> ranges) {
+    byHolders.keySet().retainAll(firstSequences(ranges).keySet());
+  }
+
+  /** Returns the lines to save, by the first sequence of the range that carries them. */
+  Map<Long, String> linesFor(Collection<BacklogRange> ranges) {
+    Map<Long, String> lines = new HashMap<>();
+    firstSequences(ranges).forEach((holders, first) -> lines.put(first, format(of(holders))));
+    return lines;
+  }
+
+  private static String format(Map<OutboxAccount, OutboxUsage> usage) {
+    StringBuilder text = new StringBuilder();
+    usage.forEach((account, used) ->
+        text.append("\naccount ")
+            .append(Long.toHexString(account.number()))
+            .append(' ')
+            .append(used.entries())
+            .append(' ')
+            .append(used.bytes()));
+    return text.toString();
+  }
+
+  private static Map<Set<PeerId>, Long> firstSequences(Collection<BacklogRange> ranges) {
+    Map<Set<PeerId>, Long> first = new HashMap<>();
+    ranges.forEach(it -> first.putIfAbsent(BacklogRange.peersOf(it.holders()), it.first()));
+    return first;
+  }
+}
