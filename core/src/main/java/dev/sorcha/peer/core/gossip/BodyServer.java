@@ -39,15 +39,27 @@ public final class BodyServer {
   /** Limit for the bodies that one leaf awaits from the disk. It needs them only for repairs. */
   private static final int MAX_LOADS_PER_LEAF = 16;
 
+  /** About sixty envelopes with one reading each, beyond which they hardly compress better. */
+  private static final int MAX_GATHERED_COST = 22 << 10;
+
   private final Neighbours neighbours;
   private final Holdings holdings;
   private final Announcer announcer;
   private final ArrayDeque<WaitingLoad> waitingLoads = new ArrayDeque<>();
 
-  /** Sizes of the bodies being read, which arrive in order. */
-  private final ArrayDeque<Integer> loading = new ArrayDeque<>();
+  /** The bodies being read, which arrive in order. */
+  private final ArrayDeque<Load> loading = new ArrayDeque<>();
+
+  /** Bodies for the reader of the first load, which leave together with that one. */
+  private final List<Gathered> gathered = new ArrayList<>();
+
+  private long gatheredCost;
 
   private long loadingBytes;
+
+  private record Gathered(Transaction body, LoadFor reader) {}
+
+  private record Load(int sizeBytes, LoadFor reader) {}
 
   private record WaitingLoad(TxId id, LoadFor reader) {}
 
@@ -118,7 +130,7 @@ public final class BodyServer {
       if (!isGone) {
         int size =
             holdings.mayHaveOnDisk(next.id()) ? Frame.MAX_WHOLE : holdings.seen().sizeOf(next.id());
-        loading.add(size);
+        loading.add(new Load(size, next.reader()));
         loadingBytes += size;
         out.load(next.id(), next.reader());
       }
@@ -126,7 +138,7 @@ public final class BodyServer {
   }
 
   private void onLoadEnded(Effects out) {
-    loadingBytes -= loading.remove();
+    loadingBytes -= loading.remove().sizeBytes();
     loadNext(out);
   }
 
@@ -147,9 +159,35 @@ public final class BodyServer {
     return body.isPresent();
   }
 
+  /**
+   * A body was read for a link that can send several in one frame. It waits if the disk is already
+   * reading the next one for that link.
+   */
+  public void onLoadedForSharing(Transaction body, LoadFor reader, Effects out) {
+    onLoadEnded(out);
+    gathered.add(new Gathered(body, reader));
+    gatheredCost += Frame.Push.cost(body.size());
+    if (gatheredCost >= MAX_GATHERED_COST
+        || loading.isEmpty()
+        || !loading.element().reader().equals(reader)) {
+      sendGathered(out);
+    }
+  }
+
+  private void sendGathered(Effects out) {
+    for (Gathered next : gathered) {
+      TxId id = next.body().id();
+      answer(
+          id, Optional.of(next.body()).filter(_ -> !holdings.isRejected(id)), next.reader(), out);
+    }
+    gathered.clear();
+    gatheredCost = 0;
+  }
+
   /** A body was read from disk. */
   public void onLoaded(TxId id, Optional<Transaction> read, LoadFor reader, Effects out) {
     onLoadEnded(out);
+    sendGathered(out);
     if (read.isEmpty()) {
       holdings.seen().gone(id);
     }
@@ -159,6 +197,7 @@ public final class BodyServer {
   /** The body could not be read; a later request may succeed. */
   public void onLoadFailed(TxId id, LoadFor reader, Effects out) {
     onLoadEnded(out);
+    sendGathered(out);
     answer(id, holdings.inMemory(id), reader, out);
   }
 

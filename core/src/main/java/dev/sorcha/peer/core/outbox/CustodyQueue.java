@@ -75,6 +75,7 @@ public final class CustodyQueue {
   private final Lanes lanes;
   private final RetrySchedule retries;
   private final RelayedCopies relayed;
+  private final AckProgress progress = new AckProgress();
 
   private Instant lastProgress = Instant.MIN;
   private boolean timerArmed;
@@ -443,7 +444,10 @@ public final class CustodyQueue {
   }
 
   private void onStored(Entry entry, Holder holder, boolean counts, Instant now, Effects out) {
-    entry.attempt.ifPresent(attempt -> attempt.taken = true);
+    entry.attempt.ifPresent(attempt -> {
+      attempt.taken = true;
+      progress.onAcknowledged(holder.peer(), attempt.since, now);
+    });
     lanes.onSpread(entry, now);
     if (counts) {
       lastProgress = now;
@@ -668,6 +672,8 @@ public final class CustodyQueue {
     Duration late = Duration.between(dueAt, now);
     boolean stopped = late.compareTo(LATE) > 0;
     List<Outbox.Reannouncement> due = new ArrayList<>();
+    progress.retain(peers.reachable());
+    int inFlight = lanes.inFlight();
     for (Entry entry : toCheck()) {
       entry.strictUntil = entry.strictUntil.filter(now::isBefore);
       // The set of reachable peers, and with it the number needed, may have changed.
@@ -682,7 +688,7 @@ public final class CustodyQueue {
           }
           if (!attempt.endsAt.isAfter(now)) {
             end(entry, now, out);
-          } else if (isReannouncementDue(attempt, now)) {
+          } else if (isReannouncementDue(attempt, now) && !isQueued(entry, inFlight, now)) {
             attempt.reannouncements++;
             due.add(
                 new Outbox.Reannouncement(
@@ -733,6 +739,16 @@ public final class CustodyQueue {
     wanted.removeIf(peer -> !isWantedFrom(peer, entry));
     Collections.shuffle(wanted, random);
     return wanted.subList(0, Math.min(wanted.size(), REANNOUNCE_FACTOR * config.custodyPeers()));
+  }
+
+  /** Whether every peer that owes an acknowledgement was told, and is busy with earlier entries. */
+  private boolean isQueued(Entry entry, int inFlight, Instant now) {
+    Instant since = entry.attempt.orElseThrow().since;
+    List<PeerId> owing = peers.reachable().stream().filter(it -> isWantedFrom(it, entry)).toList();
+    return !owing.isEmpty()
+        && owing.stream()
+            .allMatch(
+                it -> entry.receipt.isTold(it) && progress.isQueued(it, since, inFlight, now));
   }
 
   private boolean isReannouncementDue(Attempt attempt, Instant now) {

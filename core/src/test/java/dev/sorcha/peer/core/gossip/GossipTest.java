@@ -633,6 +633,26 @@ final class GossipTest {
   }
 
   @Test
+  void bodiesFromTheDiskWaitOnlyForTheNextOfTheSamePeer() {
+    Transaction t = tx("t");
+    Frame body = new Frame.Body(t.id(), t);
+    gossip.onStarted(List.of(new Announcement(t.id(), t.size())));
+    up(A, B);
+    gossip.server().onGet(A, List.of(t.id(), t.id()), out);
+    gossip.server().onGet(B, List.of(t.id(), t.id()), out);
+    written();
+
+    gossip.server().onLoadedForSharing(t, new LoadFor.Peer(A), out);
+    assertThat(framesTo(A, written())).isEmpty();
+    gossip.server().onLoadedForSharing(t, new LoadFor.Peer(A), out);
+    assertThat(framesTo(A, written())).containsExactly(body, body);
+
+    gossip.server().onLoadedForSharing(t, new LoadFor.Peer(B), out);
+    gossip.server().onLoadFailed(t.id(), new LoadFor.Peer(B), out);
+    assertThat(framesTo(B, written())).containsOnlyOnce(body);
+  }
+
+  @Test
   void limitsBytesOfReadsFromDisk() {
     Transaction large = Transaction.of(new byte[1 << 20]);
     gossip.onStarted(List.of(new Announcement(large.id(), large.size())));

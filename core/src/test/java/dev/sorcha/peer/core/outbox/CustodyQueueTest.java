@@ -100,6 +100,46 @@ final class CustodyQueueTest {
         .noneMatch(it -> it instanceof Change.Attempted || it instanceof Change.Release);
   }
 
+  private void acceptBurst() {
+    bench.up(A);
+    for (int i = 0; i < 110; i++) {
+      bench.accepts(numbered(i));
+    }
+  }
+
+  private void acknowledge(Transaction stored) {
+    bench.act(out -> bench.outbox.custody().onStored(A, stored.id(), bench.now, out));
+  }
+
+  private int reannouncementsWithin(int seconds) {
+    List<Outbox.Reannouncement> due = new ArrayList<>();
+    for (int i = 0; i < seconds; i++) {
+      bench.now = bench.now.plusSeconds(1);
+      bench.act(out -> due.addAll(bench.outbox.custody().onDue(List.of(A), bench.now, out)));
+    }
+    return due.size();
+  }
+
+  @Test
+  void burstIsAnnouncedAgainOnlyWhenAcknowledgementsStop() {
+    acceptBurst();
+    assertThat(reannouncementsWithin(8)).isZero();
+    acknowledge(numbered(0));
+
+    assertThat(reannouncementsWithin(9)).isZero();
+    assertThat(reannouncementsWithin(1)).isEqualTo(109);
+  }
+
+  @Test
+  void burstIsAnnouncedAgainWhenThePeerHasSkippedIt() {
+    acceptBurst();
+    assertThat(reannouncementsWithin(2)).isZero();
+    bench.accepts(t);
+    acknowledge(t);
+
+    assertThat(reannouncementsWithin(1)).isEqualTo(110);
+  }
+
   @Test
   void refusalEndsAttemptAtOnce() {
     bench.up(A);

@@ -35,6 +35,7 @@ public final class EffectDispatcher implements EffectHandler {
   @Override
   public void onBatchEnded() {
     store.flushQueue();
+    port.flush();
   }
 
   @Override

@@ -184,7 +184,10 @@ final class HostilePeer implements AutoCloseable {
   }
 
   void send(LinkId link, Frame frame) {
-    port.send(link, Dialect.OURS, frame);
+    synchronized (port) {
+      port.send(link, Dialect.OURS, frame);
+      port.flush();
+    }
   }
 
   /** Sends a frame to all nodes but one. */

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * The only worker that calls the core. Inputs come from a mailbox; effects go to a handler that
  * never waits.
  *
- * <p>A batch is the inputs that waited when the loop looked, at most {@value #MAX_INPUTS}. An input
- * of its own ends the batch; the core then writes the lists it collected.
+ * <p>A batch is the inputs that waited when the loop looked, up to about {@value #MAX_INPUTS}. An
+ * input of its own ends the batch; the core then writes the lists it collected.
  *
  * <p>An exception from the core is a defect. The loop then logs the last inputs, calls {@code
  * crashed} and ends: a half-broken node is worse than none.
@@ -125,8 +125,9 @@ public final class EventLoop implements AutoCloseable {
     Mailbox.Mail mail = mailbox.poll();
     while (mail != null) {
       step(mail.input());
+      mail.following().forEach(this::step);
       mail.stepped().run();
-      stepped++;
+      stepped += 1 + mail.following().size();
       mail = stepped < MAX_INPUTS ? mailbox.poll() : null;
     }
     long now = clock.nanos();

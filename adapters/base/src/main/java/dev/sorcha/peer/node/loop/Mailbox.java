@@ -40,8 +40,8 @@ public final class Mailbox implements CoreInbox {
   private final Replies replies = new Replies();
   private volatile boolean closed;
 
-  /** An input, and an action to run after its step. */
-  record Mail(Input input, Runnable stepped) {}
+  /** An input, those that came in the same message, and an action to run after their steps. */
+  record Mail(Input input, List<Input> following, Runnable stepped) {}
 
   /** A refusal without a stack trace, which takes 1.5 KB: thousands may wait for their callers. */
   private static final class Busy extends IllegalStateException {
@@ -70,7 +70,15 @@ public final class Mailbox implements CoreInbox {
    */
   @Override
   public void put(Input input, Runnable stepped) {
-    if (add(input, stepped)) {
+    if (add(new Mail(input, List.of(), stepped))) {
+      turns.wake();
+    }
+  }
+
+  /** The frames of one message take one place, and the core handles them in one batch. */
+  @Override
+  public void putAll(List<Input> inputs, Runnable stepped) {
+    if (add(new Mail(inputs.getFirst(), inputs.subList(1, inputs.size()), stepped))) {
       turns.wake();
     }
   }
@@ -80,7 +88,7 @@ public final class Mailbox implements CoreInbox {
    * {@link #LATER}, in order of arrival. Waking the loop costs more than such an input does.
    */
   public void putQuietly(Input input) {
-    if (add(input, () -> {})) {
+    if (add(new Mail(input, List.of(), () -> {}))) {
       turns.wakeWithin(LATER);
     }
   }
@@ -102,12 +110,12 @@ public final class Mailbox implements CoreInbox {
     }
   }
 
-  private boolean add(Input input, Runnable stepped) {
+  private boolean add(Mail mail) {
     if (closed) {
       return false;
     }
     waiting.incrementAndGet();
-    mails.add(new Mail(input, stepped));
+    mails.add(mail);
     return true;
   }
 

@@ -6,6 +6,8 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.loop.CoreInbox;
+import dev.sorcha.peer.node.peerport.codec.CompactFrames;
+import dev.sorcha.peer.node.peerport.codec.GzipBudget;
 import dev.sorcha.peer.node.peerport.codec.LinkCodec;
 import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
 import dev.sorcha.peer.node.peerport.codec.MembersCodec;
@@ -17,6 +19,7 @@ import dev.sorcha.peer.wire.link.Fragment;
 import dev.sorcha.peer.wire.link.LinkFrame;
 import io.grpc.stub.CallStreamObserver;
 import java.net.ProtocolException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +60,8 @@ final class LinkStream {
   private final PeerId peer;
   private final CoreInbox inbox;
   private final LinkCodec codec;
+  private final CompactFrames compact;
+  private final GzipBudget.Share gzip;
   private final CallStreamObserver<PeerMessage> out;
   private final OutboundQueue queue;
   private final PeerMemory.Holder memory;
@@ -103,6 +108,8 @@ final class LinkStream {
     this.peer = peer;
     this.inbox = inbox;
     this.codec = codec;
+    this.compact = new CompactFrames(codec);
+    this.gzip = codec.budget().newShare();
     this.out = out;
     this.queue = new OutboundQueue(out, wireBytes);
     this.memory = memory.holder(this::held, this::displace);
@@ -113,6 +120,7 @@ final class LinkStream {
     return queue.held()
         + inCore.get()
         + fragments.bytes()
+        + (down.get() ? 0 : compact.bytes())
         + (disconnect.isPresent() ? leftOver : 0);
   }
 
@@ -167,17 +175,45 @@ final class LinkStream {
   }
 
   void send(Dialect dialect, Frame frame) {
+    if (dialect == Dialect.OURS && compact.gather(frame)) {
+      if (compact.isFull()) {
+        flush();
+      }
+      return;
+    }
+    flush();
+    List<PeerMessage> messages =
+        dialect == Dialect.OURS ? compact.encode(frame) : codec.encode(dialect, frame);
+    boolean compress = !messages.isEmpty() && shouldCompress(frame, messages.getFirst());
+    onQueued(add(dialect, frame, messages, compress));
+  }
+
+  /** Sends the short bodies of this batch in one message. Only the loop's thread may call it. */
+  void flush() {
+    if (compact.hasGathered()) {
+      PeerMessage bodies = compact.takeGathered();
+      onQueued(queue.add(List.of(bodies), shouldCompressBodies(bodies)));
+    }
+  }
+
+  private boolean shouldCompress(Frame frame, PeerMessage message) {
+    if (frame instanceof Frame.History.Bodies) {
+      return shouldCompressBodies(message);
+    }
     boolean mayShrink =
         frame instanceof Frame.Large.Piece
             || frame instanceof Frame.Body
             || frame instanceof Frame.Push
             || frame instanceof Frame.Peers;
-    List<PeerMessage> messages = codec.encode(dialect, frame);
-    boolean compress =
-        mayShrink
-            && !messages.isEmpty()
-            && codec.trial().isWorthIt(messages.getFirst().getPayload());
-    if (!add(dialect, frame, messages, compress)) {
+    return mayShrink && codec.trial().isWorthIt(message.getPayload());
+  }
+
+  private boolean shouldCompressBodies(PeerMessage bodies) {
+    return !queue.isLineFast() && gzip.isWorthIt(bodies.getPayload(), System.nanoTime());
+  }
+
+  private void onQueued(boolean fitted) {
+    if (!fitted) {
       abort(
           queue.hasFailed()
               ? NO_MEMORY
@@ -304,10 +340,14 @@ final class LinkStream {
    */
   private void read(PeerMessage message, long peerTime) {
     try {
-      Optional<LinkCodec.Incoming> incoming = codec.read(message, peer);
-      observeClock(peerTime, incoming);
-      incoming.ifPresentOrElse(
-          in -> put(new Input.FrameArrived(id, in.frame(), in.ours()), message), this::onStepped);
+      List<LinkCodec.Incoming> frames = compact.read(message, peer);
+      if (frames.isEmpty()) {
+        observeClock(peerTime, Optional.empty());
+        onStepped();
+      } else {
+        observeClock(peerTime, Optional.of(frames.getFirst()));
+        put(frames, message);
+      }
     } catch (MalformedMessageException bad) {
       if (bad.offence().isPresent()) {
         bad.report(peer, inbox);
@@ -337,15 +377,20 @@ final class LinkStream {
     }
   }
 
-  /** Passes a frame to the core, unless this link must give way for it. */
-  private void put(Input.FrameArrived arrived, PeerMessage message) {
-    int size = message.getSerializedSize() + objectBytes(arrived.frame());
+  /** Passes the frames of a message to the core, unless this link must give way for it. */
+  private void put(List<LinkCodec.Incoming> frames, PeerMessage message) {
+    int size =
+        message.getSerializedSize()
+            + objectBytes(frames.getFirst().frame())
+            + (frames.size() - 1) * PUSHED_BYTES;
     count(size);
     if (down.get()) {
       count(-size);
       return;
     }
-    inbox.put(
+    List<Input> arrived = new ArrayList<>(frames.size());
+    frames.forEach(it -> arrived.add(new Input.FrameArrived(id, it.frame(), it.ours())));
+    inbox.putAll(
         arrived,
         () -> {
           count(-size);

@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.peerport.fragments.InterruptedFrames;
 import dev.sorcha.peer.node.peerport.limits.ConnectionLimiter;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +25,9 @@ final class LinkTable {
 
   /** This node's certificate, if it has been renewed since the start. */
   private volatile Optional<PeerMessage> renewed = Optional.empty();
+
+  /** The links with bodies that wait for the end of the batch. Only the loop's thread uses it. */
+  private final LinkedHashSet<LinkStream> gathering = new LinkedHashSet<>();
 
   LinkId nextId() {
     return new LinkId(numbers.incrementAndGet());
@@ -79,7 +83,9 @@ final class LinkTable {
     LinkStream link = links.get(id.value());
     if (link != null) {
       link.send(dialect, frame);
-      if (frame instanceof Frame.Hello) {
+      if (frame instanceof Frame.Body) {
+        gathering.add(link);
+      } else if (frame instanceof Frame.Hello) {
         renewed.ifPresent(link::send);
       }
     }
@@ -94,7 +100,14 @@ final class LinkTable {
     links.values().forEach(link -> link.send(certificate));
   }
 
+  void flush() {
+    while (!gathering.isEmpty()) {
+      gathering.removeFirst().flush();
+    }
+  }
+
   void finish(LinkId id) {
+    flush();
     Optional.ofNullable(links.get(id.value())).ifPresent(LinkStream::finish);
   }
 

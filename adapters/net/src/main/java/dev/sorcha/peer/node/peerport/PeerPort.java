@@ -331,6 +331,11 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
   }
 
   @Override
+  public void flush() {
+    links.flush();
+  }
+
+  @Override
   public void close(LinkId link) {
     links.finish(link);
   }

@@ -19,6 +19,9 @@ public interface PeerTransport {
   /** Writes a frame on a link. */
   void send(LinkId link, Dialect dialect, Frame frame);
 
+  /** Writes the frames that have waited for others of their batch, if there are any. */
+  default void flush() {}
+
   /**
    * Ends a link after all waiting messages. Peers that understand it have received the reason in a
    * frame.

@@ -121,7 +121,13 @@ public final class StoreResults {
 
   public void onLoaded(
       TxId id, Optional<Transaction> body, LoadFor reader, Instant now, Effects out) {
-    gossip.server().onLoaded(id, body, reader, out);
+    if (body.isPresent()
+        && reader instanceof LoadFor.Peer(var to)
+        && !submissions.hasLegacyStream(to)) {
+      gossip.server().onLoadedForSharing(body.get(), reader, out);
+    } else {
+      gossip.server().onLoaded(id, body, reader, out);
+    }
     if (body.isPresent()) {
       switch (reader) {
         case LoadFor.Peer(var peer) -> submissions.onFetchedByStream(peer, id, now, out);

@@ -266,10 +266,14 @@ public final class Submissions {
   /** A legacy peer has no custody message: a completed fetch counts. */
   public void onFetchedByStream(PeerId peer, TxId id, Instant now, Effects out) {
     outbox.custody().onFetched(peer, id, now);
-    if (links.route(peer) instanceof Router.Route.Stream(var link, var dialect)
-        && dialect == Dialect.LEGACY) {
+    if (hasLegacyStream(peer)) {
       outbox.custody().onStored(peer, id, now, out);
     }
+  }
+
+  boolean hasLegacyStream(PeerId peer) {
+    return links.route(peer) instanceof Router.Route.Stream(_, var dialect)
+        && dialect == Dialect.LEGACY;
   }
 
   public void onFetchedByCall(PeerId peer, TxId id, Instant now, Effects out) {

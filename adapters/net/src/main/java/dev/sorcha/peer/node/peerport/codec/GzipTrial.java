@@ -38,7 +38,8 @@ public final class GzipTrial {
     return lastWasWorthIt;
   }
 
-  private boolean tryIt(ByteString message) {
+  /** Decides for a message that goes to one peer, and keeps no reference to it. */
+  boolean tryIt(ByteString message) {
     if (left > 0) {
       left--;
       return false;

@@ -13,7 +13,6 @@ import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.Offence;
-import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.model.Hosts;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
@@ -27,7 +26,6 @@ import dev.sorcha.peer.wire.link.Announce;
 import dev.sorcha.peer.wire.link.AskDialBack;
 import dev.sorcha.peer.wire.link.AskPeers;
 import dev.sorcha.peer.wire.link.AskReach;
-import dev.sorcha.peer.wire.link.Body;
 import dev.sorcha.peer.wire.link.Certificate;
 import dev.sorcha.peer.wire.link.Credit;
 import dev.sorcha.peer.wire.link.Declined;
@@ -40,8 +38,6 @@ import dev.sorcha.peer.wire.link.NotFound;
 import dev.sorcha.peer.wire.link.Peers;
 import dev.sorcha.peer.wire.link.Ping;
 import dev.sorcha.peer.wire.link.Pong;
-import dev.sorcha.peer.wire.link.Push;
-import dev.sorcha.peer.wire.link.PushedBody;
 import dev.sorcha.peer.wire.link.Reach;
 import dev.sorcha.peer.wire.link.Stored;
 import dev.sorcha.peer.wire.transaction.TransactionNotification;
@@ -70,11 +66,12 @@ public final class LinkCodec {
   private volatile @Nullable Encoded lastPush;
 
   private final GzipTrial trial = new GzipTrial();
+  private final GzipBudget budget = new GzipBudget();
 
   /** Longest certificate chain of a peer. */
   private static final int MAX_CERTIFICATES = 4;
 
-  private record Encoded(Frame.Push frame, List<PeerMessage> messages) {}
+  private record Encoded(Frame.Push frame, boolean shortHashes, List<PeerMessage> messages) {}
 
   /**
    * @param rules verify removals and statements
@@ -94,6 +91,10 @@ public final class LinkCodec {
     return trial;
   }
 
+  public GzipBudget budget() {
+    return budget;
+  }
+
   /** A received frame, and whether it came in the dialect of this program. */
   public record Incoming(Frame frame, boolean ours) {}
 
@@ -102,22 +103,28 @@ public final class LinkCodec {
    * original services.
    */
   public List<PeerMessage> encode(Dialect dialect, Frame frame) {
+    return encode(dialect, frame, /* shortHashes= */ false);
+  }
+
+  List<PeerMessage> encode(Dialect dialect, Frame frame, boolean shortHashes) {
     if (dialect != Dialect.OURS) {
       return frame instanceof Frame.Original shared ? legacy(shared) : List.of();
     }
-    return frame instanceof Frame.Push push ? encoded(push) : List.of(ours(frame));
+    return frame instanceof Frame.Push push
+        ? encoded(push, shortHashes)
+        : List.of(ours(frame, shortHashes));
   }
 
-  private List<PeerMessage> encoded(Frame.Push push) {
+  private List<PeerMessage> encoded(Frame.Push push, boolean shortHashes) {
     Encoded last = lastPush;
-    if (last == null || !last.frame().equals(push)) {
-      last = new Encoded(push, List.of(ours(push)));
+    if (last == null || last.shortHashes() != shortHashes || !last.frame().equals(push)) {
+      last = new Encoded(push, shortHashes, List.of(ours(push, shortHashes)));
       lastPush = last;
     }
     return last.messages();
   }
 
-  private PeerMessage ours(Frame frame) {
+  private PeerMessage ours(Frame frame, boolean shortHashes) {
     LinkFrame.Builder out = LinkFrame.newBuilder();
     switch (frame) {
       case Frame.Hello(
@@ -148,26 +155,10 @@ public final class LinkCodec {
         out.setAnnounce(announce);
       }
       case Frame.Get(var ids) -> out.setGet(Get.newBuilder().setHashes(digests(ids)));
-      case Frame.Body(var claimed, var transaction) ->
-          out.setBody(
-              Body.newBuilder()
-                  .setHash(ByteString.copyFrom(claimed.toBytes()))
-                  .setData(OriginalMessages.bytes(transaction)));
+      case Frame.Body body -> out.setBody(BodyCodec.encode(body, shortHashes));
       case Frame.Credit(var eager, var bytes) ->
           out.setCredit(Credit.newBuilder().setEager(eager).setBytes(bytes));
-      case Frame.Push(var entries, var wantsCustody) -> {
-        Push.Builder push = Push.newBuilder().setWantsCustody(wantsCustody);
-        for (Pushed entry : entries) {
-          push.addBodies(
-              PushedBody.newBuilder()
-                  .setHash(UnsafeByteOperations.unsafeWrap(entry.claimed().toBytes()))
-                  .setData(OriginalMessages.bytes(entry.transaction()))
-                  .setHops(entry.hops())
-                  .setTold(entry.told())
-                  .setUrgent(entry.urgent()));
-        }
-        out.setPush(push);
-      }
+      case Frame.Push push -> out.setPush(BodyCodec.encode(push, shortHashes));
       case Frame.NotFound(var ids) ->
           out.setNotFound(NotFound.newBuilder().setHashes(digests(ids)));
       case Frame.Stored(var ids, var held) ->
@@ -287,23 +278,33 @@ public final class LinkCodec {
   /** Decodes a message of a link, which may also hold certificates and removals. */
   public Optional<Incoming> read(PeerMessage message, PeerId from)
       throws MalformedMessageException {
+    Optional<LinkFrame> frame = parse(message, from);
+    return frame.isPresent() ? read(frame.get(), from) : decode(message, from);
+  }
+
+  Optional<Incoming> read(LinkFrame frame, PeerId from) throws MalformedMessageException {
+    return switch (frame.getFrameCase()) {
+      case REMOVALS ->
+          Optional.of(new Incoming(MembersCodec.removals(frame.getRemovals(), rules), true));
+      case STATEMENTS ->
+          Optional.of(new Incoming(MembersCodec.statements(frame.getStatements(), rules), true));
+      case CERTIFICATE -> {
+        renewed.accept(from, chain(frame.getCertificate()));
+        yield Optional.empty();
+      }
+      default -> frame(frame, from).map(one -> new Incoming(one, true));
+    };
+  }
+
+  /** Returns the frame in a message; empty for a message of the original services. */
+  static Optional<LinkFrame> parse(PeerMessage message, PeerId from)
+      throws MalformedMessageException {
     if (message.getMessageType() != MessageType.LINK_FRAME || isJson(message.getPayload())) {
-      return decode(message, from);
+      return Optional.empty();
     }
     OriginalMessages.requireSender(message.getSenderPeerId(), from);
     try {
-      LinkFrame frame = linkFrame(message.getPayload());
-      return switch (frame.getFrameCase()) {
-        case REMOVALS ->
-            Optional.of(new Incoming(MembersCodec.removals(frame.getRemovals(), rules), true));
-        case STATEMENTS ->
-            Optional.of(new Incoming(MembersCodec.statements(frame.getStatements(), rules), true));
-        case CERTIFICATE -> {
-          renewed.accept(from, chain(frame.getCertificate()));
-          yield Optional.empty();
-        }
-        default -> frame(frame, from).map(one -> new Incoming(one, true));
-      };
+      return Optional.of(linkFrame(message.getPayload()));
     } catch (InvalidProtocolBufferException unreadable) {
       throw unreadable(unreadable);
     }
@@ -432,18 +433,13 @@ public final class LinkCodec {
       case ANNOUNCE -> Optional.of(announce(message.getAnnounce()));
       case GET ->
           Optional.of(new Frame.Get(digests(message.getGet().getHashes(), Frame.MAX_ASKED)));
-      case BODY -> {
-        Body body = message.getBody();
-        yield Optional.of(
-            new Frame.Body(
-                digest(body.getHash()), Transaction.owning(body.getData().toByteArray())));
-      }
+      case BODY -> Optional.of(BodyCodec.decode(message.getBody()));
       case CREDIT -> {
         Credit credit = message.getCredit();
         long bytes = Math.clamp(credit.getBytes(), 0, Frame.MAX_CREDIT);
         yield Optional.of(new Frame.Credit(credit.getEager(), bytes));
       }
-      case PUSH -> Optional.of(push(message.getPush()));
+      case PUSH -> Optional.of(BodyCodec.decode(message.getPush()));
       case NOT_FOUND ->
           Optional.of(
               new Frame.NotFound(digests(message.getNotFound().getHashes(), Frame.MAX_ANNOUNCED)));
@@ -594,26 +590,6 @@ public final class LinkCodec {
       entries.add(new Announcement(ids.get(i), sizes.get(i)));
     }
     return entries;
-  }
-
-  private static Frame push(Push message) throws MalformedMessageException {
-    if (message.getBodiesCount() > Frame.MAX_PUSHED) {
-      throw new MalformedMessageException(
-          "bodies: " + message.getBodiesCount() + " (expected: <= " + Frame.MAX_PUSHED + ")");
-    }
-    List<Pushed> entries = new ArrayList<>(message.getBodiesCount());
-    for (PushedBody body : message.getBodiesList()) {
-      int hops = body.getHops() < 1 ? Pushed.OLD : Math.min(body.getHops(), Pushed.OLD);
-      Transaction transaction = Transaction.owning(body.getData().toByteArray());
-      entries.add(
-          new Pushed(
-              digest(body.getHash()),
-              transaction,
-              hops,
-              Math.max(0, body.getTold()),
-              body.getUrgent()));
-    }
-    return new Frame.Push(entries, message.getWantsCustody());
   }
 
   static TxId digest(ByteString hash) throws MalformedMessageException {

@@ -34,9 +34,13 @@ public final class FragmentFrames {
     return message(LinkFrame.newBuilder().setReceipt(receipt).build().toByteString());
   }
 
-  /** Adds the offer to take fragments to a hello. Protobuf merges two messages that are joined. */
+  /**
+   * Adds the offer to take fragments and compact frames to a hello. Protobuf merges two messages
+   * that are joined.
+   */
   public static PeerMessage offer(PeerMessage hello, List<Interrupted> interrupted) {
-    Hello.Builder more = Hello.newBuilder().setFragments(true).addAllInterrupted(interrupted);
+    Hello.Builder more =
+        Hello.newBuilder().setFragments(true).setCompactFrames(true).addAllInterrupted(interrupted);
     ByteString added = LinkFrame.newBuilder().setHello(more).build().toByteString();
     return hello.toBuilder().setPayload(hello.getPayload().concat(added)).build();
   }

@@ -23,6 +23,7 @@ import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.support.FuzzTarget;
 import dev.sorcha.peer.wire.communication.MessageType;
 import dev.sorcha.peer.wire.communication.PeerMessage;
+import dev.sorcha.peer.wire.link.LinkFrame;
 import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
@@ -119,6 +120,11 @@ public final class LinkMessages implements FuzzTarget {
         codec.encode(dialect, frame).forEach(message -> examples.add(message.toByteArray()));
       }
     }
+    LinkFrame.Builder compact = LinkFrame.newBuilder();
+    compact.getBodiesBuilder().addBodies(BodyCodec.encode(new Frame.Body(id, body), true));
+    examples.add(message(compact.build().toByteString()).toByteArray());
+    compact.getStoredBuilder().addNumbers(7);
+    examples.add(message(compact.build().toByteString()).toByteArray());
     return examples;
   }
 
@@ -130,16 +136,15 @@ public final class LinkMessages implements FuzzTarget {
     } catch (StatusRuntimeException malformed) {
       return;
     }
-    Optional<LinkCodec.Incoming> read;
+    List<LinkCodec.Incoming> read;
     try {
-      read = codec.read(message, PEER);
+      read = new CompactFrames(codec).read(message, PEER);
     } catch (MalformedMessageException refused) {
       assertThat(refused.detail()).hasSizeLessThan(MAX_DETAIL);
       return;
     }
-    if (read.isPresent()) {
-      Dialect dialect = read.get().ours() ? Dialect.OURS : Dialect.LEGACY;
-      staysTheSame(dialect, read.get().frame());
+    for (LinkCodec.Incoming incoming : read) {
+      staysTheSame(incoming.ours() ? Dialect.OURS : Dialect.LEGACY, incoming.frame());
     }
   }
 

@@ -1,0 +1,162 @@
+package dev.sorcha.peer.node.peerport.codec;
+
+import com.google.protobuf.ByteString;
+import dev.sorcha.peer.core.boundary.Dialect;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.peerport.codec.LinkCodec.Incoming;
+import dev.sorcha.peer.wire.communication.MessageType;
+import dev.sorcha.peer.wire.communication.PeerMessage;
+import dev.sorcha.peer.wire.link.Bodies;
+import dev.sorcha.peer.wire.link.Body;
+import dev.sorcha.peer.wire.link.Get;
+import dev.sorcha.peer.wire.link.LinkFrame;
+import dev.sorcha.peer.wire.link.Stored;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Writes and reads the frames of one link in fewer bytes, if the peer's hello allows it. Short
+ * bodies share a message, and neither a body nor its acknowledgement repeats the hash of a request.
+ * The cores at both ends see ordinary frames.
+ *
+ * <p>Only the loop's thread may write. Any thread may read.
+ */
+public final class CompactFrames {
+
+  /** The bodies in one message: as many as a leaf announces at once. */
+  static final int MAX_BODIES = 128;
+
+  /** A larger body gains little from its neighbours. */
+  static final int MAX_SHORT_BYTES = 4 << 10;
+
+  /** A message ends once its bodies have this size. Longer ones hardly compress better. */
+  static final int FULL_BYTES = 16 << 10;
+
+  private final LinkCodec codec;
+  private final RequestNumbers numbers = new RequestNumbers();
+  private final List<Body> gathered = new ArrayList<>();
+  private int gatheredBytes;
+  private volatile boolean isAllowed;
+
+  /** Whether the peer's last announcement asked for acks. Otherwise numbers would be of no use. */
+  private volatile boolean wantsCustody;
+
+  public CompactFrames(LinkCodec codec) {
+    this.codec = codec;
+  }
+
+  /** Keeps a frame for {@link #takeGathered} if it can share a message, and returns whether so. */
+  public boolean gather(Frame frame) {
+    if (!isAllowed
+        || !(frame instanceof Frame.Body body)
+        || body.transaction().size() > MAX_SHORT_BYTES) {
+      return false;
+    }
+    gathered.add(BodyCodec.encode(body, /* shortHash= */ true));
+    gatheredBytes += body.transaction().size();
+    return true;
+  }
+
+  public boolean hasGathered() {
+    return !gathered.isEmpty();
+  }
+
+  /** Whether the gathered bodies must be taken before the next one. */
+  public boolean isFull() {
+    return gathered.size() >= MAX_BODIES || gatheredBytes >= FULL_BYTES;
+  }
+
+  /** Returns one message with the gathered bodies, of which there must be some. */
+  public PeerMessage takeGathered() {
+    var frame = LinkFrame.newBuilder().setBodies(Bodies.newBuilder().addAllBodies(gathered));
+    gathered.clear();
+    gatheredBytes = 0;
+    return PeerMessage.newBuilder()
+        .setMessageType(MessageType.LINK_FRAME)
+        .setPayload(frame.build().toByteString())
+        .build();
+  }
+
+  /** Encodes a frame in this program's dialect. Its messages should keep their order. */
+  public List<PeerMessage> encode(Frame frame) {
+    if (isAllowed && wantsCustody && frame instanceof Frame.Get get) {
+      Get.Builder number = Get.newBuilder().setFirstNumber(numbers.onSent(get.ids()));
+      return merged(get, LinkFrame.newBuilder().setGet(number));
+    }
+    if (isAllowed && frame instanceof Frame.Stored(var ids, var held) && held.isEmpty()) {
+      Stored.Builder numbered = Stored.newBuilder();
+      List<TxId> others = new ArrayList<>();
+      for (TxId id : ids) {
+        numbers.takeNumber(id).ifPresentOrElse(numbered::addNumbers, () -> others.add(id));
+      }
+      return merged(new Frame.Stored(others), LinkFrame.newBuilder().setStored(numbered));
+    }
+    return codec.encode(Dialect.OURS, frame, /* shortHashes= */ isAllowed);
+  }
+
+  /** Protobuf merges two messages that are joined. */
+  private List<PeerMessage> merged(Frame frame, LinkFrame.Builder more) {
+    PeerMessage message = codec.encode(Dialect.OURS, frame).getFirst();
+    ByteString payload = message.getPayload().concat(more.build().toByteString());
+    return List.of(message.toBuilder().setPayload(payload).build());
+  }
+
+  /** Decodes any message of the link into the frames that it stands for. */
+  public List<Incoming> read(PeerMessage message, PeerId from) throws MalformedMessageException {
+    Optional<LinkFrame> parsed = LinkCodec.parse(message, from);
+    if (parsed.isEmpty()) {
+      return LinkCodec.decode(message, from).map(List::of).orElse(List.of());
+    }
+    LinkFrame wire = parsed.get();
+    if (wire.hasBodies()) {
+      return split(wire.getBodies());
+    }
+    Optional<Incoming> incoming = codec.read(wire, from);
+    if (incoming.isEmpty()) {
+      return List.of();
+    }
+    Frame frame = incoming.get().frame();
+    if (wire.getHello().getCompactFrames()) {
+      isAllowed = true;
+    } else if (frame instanceof Frame.Announce announce) {
+      wantsCustody = announce.wantsCustody();
+    } else if (frame instanceof Frame.Get get && wire.getGet().getFirstNumber() > 0) {
+      numbers.onReceived(wire.getGet().getFirstNumber(), get.ids());
+    } else if (frame instanceof Frame.Stored stored && wire.getStored().getNumbersCount() > 0) {
+      return List.of(new Incoming(resolve(stored, wire.getStored().getNumbersList()), true));
+    }
+    return List.of(incoming.get());
+  }
+
+  private static List<Incoming> split(Bodies message) throws MalformedMessageException {
+    if (message.getBodiesCount() > MAX_BODIES) {
+      throw new MalformedMessageException(
+          "bodies: " + message.getBodiesCount() + " (expected: <= " + MAX_BODIES + ")");
+    }
+    List<Incoming> frames = new ArrayList<>();
+    for (Body body : message.getBodiesList()) {
+      frames.add(new Incoming(BodyCodec.decode(body), true));
+    }
+    return frames;
+  }
+
+  private Frame.Stored resolve(Frame.Stored stored, List<Long> numbered)
+      throws MalformedMessageException {
+    int count = stored.ids().size() + numbered.size();
+    if (count > Frame.MAX_ANNOUNCED) {
+      throw new MalformedMessageException(
+          "hashes and numbers: " + count + " (expected: <= " + Frame.MAX_ANNOUNCED + ")");
+    }
+    List<TxId> ids = new ArrayList<>(stored.ids());
+    numbered.forEach(number -> numbers.takeId(number).ifPresent(ids::add));
+    return new Frame.Stored(ids);
+  }
+
+  /** The memory that the numbers of requests take. */
+  public long bytes() {
+    return numbers.bytes();
+  }
+}
