@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.boundary;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -47,6 +48,13 @@ public record LogMemory(
   public boolean beginsWithBacklog() {
     return forgottenThrough > 0
         && horizon.filter(it -> it.firstSeen().isBefore(it.stored())).isPresent();
+  }
+
+  /** The same memory by a clock that is this far behind the one that dates the records. */
+  public LogMemory byClockBehind(Duration lag) {
+    Optional<Horizon> shifted =
+        horizon.map(it -> new Horizon(it.stored().minus(lag), it.firstSeen().minus(lag), it.recent().minus(lag)));
+    return new LogMemory(end, recentFrom, shifted, forgottenThrough, capacity, displaced);
   }
 
   public LogMemory withDisplaced(long count) {

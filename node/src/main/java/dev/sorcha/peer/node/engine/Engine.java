@@ -245,7 +245,7 @@ public final class Engine {
     GapRecorder gaps = new GapRecorder(store, wallClock, host.background());
     InputObserver absences = absenceDetector(gaps, wallClock);
     HistoryService history =
-        new HistoryService(store, historyFile, leaves, mailbox::put, host.background());
+        new HistoryService(store, historyFile, leaves, mailbox::put, host.background(), host.clock());
     return new EventLoop(
         host.loop(),
         host.clock(),
@@ -253,6 +253,9 @@ public final class Engine {
         core,
         new EffectDispatcher(transport, store, history, addresses, journal),
         (input, effects) -> {
+          if (input instanceof Input.TimerFired) {
+            history.checkClock();
+          }
           absences.stepped(input, effects);
           gaps.stepped(input, effects);
           observer.stepped(input, effects);

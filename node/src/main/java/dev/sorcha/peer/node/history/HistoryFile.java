@@ -168,7 +168,12 @@ public final class HistoryFile implements LogPages.Identity {
 
   @Override
   public List<LogView.Start> starts() {
-    return runs.all().stream().map(it -> new LogView.Start(it.position(), it.pause())).toList();
+    return runs.starts();
+  }
+
+  /** Notes that the wall clock has jumped ahead before a position. Blocks for the disk. */
+  void saveClockStep(long position, Duration step, Instant now) {
+    write(() -> runs = runs.withClockStep(position, step, now));
   }
 
   @Override

@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.history;
 
+import dev.sorcha.peer.node.loop.ClockSteps;
+import dev.sorcha.peer.node.loop.NodeClock;
+import java.time.Duration;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogMemory;
@@ -17,18 +20,33 @@ public final class HistoryService {
   private final LeafService leaves;
   private final Consumer<Input> sink;
   private final Executor background;
+  private final NodeClock clock;
+  private final ClockSteps steps;
 
   public HistoryService(
       TransactionStore store,
       HistoryFile file,
       LeafService leaves,
       Consumer<Input> sink,
-      Executor background) {
+      Executor background, NodeClock clock) {
     this.store = store;
     this.file = file;
     this.leaves = leaves;
     this.sink = sink;
     this.background = background;
+    this.clock = clock;
+    this.steps = new ClockSteps(clock, clock.wall());
+  }
+
+  /**
+   * Notes where the log ended when the wall clock jumped ahead, so that readers do not take the
+   * records before that for old ones. Call it regularly on the event loop. Never blocks.
+   */
+  public void checkClock() {
+    steps.poll().filter(Duration::isPositive).ifPresent(step -> {
+      long position = store.lastSequence();
+      background.execute(() -> file.saveClockStep(position, step, clock.wall().instant()));
+    });
   }
 
   /** Never blocks. */
@@ -54,7 +72,7 @@ public final class HistoryService {
   /** The cursors must not reach the disk before the records and gaps that they stand for. */
   private void save(Effect.SaveCatchUp request) {
     try {
-      LogMemory memory = store.pages().memory(file).withDisplaced(store.displacedIds().count());
+      LogMemory memory = memory();
       long through = store.pages().lastRecord();
       var _ =
           store
@@ -65,6 +83,17 @@ public final class HistoryService {
     } catch (StoreException busy) {
       sink.accept(new Input.CatchUpSaved(Optional.empty()));
     }
+  }
+
+  /**
+   * Records are dated by the wall clock. If that has overtaken the core's, they would seem to lie in
+   * the future, and the core would ask its neighbours for nothing. The opposite error only makes it
+   * ask for more.
+   */
+  private LogMemory memory() throws StoreException {
+    LogMemory memory = store.pages().memory(file).withDisplaced(store.displacedIds().count());
+    Duration lag = clock.offset();
+    return lag.isPositive() ? memory.byClockBehind(lag) : memory;
   }
 
   /** Displaced IDs may go only when the cursors that have passed them are on the disk. */

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.history;
 
+import dev.sorcha.peer.core.history.LogView;
+import java.util.ArrayList;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,6 +60,34 @@ record Runs(List<Run> all) {
     Instant since = lastStoredAt.orElse(all.isEmpty() ? now : all.getLast().startedAt());
     Run run = new Run(id, position, now, Duration.between(since, now));
     return new Runs(Stream.concat(all.stream(), Stream.of(run)).toList());
+  }
+
+  /**
+   * Returns these runs after the clock has jumped ahead. The present run gets a further row, whose
+   * pause is the step.
+   */
+  Runs withClockStep(long position, Duration step, Instant now) {
+    Run continued = new Run(current(), Math.max(position, currentStart()), now, step);
+    return new Runs(Stream.concat(all.stream(), Stream.of(continued)).toList());
+  }
+
+  /**
+   * The starts, by which records are dated. A step shows that the clock was behind since the row
+   * before it, as if it had been set back there. If the machine has only slept, those records look
+   * younger than they are, which hides none.
+   */
+  List<LogView.Start> starts() {
+    List<LogView.Start> starts = new ArrayList<>();
+    for (int i = 0; i < all.size(); i++) {
+      Run run = all.get(i);
+      boolean endsInStep = i + 1 < all.size() && all.get(i + 1).id() == run.id();
+      Duration lag = endsInStep ? all.get(i + 1).pause() : Duration.ZERO;
+      starts.add(new LogView.Start(run.position(), run.pause().plus(lag)));
+      if (endsInStep) {
+        starts.add(new LogView.Start(run.position(), lag.negated()));
+      }
+    }
+    return starts;
   }
 
   long current() {

@@ -81,12 +81,17 @@ public final class NodeClock implements InstantSource {
    */
   public Instant toWall(Instant time) {
     Instant now = instant();
-    long measured = wall.instant().toEpochMilli() - now.toEpochMilli();
+    return time.isBefore(start) || time.isAfter(now.plus(FAR))
+        ? time
+        : time.plus(offset());
+  }
+
+  /** How far the wall clock is ahead of this one, because it was set or the machine has slept. */
+  public Duration offset() {
+    long measured = wall.millis() - millis();
     if (Math.abs(measured - offsetMillis) >= MIN_MILLIS) {
       offsetMillis = measured;
     }
-    return time.isBefore(start) || time.isAfter(now.plus(FAR))
-        ? time
-        : time.plusMillis(offsetMillis);
+    return Duration.ofMillis(offsetMillis);
   }
 }

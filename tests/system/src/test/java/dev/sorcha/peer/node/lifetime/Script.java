@@ -127,6 +127,18 @@ final class Script {
     restart(node);
   }
 
+  /** Restarts a node with a clock that is this far ahead until {@link #correctClock}. */
+  void bootWithClock(Node node, Duration error) {
+    node.running().ifPresent(_ -> stop(node));
+    node.clock.setBootError(error);
+    restart(node);
+  }
+
+  void correctClock(Node node) {
+    node.clock.setBootError(Duration.ZERO);
+    pass(Duration.ofSeconds(5));
+  }
+
   /** Overwrites the body of a transaction in a node's log with zeros. */
   void damage(Node node, Tracked tracked) {
     String body = Folders.text(tracked.transaction.bytes());

@@ -12,17 +12,34 @@ final class WallClock {
 
   private final NavigableMap<Long, Duration> errors = new TreeMap<>(Map.of(-1L, Duration.ZERO));
 
+  private Duration bootError = Duration.ZERO;
+  private boolean hasBootedWrong;
+
+  /** Sets a further error, which lasts until the running machine has synchronised its clock. */
+  void setBootError(Duration error) {
+    bootError = error;
+    hasBootedWrong |= !error.isZero();
+  }
+
+  boolean hasBootedWrong() {
+    return hasBootedWrong;
+  }
+
+  Duration bootError() {
+    return bootError;
+  }
+
   /** Sets the clock while the node is stopped. */
   void setError(long nanos, Duration error) {
     errors.put(nanos, error);
   }
 
   Duration error() {
-    return errors.lastEntry().getValue();
+    return errors.lastEntry().getValue().plus(bootError);
   }
 
   boolean wasEverWrong() {
-    return errors.values().stream().anyMatch(it -> !it.isZero());
+    return hasBootedWrong || errors.values().stream().anyMatch(it -> !it.isZero());
   }
 
   /** How much of the time that the clock had lost at a moment it has made up since. */

@@ -6,10 +6,49 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A clock that jumps between two starts hides neither a transaction nor its loss. */
+/** A clock that jumps between two starts or during a run hides neither a transaction nor its loss. */
 @Tag("system")
 @ExtendWith(QuietNodes.class)
 final class WrongClockTest {
+
+  @Test
+  void readerWithAFullMemoryCatchesUpAfterItsSlowClockWasCorrected() {
+    Script.check(script -> {
+      Node reader = script.start();
+      Node sender = script.startWithRetention(4);
+      script.bootWithClock(reader, Duration.ofDays(-2));
+      script.correctClock(reader);
+      script.submit(sender, 300);
+      script.pass(Script.EXCHANGE);
+      script.cutOff(reader);
+      Node newcomer = script.startWithRetention(4);
+      List<Tracked> missed = script.submit(sender, 50);
+      script.pass(Script.EXCHANGE);
+      script.connectOnly(reader, newcomer);
+      script.expectInOrder(reader, missed);
+      script.connectAll();
+    });
+  }
+
+  @Test
+  void readerWithoutACursorGetsWhatWasStoredBeforeARunningClockWasCorrected() {
+    Script.check(script -> {
+      Node reader = script.start();
+      Node sender = script.start();
+      script.connectOnly(sender);
+      Node newcomer = script.start();
+      script.bootWithClock(newcomer, Duration.ofHours(-10));
+      script.pass(Script.EXCHANGE);
+      List<Tracked> backlog = script.submit(sender, 50);
+      script.correctClock(newcomer);
+      script.submit(sender, 1);
+      script.pass(Script.EXCHANGE);
+      script.restart(newcomer);
+      script.connectOnly(reader, newcomer);
+      script.expectInOrder(reader, backlog);
+      script.connectAll();
+    });
+  }
 
   @Test
   void readerWhoseClockWasSetBackGetsWhatANeighbourStoresLate() {
