@@ -53,7 +53,8 @@ public record LogMemory(
   /** The same memory by a clock that is this far behind the one that dates the records. */
   public LogMemory byClockBehind(Duration lag) {
     Optional<Horizon> shifted =
-        horizon.map(it -> new Horizon(it.stored().minus(lag), it.firstSeen().minus(lag), it.recent().minus(lag)));
+        horizon.map(it ->
+            new Horizon(it.stored().minus(lag), it.firstSeen().minus(lag), it.recent().minus(lag)));
     return new LogMemory(end, recentFrom, shifted, forgottenThrough, capacity, displaced);
   }
 

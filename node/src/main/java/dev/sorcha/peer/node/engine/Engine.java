@@ -245,7 +245,8 @@ public final class Engine {
     GapRecorder gaps = new GapRecorder(store, wallClock, host.background());
     InputObserver absences = absenceDetector(gaps, wallClock);
     HistoryService history =
-        new HistoryService(store, historyFile, leaves, mailbox::put, host.background(), host.clock());
+        new HistoryService(
+            store, historyFile, leaves, mailbox::put, host.background(), host.clock());
     return new EventLoop(
         host.loop(),
         host.clock(),

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.history;
 
-import dev.sorcha.peer.node.loop.ClockSteps;
-import dev.sorcha.peer.node.loop.NodeClock;
-import java.time.Duration;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.node.loop.ClockSteps;
+import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -28,7 +28,8 @@ public final class HistoryService {
       HistoryFile file,
       LeafService leaves,
       Consumer<Input> sink,
-      Executor background, NodeClock clock) {
+      Executor background,
+      NodeClock clock) {
     this.store = store;
     this.file = file;
     this.leaves = leaves;
@@ -43,10 +44,13 @@ public final class HistoryService {
    * records before that for old ones. Call it regularly on the event loop. Never blocks.
    */
   public void checkClock() {
-    steps.poll().filter(Duration::isPositive).ifPresent(step -> {
-      long position = store.lastSequence();
-      background.execute(() -> file.saveClockStep(position, step, clock.wall().instant()));
-    });
+    steps
+        .poll()
+        .filter(Duration::isPositive)
+        .ifPresent(step -> {
+          long position = store.lastSequence();
+          background.execute(() -> file.saveClockStep(position, step, clock.wall().instant()));
+        });
   }
 
   /** Never blocks. */
@@ -86,9 +90,9 @@ public final class HistoryService {
   }
 
   /**
-   * Records are dated by the wall clock. If that has overtaken the core's, they would seem to lie in
-   * the future, and the core would ask its neighbours for nothing. The opposite error only makes it
-   * ask for more.
+   * Records are dated by the wall clock. If that has overtaken the core's, they would seem to lie
+   * in the future, and the core would ask its neighbours for nothing. The opposite error only makes
+   * it ask for more.
    */
   private LogMemory memory() throws StoreException {
     LogMemory memory = store.pages().memory(file).withDisplaced(store.displacedIds().count());

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.history;
 
-import dev.sorcha.peer.core.history.LogView;
-import java.util.ArrayList;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.history.LogView;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

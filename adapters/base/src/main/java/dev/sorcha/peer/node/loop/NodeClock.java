@@ -81,9 +81,7 @@ public final class NodeClock implements InstantSource {
    */
   public Instant toWall(Instant time) {
     Instant now = instant();
-    return time.isBefore(start) || time.isAfter(now.plus(FAR))
-        ? time
-        : time.plus(offset());
+    return time.isBefore(start) || time.isAfter(now.plus(FAR)) ? time : time.plus(offset());
   }
 
   /** How far the wall clock is ahead of this one, because it was set or the machine has slept. */

@@ -156,6 +156,11 @@ final class Faults {
     end(run, anyEnd());
   }
 
+  /** Cuts the power for a few seconds. */
+  void cutPower(NodeRun run) {
+    restart(run, Fault.POWER_CUT, () -> {});
+  }
+
   void startSoon(Node node) {
     after(seconds(12), () -> start(node));
   }

@@ -110,7 +110,17 @@ final class GapCauses {
                 .filter(it -> it.node() != node && !it.node().isLeaf && mayPassOn(it, log, lost))
                 .filter(it -> it.at() > world.contacts.knownUntil(node, it.node()))
                 .findFirst()
-                .map(it -> it.node() + " has passed it on"));
+                .map(it -> it.node() + " has passed it on"))
+        .or(() ->
+            Optional.of("it has forgotten when it joined")
+                .filter(_ -> lost.count() == 0 && takesHubForYounger(node, log)));
+  }
+
+  /** A leaf whose clock went back distrusts the date of its first start. Each hub may warn once. */
+  private boolean takesHubForYounger(Node node, Node hub) {
+    return node.isLeaf
+        && node.clock.hasBootedWrong()
+        && warnedByYoungerHubs.add(Map.entry(node, hub));
   }
 
   /**

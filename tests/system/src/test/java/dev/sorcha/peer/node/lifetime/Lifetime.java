@@ -41,6 +41,7 @@ final class Lifetime {
   private Optional<MemberChanges> memberChanges = Optional.empty();
   private Optional<BadDays> badDays = Optional.empty();
   private Optional<RightsChanges> rightsChanges = Optional.empty();
+  private Optional<NightlyPowerCuts> nights = Optional.empty();
 
   private Lifetime(World world) {
     this.world = world;
@@ -144,10 +145,14 @@ final class Lifetime {
         rightsChanges = Optional.of(new RightsChanges(world, memberChanges, seed));
       }
     }
+    if (NightlyPowerCuts.areDrawnBy(seed)) {
+      nights = Optional.of(new NightlyPowerCuts(world, faults, seed));
+    }
     for (int round = 0; round < ROUNDS && world.transcript.broken().isEmpty(); round++) {
       boolean isFirst = round == 0;
       badDays.ifPresent(it -> it.begin(isFirst));
       storm(scenario.has(Mode.LARGE_BODIES) && isFirst);
+      nights.ifPresent(NightlyPowerCuts::correctClock);
       rightsChanges.ifPresent(RightsChanges::returnAll);
       badDays.ifPresent(this::finish);
       if (world.transcript.broken().isEmpty()) {
@@ -209,6 +214,7 @@ final class Lifetime {
       memberChanges.ifPresent(MemberChanges::tick);
       badDays.ifPresent(BadDays::tick);
       rightsChanges.ifPresent(RightsChanges::tick);
+      nights.ifPresent(NightlyPowerCuts::tick);
       // Faults often strike while the submissions are still on their way.
       Duration early =
           Duration.ofNanos(

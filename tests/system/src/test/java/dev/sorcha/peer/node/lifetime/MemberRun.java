@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,7 +63,7 @@ final class MemberRun implements MemberListener {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(statements)),
-            members);
+            this::wallTime);
     member =
         LocalMember.open(
             new LocalMember.Parts(
@@ -72,7 +73,7 @@ final class MemberRun implements MemberListener {
                 new AuthorityKey(network, Optional.empty(), ""),
                 new MemberCalls(members, this),
                 this,
-                members,
+                this::wallTime,
                 members::newKey,
                 members.secrets));
     statements.shown().subscribe(member::onCertificate);
@@ -85,6 +86,11 @@ final class MemberRun implements MemberListener {
         tell(new Input.StatementsKnown(known));
       }
     });
+  }
+
+  /** {@link Fault#WRONG_CLOCK} is left out, because nobody corrects it and the node must link. */
+  private Instant wallTime() {
+    return members.instant().plus(machine.host.clock.bootError());
   }
 
   PeerId id() {
@@ -124,8 +130,7 @@ final class MemberRun implements MemberListener {
             || rules.judge(List.of(peer.certificate), Members.NETWORK)
                 instanceof Admission.Admitted;
     if (accepted) {
-      Duration left =
-          Duration.between(members.instant(), peer.certificate.getNotAfter().toInstant());
+      Duration left = Duration.between(wallTime(), peer.certificate.getNotAfter().toInstant());
       tell(Leaves.vouchedFor(peer.machine.host, left));
     }
     return accepted;

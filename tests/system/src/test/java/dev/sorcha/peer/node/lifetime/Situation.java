@@ -34,6 +34,8 @@ enum Situation {
   MEMBER_REMOVED,
   /** A submission that waited for copies is sent after an earlier one of the same backlog. */
   OFFLINE_BACKLOG_WITH_A_WAIT_FOR_COPIES,
+  /** After a power cut, the node started with a wrong clock that was corrected while it ran. */
+  DELIVERY_AFTER_A_NIGHT_AND_A_CORRECTED_CLOCK,
   FULL_OUTBOX,
   READER_BEYOND_THE_RETENTION,
   LOSS_REPORTED

@@ -6,7 +6,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A clock that jumps between two starts or during a run hides neither a transaction nor its loss. */
+/**
+ * A clock that jumps between two starts or during a run hides neither a transaction nor its loss.
+ */
 @Tag("system")
 @ExtendWith(QuietNodes.class)
 final class WrongClockTest {
