@@ -373,6 +373,7 @@ public final class PeerCore {
         liveness.onRead(peer, bytes, now);
         budgets.onRead(peer, bytes, now, out).ifPresent(pause -> out.stopReading(peer, pause));
       }
+      case Input.SendQueueAdvanced(var peer) -> liveness.onSendQueueAdvanced(peer, now);
       case Input.LineBusy(var peer) -> outbox.custody().onBusy(peer, now);
       case Input.LineMeasured(var peer, var isFast) -> gossip.onLineMeasured(peer, isFast);
 

@@ -120,6 +120,24 @@ final class ThinLineTest {
   }
 
   @Test
+  void requestBehindTheOwnBacklogIsKeptOnlyWhileThatMoves() {
+    start(MembershipConfig.DEFAULT);
+    PeerId hub = link(1);
+    node.announces(hub, Transaction.of(new byte[300]));
+    collect();
+
+    run(250, () -> node.happens(new Input.SendQueueAdvanced(hub)));
+
+    assertThat(node.framesTo(hub, effects)).filteredOn(Frame.Get.class::isInstance).hasSize(1);
+    assertThat(events(NodeEvent.PullExhausted.class)).isEmpty();
+    assertThat(events(NodeEvent.PeerSuspected.class)).isEmpty();
+
+    run(60, () -> node.sends(hub, new Frame.Ping(1)));
+
+    assertThat(events(NodeEvent.PullExhausted.class)).isNotEmpty();
+  }
+
+  @Test
   void trickleBelowTheSlowestLineKeepsNeitherRequestNorLink() {
     start(MembershipConfig.DEFAULT);
     PeerId stranger = link(1);

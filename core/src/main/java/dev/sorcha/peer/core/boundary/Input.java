@@ -367,6 +367,9 @@ public sealed interface Input {
   /** A peer has received more of the bodies that it requested, and others wait for the line. */
   record LineBusy(PeerId peer) implements Input {}
 
+  /** A peer has confirmed some kilobytes, while this node's requests may wait behind others. */
+  record SendQueueAdvanced(PeerId peer) implements Input {}
+
   /** Receipts show whether the line to a peer delivers a long body within a tenth of a second. */
   record LineMeasured(PeerId peer, boolean isFast) implements Input {}
 

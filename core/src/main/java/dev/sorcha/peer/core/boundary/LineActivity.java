@@ -24,7 +24,10 @@ public interface LineActivity {
    */
   Duration LONG_PAUSE = Duration.ofSeconds(30);
 
-  /** Whether the peer has sent more than idle chatter after this time. */
+  /**
+   * Whether the peer has sent more than idle chatter after this time. Its receipts for a backlog
+   * count, because the request may still wait behind that.
+   */
   boolean isSendingSince(PeerId peer, Instant since);
 
   /** The time that the slowest line needs for so many bytes. */

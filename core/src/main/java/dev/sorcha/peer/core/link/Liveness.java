@@ -141,6 +141,18 @@ public final class Liveness implements LineActivity {
     link.readAt = now;
   }
 
+  /**
+   * A peer is taking this node's backlog, and cannot yet answer the pings and requests behind it.
+   */
+  public void onSendQueueAdvanced(PeerId peer, Instant now) {
+    streams
+        .primary(peer)
+        .ifPresent(link -> {
+          link.sendingAt = now;
+          link.heardAt = now;
+        });
+  }
+
   @Override
   public boolean isSendingSince(PeerId peer, Instant since) {
     return streams.primary(peer).filter(link -> link.sendingAt.isAfter(since)).isPresent();

@@ -42,6 +42,8 @@ public final class EffectDispatcher implements EffectHandler {
   public void handle(Effect.ForAdapter effect) {
     switch (effect) {
       case Effect.Dial(var address, var expected, var rung) -> port.dial(address, expected, rung);
+      case Effect.Send send when send.hasPriority() ->
+          port.sendWithPriority(send.link(), send.frame());
       case Effect.Send(var link, var dialect, var frame, _) -> port.send(link, dialect, frame);
       case Effect.Close(var link, _) -> port.close(link);
       case Effect.Call(var to, var at, var rung, var request) -> port.call(to, at, rung, request);

@@ -134,6 +134,7 @@ final class HostilePeer implements AutoCloseable {
                 Duration.ofSeconds(5),
                 CallTimeouts.DEFAULT,
                 pipeline -> pipeline.addLast(new Source(from)),
+                false,
                 false),
             (tx, place, then) -> then.accept(Optional.empty()),
             () -> 0,

@@ -83,7 +83,8 @@ public record PeerNetwork(PeerTls tls, PeerPort port, InetAddress host, PeerAddr
         settings.connectTimeout(),
         new CallTimeouts(settings.notificationTimeout(), settings.membership().peerTimeout()),
         wire,
-        settings.sharesThreads());
+        settings.sharesThreads(),
+        !settings.topics().priority().isEmpty());
   }
 
   /** Resolves the listen address, which may be a name such as "localhost". */

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.loop.CoreInbox;
@@ -12,11 +13,14 @@ import dev.sorcha.peer.node.peerport.codec.LinkCodec;
 import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
 import dev.sorcha.peer.node.peerport.codec.MembersCodec;
 import dev.sorcha.peer.node.peerport.fragments.FragmentFrames;
+import dev.sorcha.peer.node.peerport.fragments.Lane;
 import dev.sorcha.peer.node.peerport.fragments.Reassembly;
 import dev.sorcha.peer.node.peerport.limits.PeerMemory;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import dev.sorcha.peer.wire.link.Fragment;
+import dev.sorcha.peer.wire.link.Hello;
 import dev.sorcha.peer.wire.link.LinkFrame;
+import dev.sorcha.peer.wire.link.Receipt;
 import io.grpc.stub.CallStreamObserver;
 import java.net.ProtocolException;
 import java.util.ArrayList;
@@ -54,6 +58,9 @@ final class LinkStream {
   /** Time between two reports of a busy line: a fraction of an attempt of the outbox. */
   private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** Bytes between two reports of a moving backlog: two seconds of the slowest line. */
+  private static final int PROGRESS_BYTES = 2 * LineActivity.SLOWEST_BYTES_PER_SECOND;
+
   private static final String NO_MEMORY = "this node has no memory for messages to the peer";
 
   private final LinkId id;
@@ -80,6 +87,13 @@ final class LinkStream {
 
   /** When the core last heard that the line is busy. Only the link's thread uses it. */
   private long busyAtNanos = System.nanoTime();
+
+  /**
+   * The confirmed bytes when the core last heard of the backlog. Only the link's thread uses it.
+   */
+  private long reportedBytes;
+
+  private volatile boolean wantsPacing;
 
   /** What the core last heard about the line's speed. Only the link's thread uses it. */
   private Optional<Input.LineMeasured> reportedSpeed = Optional.empty();
@@ -111,7 +125,7 @@ final class LinkStream {
     this.compact = new CompactFrames(codec);
     this.gzip = codec.budget().newShare();
     this.out = out;
-    this.queue = new OutboundQueue(out, wireBytes);
+    this.queue = new OutboundQueue(out, wireBytes, System::nanoTime);
     this.memory = memory.holder(this::held, this::displace);
     this.abort = abort;
   }
@@ -174,6 +188,11 @@ final class LinkStream {
     return clock;
   }
 
+  /** Asks the peer that both ends pace all their frames. This must precede both hellos. */
+  void askForPacing() {
+    wantsPacing = true;
+  }
+
   void send(Dialect dialect, Frame frame) {
     if (dialect == Dialect.OURS && compact.gather(frame)) {
       if (compact.isFull()) {
@@ -185,7 +204,34 @@ final class LinkStream {
     List<PeerMessage> messages =
         dialect == Dialect.OURS ? compact.encode(frame) : codec.encode(dialect, frame);
     boolean compress = !messages.isEmpty() && shouldCompress(frame, messages.getFirst());
-    onQueued(add(dialect, frame, messages, compress));
+    onQueued(add(dialect, frame, laneOf(frame), messages, compress));
+  }
+
+  /** Sends a frame ahead of the waiting ones if the link is paced, and otherwise in its turn. */
+  void sendWithPriority(Frame frame) {
+    if (!queue.isPaced()) {
+      send(Dialect.OURS, frame);
+      flush();
+      return;
+    }
+    // A compact acknowledgement could overtake the request that gives its number a meaning.
+    List<PeerMessage> messages = codec.encode(Dialect.OURS, frame);
+    onQueued(
+        add(
+            Dialect.OURS,
+            frame,
+            Lane.PRIORITY,
+            messages,
+            shouldCompress(frame, messages.getFirst())));
+  }
+
+  private static Lane laneOf(Frame frame) {
+    boolean isBulk =
+        frame instanceof Frame.Large.Piece
+            || frame instanceof Frame.History.Bodies
+            || (frame instanceof Frame.Body(_, var body) && body.size() > Frame.MAX_PUSHED_BYTES)
+            || (frame instanceof Frame.Push push && push.isLong());
+    return isBulk ? Lane.BULK : Lane.ORDINARY;
   }
 
   /** Sends the short bodies of this batch in one message. Only the loop's thread may call it. */
@@ -222,34 +268,34 @@ final class LinkStream {
     memory.update();
   }
 
-  private boolean add(Dialect dialect, Frame frame, List<PeerMessage> messages, boolean compress) {
+  private boolean add(
+      Dialect dialect, Frame frame, Lane lane, List<PeerMessage> messages, boolean compress) {
     if (dialect != Dialect.OURS) {
       return queue.add(messages, compress);
     }
     if (frame instanceof Frame.Hello && !hasGreeted) {
       hasGreeted = true;
-      return queue.add(
-          List.of(FragmentFrames.offer(messages.getFirst(), fragments.interrupted())), false);
+      return queue.addBarrier(
+          FragmentFrames.offer(messages.getFirst(), fragments.interrupted(), wantsPacing));
+    }
+    if (frame instanceof Frame.Goodbye) {
+      return queue.addBarrier(messages.getFirst());
     }
     if (frame instanceof Frame.Ping(var number)) {
       clock.onPing(number, System.currentTimeMillis());
     }
-    if ((frame instanceof Frame.Body(_, var body) && body.size() > Frame.MAX_PUSHED_BYTES)
-        || (frame instanceof Frame.Push push && push.isLong())) {
-      return queue.addBulk(messages, compress, () -> {});
-    }
     if (frame instanceof Frame.Large.Piece) {
-      return queue.addBulk(messages, compress, () -> inbox.put(new Input.ChunkLeft(peer)));
+      return queue.add(lane, messages, compress, () -> inbox.put(new Input.ChunkLeft(peer)));
     }
     if (frame instanceof Frame.History.Bodies) {
-      return queue.addBulk(messages, compress, () -> inbox.put(new Input.HistoryLeft(peer)));
+      return queue.add(lane, messages, compress, () -> inbox.put(new Input.HistoryLeft(peer)));
     }
-    return queue.add(messages, compress);
+    return queue.add(lane, messages, compress, () -> {});
   }
 
-  /** Sends a message that does not come from the core. */
-  void send(PeerMessage message) {
-    queue.add(List.of(message), false);
+  /** Shows a renewed certificate. No frame overtakes it, because it may need the new rights. */
+  void showCertificate(PeerMessage certificate) {
+    queue.addBarrier(certificate);
   }
 
   void finish() {
@@ -290,10 +336,13 @@ final class LinkStream {
     if (frame.hasFragment()) {
       onFragment(frame.getFragment());
     } else if (frame.hasReceipt()) {
-      onReceipt(frame.getReceipt().getCount());
+      onReceipt(frame.getReceipt());
     } else {
-      if (frame.getHello().getFragments()) {
-        queue.onFragmentsTaken(frame.getHello().getInterruptedList());
+      Hello hello = frame.getHello();
+      if (hello.getFragments()) {
+        // The receipts of a peer that does not pace could wait behind its backlog for minutes.
+        boolean isPaced = hello.hasWantsPacing() && (wantsPacing || hello.getWantsPacing());
+        queue.onFragmentsTaken(hello.getInterruptedList(), isPaced);
       }
       read(message);
     }
@@ -310,13 +359,18 @@ final class LinkStream {
     }
   }
 
-  private void onReceipt(int count) {
+  private void onReceipt(Receipt receipt) {
     long now = System.nanoTime();
-    if (queue.hasBulk() && now - busyAtNanos >= BUSY_NANOS) {
+    if ((queue.hasBulk() || queue.hasBacklog()) && now - busyAtNanos >= BUSY_NANOS) {
       busyAtNanos = now;
       inbox.put(new Input.LineBusy(peer));
     }
-    queue.onReceipt(count);
+    boolean hadBacklog = queue.hasBacklog();
+    queue.onReceipt(receipt);
+    if (hadBacklog && queue.confirmedBytes() - reportedBytes >= PROGRESS_BYTES) {
+      reportedBytes = queue.confirmedBytes();
+      inbox.put(new Input.SendQueueAdvanced(peer));
+    }
     var speed = new Input.LineMeasured(peer, queue.isLineFast());
     if (!reportedSpeed.equals(Optional.of(speed))) {
       reportedSpeed = Optional.of(speed);

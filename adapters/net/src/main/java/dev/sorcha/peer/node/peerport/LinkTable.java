@@ -22,6 +22,7 @@ final class LinkTable {
   private final ConcurrentHashMap<Long, LinkStream> links = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
   private final InterruptedFrames interrupted = new InterruptedFrames();
+  private final boolean wantsPacing;
 
   /** This node's certificate, if it has been renewed since the start. */
   private volatile Optional<PeerMessage> renewed = Optional.empty();
@@ -29,12 +30,22 @@ final class LinkTable {
   /** The links with bodies that wait for the end of the batch. Only the loop's thread uses it. */
   private final LinkedHashSet<LinkStream> gathering = new LinkedHashSet<>();
 
+  /**
+   * @param wantsPacing whether this node has priority topics, for which its links must be paced
+   */
+  LinkTable(boolean wantsPacing) {
+    this.wantsPacing = wantsPacing;
+  }
+
   LinkId nextId() {
     return new LinkId(numbers.incrementAndGet());
   }
 
   /** Adds a link. It continues the frames that other links to its peer, even open ones, began. */
   void add(LinkStream link) {
+    if (wantsPacing) {
+      link.askForPacing();
+    }
     interrupted.restore(link.peer(), link.fragments());
     othersToPeerOf(link).forEach(other -> link.fragments().inherit(other.fragments()));
     links.put(link.id().value(), link);
@@ -86,9 +97,13 @@ final class LinkTable {
       if (frame instanceof Frame.Body) {
         gathering.add(link);
       } else if (frame instanceof Frame.Hello) {
-        renewed.ifPresent(link::send);
+        renewed.ifPresent(link::showCertificate);
       }
     }
+  }
+
+  void sendWithPriority(LinkId id, Frame frame) {
+    Optional.ofNullable(links.get(id.value())).ifPresent(link -> link.sendWithPriority(frame));
   }
 
   /**
@@ -97,7 +112,7 @@ final class LinkTable {
    */
   void showCertificate(PeerMessage certificate) {
     renewed = Optional.of(certificate);
-    links.values().forEach(link -> link.send(certificate));
+    links.values().forEach(link -> link.showCertificate(certificate));
   }
 
   void flush() {

@@ -2,25 +2,32 @@ package dev.sorcha.peer.node.peerport;
 
 import dev.sorcha.peer.node.peerport.fragments.FragmentFrames;
 import dev.sorcha.peer.node.peerport.fragments.Fragmenter;
+import dev.sorcha.peer.node.peerport.fragments.Lane;
+import dev.sorcha.peer.node.peerport.fragments.SendOrder;
+import dev.sorcha.peer.node.peerport.fragments.SendOrder.Waiting;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import dev.sorcha.peer.wire.link.Fragment;
 import dev.sorcha.peer.wire.link.Interrupted;
+import dev.sorcha.peer.wire.link.Receipt;
 import io.grpc.stub.CallStreamObserver;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Messages that wait to be written on one link. The loop adds them; the transport signals when it
  * can accept more. The first of the two threads writes, and the other leaves its work to it. No
- * thread waits or locks.
+ * thread waits for a write.
  *
  * <p>Long bodies, chunks and the bodies of the history wait until no other message does: a transfer
  * must not delay messages behind it. If the peer takes fragments, they also wait for room on the
  * line.
+ *
+ * <p>On a paced link, all messages wait for room, and {@link SendOrder} shares it between the
+ * lanes. A backlog then stays here, where priority messages can overtake it.
  *
  * <p>Bounded in bytes: the link to a peer that does not read is closed.
  */
@@ -32,10 +39,14 @@ final class OutboundQueue {
   /** Memory of a waiting message beyond its size, from the layouts of its objects. */
   static final int MESSAGE_BYTES = 128;
 
+  /** What gRPC, HTTP/2 and TLS add to a message, which can be half of a short one. */
+  static final int FRAMING_BYTES = 36;
+
   private final CallStreamObserver<PeerMessage> out;
   private final WireBytes wireBytes;
-  private final ConcurrentLinkedQueue<Waiting> messages = new ConcurrentLinkedQueue<>();
-  private final ConcurrentLinkedQueue<Waiting> bulk = new ConcurrentLinkedQueue<>();
+  private final LongSupplier nanos;
+  private final long openedAtNanos;
+  private final SendOrder<Outgoing> waiting = new SendOrder<>();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicInteger work = new AtomicInteger();
 
@@ -43,6 +54,9 @@ final class OutboundQueue {
   private final AtomicInteger receiptsOwed = new AtomicInteger();
 
   private final AtomicLong receiptsHeard = new AtomicLong();
+
+  /** The peer's time in its last receipt. */
+  private volatile long receiptAtMillis;
 
   /** Null unless the peer takes fragments. Only the writing thread uses it. */
   private volatile @Nullable Fragmenter fragmenter;
@@ -53,6 +67,8 @@ final class OutboundQueue {
   /** Whether the transport had no memory for a message, which is lost. */
   private volatile boolean failed;
 
+  private volatile long confirmedBytes;
+  private volatile boolean isPaced;
   private volatile boolean isLineFast;
   private volatile boolean finishing;
   private volatile boolean ended;
@@ -67,46 +83,68 @@ final class OutboundQueue {
    * @param compress whether to compress it
    * @param left called when it is written or discarded
    */
-  private record Waiting(PeerMessage message, boolean compress, Runnable left) {}
+  private record Outgoing(PeerMessage encoded, boolean compress, Runnable left) {}
 
-  OutboundQueue(CallStreamObserver<PeerMessage> out, WireBytes wireBytes) {
+  OutboundQueue(CallStreamObserver<PeerMessage> out, WireBytes wireBytes, LongSupplier nanos) {
+    this.nanos = nanos;
+    this.openedAtNanos = nanos.getAsLong();
     this.out = out;
     this.wireBytes = wireBytes;
   }
 
   /**
-   * Adds messages.
+   * Adds ordinary messages.
    *
    * @param compress whether to compress them
    * @return false if the limit is exceeded or a message is lost: the caller must close the link
    */
   boolean add(List<PeerMessage> added, boolean compress) {
-    return add(messages, added, compress, () -> {});
+    return add(Lane.ORDINARY, added, compress, () -> {});
   }
 
   /**
-   * Adds messages that all others overtake.
+   * Adds messages to a lane.
    *
    * @param left called once per message, when it is written or discarded
    */
-  boolean addBulk(List<PeerMessage> added, boolean compress, Runnable left) {
-    return add(bulk, added, compress, left);
+  boolean add(Lane lane, List<PeerMessage> added, boolean compress, Runnable left) {
+    for (PeerMessage message : added) {
+      bytes.addAndGet(memoryOf(message));
+      waiting.add(lane, new Outgoing(message, compress, left));
+    }
+    return onAdded();
   }
 
-  private boolean add(Queue<Waiting> to, List<PeerMessage> added, boolean compress, Runnable left) {
-    for (PeerMessage message : added) {
-      bytes.addAndGet(message.getSerializedSize() + MESSAGE_BYTES);
-      to.add(new Waiting(message, compress, left));
-    }
+  /** Adds an ordinary message that keeps its place among the priority messages too. */
+  boolean addBarrier(PeerMessage message) {
+    bytes.addAndGet(memoryOf(message));
+    waiting.addBarrier(new Outgoing(message, false, () -> {}));
+    return onAdded();
+  }
+
+  private boolean onAdded() {
     drain();
     return bytes.get() <= MAX_BYTES && !failed;
   }
 
-  /** The peer's hello says that it takes fragments. Later ones change nothing. */
-  void onFragmentsTaken(List<Interrupted> interrupted) {
+  private static long memoryOf(PeerMessage message) {
+    return (long) message.getSerializedSize() + MESSAGE_BYTES;
+  }
+
+  /**
+   * The peer's hello says that it takes fragments. Later ones change nothing.
+   *
+   * @param isPaced whether both ends pace all their messages
+   */
+  void onFragmentsTaken(List<Interrupted> interrupted, boolean isPaced) {
     if (fragmenter == null) {
+      this.isPaced = isPaced;
       fragmenter = new Fragmenter(interrupted);
     }
+  }
+
+  boolean isPaced() {
+    return isPaced;
   }
 
   /** Confirms a fragment of the peer, ahead of all other messages. */
@@ -116,8 +154,9 @@ final class OutboundQueue {
   }
 
   /** The peer confirms fragments, which makes room on the line. */
-  void onReceipt(int count) {
-    receiptsHeard.addAndGet(Math.max(0, count));
+  void onReceipt(Receipt receipt) {
+    receiptAtMillis = receipt.getAtMillis();
+    receiptsHeard.addAndGet(Math.max(0, receipt.getCount()));
     drain();
   }
 
@@ -128,7 +167,17 @@ final class OutboundQueue {
 
   /** Whether long messages wait for the line. */
   boolean hasBulk() {
-    return !bulk.isEmpty();
+    return waiting.has(Lane.BULK);
+  }
+
+  /** Whether the pace of the line holds other messages back, which may be requests. */
+  boolean hasBacklog() {
+    return isPaced && (waiting.has(Lane.ORDINARY) || waiting.has(Lane.PRIORITY));
+  }
+
+  /** All bytes that receipts have confirmed. */
+  long confirmedBytes() {
+    return confirmedBytes;
   }
 
   /** Whether a message is lost: the caller must close the link. */
@@ -195,39 +244,24 @@ final class OutboundQueue {
     long last = unsent;
     Fragmenter cutter = fragmenter;
     if (cutter != null && receiptsHeard.get() > 0) {
-      cutter.onReceipts(receiptsHeard.getAndSet(0), System.nanoTime());
+      cutter.onReceipts(receiptsHeard.getAndSet(0), receiptAtMillis, nanos.getAsLong());
+      confirmedBytes = cutter.confirmedBytes();
       isLineFast = cutter.isLineFast();
     }
     while (!ended && !failed && out.isReady()) {
-      Waiting next = next(cutter);
-      if (next == null) {
+      PeerMessage written = writeNext(cutter);
+      if (written == null) {
         break;
       }
-      last = next.message().getSerializedSize();
-      // Has no effect unless gRPC has agreed on a compression.
-      out.setMessageCompression(next.compress() && (cutter == null || !cutter.isLineFast()));
-      long before = wireBytes.written();
-      try {
-        out.onNext(next.message());
-      } catch (OutOfMemoryError full) {
-        // Netty's limit for buffers is reached. On the loop's thread the error would stop the node.
-        failed = true;
-      }
-      if (cutter != null) {
-        cutter.onWritten(wireBytes.written() - before, System.nanoTime());
-      }
-      next.left().run();
+      last = written.getSerializedSize();
     }
     unsent = ended || out.isReady() ? 0 : last;
-    if (finishing && !ended && messages.isEmpty() && bulk.isEmpty()) {
+    if (finishing && !ended && waiting.isEmpty()) {
       ended = true;
       complete();
     }
     if (ended) {
-      messages.clear();
-      for (Waiting next = bulk.poll(); next != null; next = bulk.poll()) {
-        next.left().run();
-      }
+      waiting.discardAll(it -> it.left().run());
       bytes.set(0);
       Runnable close = closing;
       if (close != null) {
@@ -237,30 +271,65 @@ final class OutboundQueue {
     }
   }
 
-  /** Takes the most urgent message that may be written now. */
-  private @Nullable Waiting next(@Nullable Fragmenter cutter) {
+  /** Writes and returns the next message or fragment, unless all must wait. */
+  private @Nullable PeerMessage writeNext(@Nullable Fragmenter cutter) {
     if (receiptsOwed.get() > 0) {
-      return new Waiting(FragmentFrames.receipt(receiptsOwed.getAndSet(0)), false, () -> {});
+      long atMillis =
+          isPaced ? 1 + TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - openedAtNanos) : 0;
+      PeerMessage receipt = FragmentFrames.receipt(receiptsOwed.getAndSet(0), atMillis);
+      transmit(receipt, false);
+      return receipt;
     }
-    if (!messages.isEmpty()) {
-      return take(messages);
-    }
-    Waiting whole = bulk.peek();
-    // A peer that is closing the link sends no more receipts.
-    if (whole == null || (cutter != null && !cutter.hasRoom() && !finishing)) {
+    Waiting<Outgoing> next = waiting.peek(isPaced);
+    if (next == null) {
       return null;
     }
-    if (cutter == null) {
-      return take(bulk);
+    PeerMessage whole = next.message().encoded();
+    // A fragment would lose the time that a hello, a ping and a pong carry beside their frame.
+    if (cutter == null || whole.getTimestamp() != 0 || !(isPaced || next.lane() == Lane.BULK)) {
+      writePart(next, whole, true);
+      return whole;
     }
-    Fragment fragment = cutter.next(whole.message().getPayload(), System.nanoTime());
-    Runnable left = Fragmenter.isLast(fragment) ? take(bulk).left() : () -> {};
-    return new Waiting(FragmentFrames.message(fragment), whole.compress(), left);
+    // A peer that is closing the link sends no more receipts.
+    if (!cutter.hasRoom() && !finishing) {
+      return null;
+    }
+    long now = nanos.getAsLong();
+    if (cutter.takesPlain(next.lane(), whole.getSerializedSize(), now)) {
+      cutter.onPlainWritten(writePart(next, whole, true) + FRAMING_BYTES, now);
+      return whole;
+    }
+    Fragment fragment = cutter.next(next.lane(), whole.getPayload(), now);
+    PeerMessage part = FragmentFrames.message(fragment);
+    cutter.onWritten(writePart(next, part, Fragmenter.isLast(fragment)), nanos.getAsLong());
+    return part;
   }
 
-  private Waiting take(Queue<Waiting> from) {
-    Waiting taken = from.remove();
-    bytes.addAndGet(-taken.message().getSerializedSize() - MESSAGE_BYTES);
-    return taken;
+  /** Writes a waiting message or a part of it, and returns its size on the wire. */
+  private long writePart(Waiting<Outgoing> whole, PeerMessage part, boolean isLast) {
+    if (isLast) {
+      waiting.remove(whole);
+      bytes.addAndGet(-memoryOf(whole.message().encoded()));
+    }
+    long before = wireBytes.written();
+    transmit(part, whole.message().compress());
+    long counted = wireBytes.written() - before;
+    long size = counted > 0 ? counted : part.getSerializedSize();
+    waiting.onSent(whole.lane(), size + FRAMING_BYTES);
+    if (isLast) {
+      whole.message().left().run();
+    }
+    return size;
+  }
+
+  private void transmit(PeerMessage message, boolean compress) {
+    // Has no effect unless gRPC has agreed on a compression.
+    out.setMessageCompression(compress && !isLineFast);
+    try {
+      out.onNext(message);
+    } catch (OutOfMemoryError full) {
+      // Netty's limit for buffers is reached. On the loop's thread the error would stop the node.
+      failed = true;
+    }
   }
 }

@@ -56,7 +56,7 @@ import javax.net.ssl.SSLException;
 public final class PeerPort implements PeerTransport, AutoCloseable {
 
   private final Server server;
-  private final LinkTable links = new LinkTable();
+  private final LinkTable links;
   private final Connector connector;
   private final Dialler dialler;
   private final UnaryCalls calls;
@@ -113,6 +113,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
       CoreInbox inbox)
       throws SSLException {
     OriginalMessages messages = new OriginalMessages(self, InstantSource.system());
+    this.links = new LinkTable(options.wantsPacing());
     TrustRules rules = tls.rules();
     this.authorizer =
         new PeerAuthorizer(rules, new LeafCalls(tls.isLeaf()), inbox, PeerIds::of, rules.clock());
@@ -328,6 +329,11 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
   @Override
   public void send(LinkId link, Dialect dialect, Frame frame) {
     links.send(link, dialect, frame);
+  }
+
+  @Override
+  public void sendWithPriority(LinkId link, Frame frame) {
+    links.sendWithPriority(link, frame);
   }
 
   @Override

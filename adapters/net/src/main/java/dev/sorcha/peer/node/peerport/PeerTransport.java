@@ -19,6 +19,9 @@ public interface PeerTransport {
   /** Writes a frame on a link. */
   void send(LinkId link, Dialect dialect, Frame frame);
 
+  /** Writes a frame ahead of those that wait, on a link whose ends have exchanged hellos. */
+  void sendWithPriority(LinkId link, Frame frame);
+
   /** Writes the frames that have waited for others of their batch, if there are any. */
   default void flush() {}
 

@@ -18,6 +18,7 @@ import java.util.Set;
  * @param connectTimeout time for this node to connect; at most 5 s
  * @param wire handlers below the connections of this node; only the demo adds some
  * @param sharesThreads whether the nodes of this process share a few threads
+ * @param wantsPacing whether this node has priority topics, for which its links must be paced
  */
 public record PortOptions(
     int maxTransactionBytes,
@@ -28,7 +29,8 @@ public record PortOptions(
     Duration connectTimeout,
     CallTimeouts callTimeouts,
     Wire wire,
-    boolean sharesThreads) {
+    boolean sharesThreads,
+    boolean wantsPacing) {
 
   public PortOptions {
     served = Set.copyOf(served);

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.peerport.fragments.Fragmenter;
 import dev.sorcha.peer.node.peerport.fragments.InterruptedFrames;
+import dev.sorcha.peer.node.peerport.fragments.Lane;
 import dev.sorcha.peer.node.peerport.fragments.Reassembly;
 import dev.sorcha.peer.wire.link.Fragment;
 import java.net.ProtocolException;
@@ -54,7 +55,7 @@ final class FragmentsTest {
     int left = frames;
     while (arrived.size() < frames && now < dropsAt) {
       while (left > 0 && sender.hasRoom()) {
-        Fragment next = sender.next(FRAME, (long) (now * NANOS));
+        Fragment next = sender.next(Lane.BULK, FRAME, (long) (now * NANOS));
         left -= Fragmenter.isLast(next) ? 1 : 0;
         sentBytes += next.getData().size();
         freeAt = Math.max(freeAt, now) + (double) next.getData().size() / bytesPerSecond;
@@ -64,7 +65,7 @@ final class FragmentsTest {
       Travelling first = line.remove();
       now = first.confirmedAt();
       receiver.add(first.fragment()).ifPresent(arrived::add);
-      sender.onReceipts(1, (long) (now * NANOS));
+      sender.onReceipts(1, 0, (long) (now * NANOS));
     }
     return now;
   }
@@ -85,11 +86,11 @@ final class FragmentsTest {
   void fastLineSoonTakesWholeFrames() {
     Fragmenter sender = new Fragmenter(List.of());
     int roundTrips = 0;
-    Fragment last = sender.next(FRAME, 0);
+    Fragment last = sender.next(Lane.BULK, FRAME, 0);
     while (last.getData().size() < FRAME.size() && roundTrips < 100) {
-      sender.onReceipts(sender.hasRoom() ? 0 : Integer.MAX_VALUE, 0);
+      sender.onReceipts(sender.hasRoom() ? 0 : Integer.MAX_VALUE, 0, 0);
       roundTrips++;
-      last = sender.next(FRAME, 0);
+      last = sender.next(Lane.BULK, FRAME, 0);
     }
     assertThat(roundTrips).isLessThan(40);
   }
@@ -100,7 +101,7 @@ final class FragmentsTest {
     Fragmenter sender = new Fragmenter(List.of());
     int sent = 0;
     for (; sender.hasRoom(); sent++) {
-      sender.next(FRAME, 0);
+      sender.next(Lane.BULK, FRAME, 0);
       sender.onWritten(wireBytes, 0);
     }
     assertThat(sent).isEqualTo(fragments);
@@ -119,6 +120,24 @@ final class FragmentsTest {
     assertThat(arrived).containsExactly(FRAME);
     assertThat(sentBytes).isLessThan(FRAME.size() * 105L / 100);
     assertThat(receiver.bytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 4096", "2, 0"})
+  void interruptedFrameBeginsAgainOnlyIfOtherLanesHaveDisplacedIt(int others, int offset)
+      throws Exception {
+    receiver.add(new Fragmenter(List.of()).next(Lane.BULK, FRAME, 0));
+    for (int i = 0; i < others; i++) {
+      receiver.add(fragment(100 + i, 9_000, 0, 2_000));
+    }
+    Fragmenter sender = new Fragmenter(receiver.interrupted());
+    receiver.add(sender.next(Lane.PRIORITY, FRAME, 0));
+    receiver.add(sender.next(Lane.ORDINARY, FRAME, 0));
+
+    Fragment next = sender.next(Lane.BULK, FRAME, 0);
+
+    assertThat(receiver.add(next)).isEmpty();
+    assertThat(next.getOffset()).isEqualTo(offset);
   }
 
   @Test

@@ -17,9 +17,11 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.peerport.codec.LinkCodec;
 import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
+import dev.sorcha.peer.node.peerport.fragments.FragmentFrames;
 import dev.sorcha.peer.node.peerport.limits.PeerMemory;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.wire.communication.PeerMessage;
+import dev.sorcha.peer.wire.link.LinkFrame;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LinkStreamTest {
 
@@ -83,11 +87,52 @@ final class LinkStreamTest {
     assertThat(calls).containsExactly("complete");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "true, willing, true",
+    "false, asking, true",
+    "false, willing, false",
+    "true, released, false"
+  })
+  void priorityOvertakesIfBothEndsCanPaceAndEitherAsks(boolean asks, String peer, boolean isPaced) {
+    Stream stream = new Stream();
+    NoCore core = new NoCore();
+    LinkStream link = linkOn(stream, core);
+    if (asks) {
+      link.askForPacing();
+    }
+    PeerInfo self = new PeerInfo(PEER, "", 0, List.of(), new Capabilities(true, true, 0));
+    link.send(Dialect.OURS, new Frame.Hello(self, "test"));
+    LinkFrame.Builder hello = FragmentFrames.peek(stream.written.getFirst()).toBuilder();
+    assertThat(hello.getHello().getWantsPacing()).isEqualTo(asks);
+    hello.getHelloBuilder().setWantsPacing(peer.equals("asking"));
+    if (peer.equals("released")) {
+      hello.getHelloBuilder().clearWantsPacing();
+    }
+    link.onMessage(FragmentFrames.message(hello.build().toByteString()));
+    List<TxId> ids = IntStream.range(0, 100).mapToObj(i -> new TxId(i, 1, 2, 3)).toList();
+    IntStream.range(0, 50).forEach(_ -> link.send(Dialect.OURS, new Frame.NotFound(ids)));
+
+    link.sendWithPriority(new Frame.AskPeers(1));
+    IntStream.range(0, 100).forEach(_ -> link.onMessage(FragmentFrames.receipt(1, 0)));
+
+    NoCore receiver = new NoCore();
+    stream.written.forEach(linkOn(new Stream(), receiver)::onMessage);
+    assertThat(receiver.frames).hasSize(52);
+    assertThat(((Input.FrameArrived) receiver.frames.getLast()).frame())
+        .isInstanceOf(isPaced ? Frame.NotFound.class : Frame.AskPeers.class);
+    assertThat(core.reports.contains(new Input.SendQueueAdvanced(PEER))).isEqualTo(isPaced);
+  }
+
   private LinkStream linkOn(Stream stream) {
+    return linkOn(stream, new NoCore());
+  }
+
+  private LinkStream linkOn(Stream stream, NoCore core) {
     return new LinkStream(
         new LinkId(1),
         PEER,
-        new NoCore(),
+        core,
         new LinkCodec(
             new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
             TrustRules.open(""),
@@ -108,7 +153,7 @@ final class LinkStreamTest {
     PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     PeerMessage certificate = LinkCodec.certificate(List.of());
     Stream stream = new Stream();
-    LinkTable links = new LinkTable();
+    LinkTable links = new LinkTable(false);
     LinkId id = links.nextId();
     links.showCertificate(certificate);
     links.add(
@@ -241,6 +286,7 @@ final class LinkStreamTest {
   private static final class NoCore implements CoreInbox {
 
     private final List<Input> frames = new ArrayList<>();
+    private final List<Input> reports = new ArrayList<>();
 
     @Override
     public void withdraw(LinkId link) {
@@ -248,7 +294,9 @@ final class LinkStreamTest {
     }
 
     @Override
-    public void put(Input input) {}
+    public void put(Input input) {
+      reports.add(input);
+    }
 
     @Override
     public void put(Input input, Runnable stepped) {

@@ -144,7 +144,7 @@ final class ServedBodiesTest {
   @Test
   void messagesForAPeerThatReadsNothingEndTheLink() {
     Reader<PeerMessage> silent = new Reader<>();
-    OutboundQueue queue = new OutboundQueue(silent, new WireBytes());
+    OutboundQueue queue = new OutboundQueue(silent, new WireBytes(), System::nanoTime);
     PeerMessage message =
         PeerMessage.newBuilder().setPayload(ByteString.copyFrom(new byte[1 << 20])).build();
     for (int i = 0; i < 7; i++) {
@@ -168,7 +168,7 @@ final class ServedBodiesTest {
             throw new OutOfMemoryError("no buffers");
           }
         };
-    OutboundQueue queue = new OutboundQueue(full, new WireBytes());
+    OutboundQueue queue = new OutboundQueue(full, new WireBytes(), System::nanoTime);
 
     assertThat(queue.add(List.of(PeerMessage.getDefaultInstance()), false)).isFalse();
 

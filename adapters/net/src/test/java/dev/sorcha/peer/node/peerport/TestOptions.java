@@ -32,6 +32,7 @@ public final class TestOptions {
         timeout,
         CallTimeouts.DEFAULT,
         Wire.PLAIN,
+        false,
         false);
   }
 

@@ -79,6 +79,7 @@ final class TwoPorts implements AutoCloseable {
             Duration.ofMillis(PortLimits.CONNECT_MILLIS),
             timeouts,
             Wire.PLAIN,
+            false,
             false);
     NodeIdentity first = identity(folder.resolve("caller"));
     NodeIdentity second = identity(folder.resolve("called"));

@@ -322,6 +322,7 @@ public final class Metrics implements AutoCloseable {
           Input.StorageChanged _,
           Input.IndexingChanged _,
           Input.LineBusy _,
+          Input.SendQueueAdvanced _,
           Input.SummaryMade _,
           Input.OfRelay _ -> {}
       case Input.ChunkLeft _, Input.Served _, Input.TimerFired _, Input.NetworkChanged _ -> {}

@@ -15,6 +15,7 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.peerport.PeerTransport;
+import dev.sorcha.peer.node.peerport.fragments.Lane;
 import dev.sorcha.peer.sim.world.WireSize;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -79,6 +80,12 @@ final class Network {
 
     /** The frames of bulk data for this end that wait for a thin line. */
     int bulkFrames;
+
+    /** The bytes of the other frames that are on their way through a thin line. */
+    long waitingBytes;
+
+    /** A simulated line has no buffer, so pacing may begin with the first priority frame. */
+    boolean isPaced;
 
     /** Whether this end sends nothing more, but still receives. */
     boolean isHalfClosed;
@@ -171,18 +178,21 @@ final class Network {
   }
 
   private void tell(LinkId link, Input input) {
-    tell(link, input, () -> {});
+    tell(link, input, false, () -> {});
   }
 
   /**
    * Sends an input to one end of a link, and runs {@code onLeft} when it has left the other end.
    */
-  private void tell(LinkId link, Input input, Runnable onLeft) {
+  private void tell(LinkId link, Input input, boolean hasPriority, Runnable onLeft) {
     End end = ends.get(link);
     if (end != null && isThin(end.run.node, end.peer.node)) {
       ThinLine line = world.scenario.hasThinLine(end.run.node) ? downlink : uplink;
       end.bulkFrames += isBulk(input) ? 1 : 0;
-      line.send(link, sizeOf(input), isBulk(input), new ThinTransfer(end, input, onLeft));
+      end.isPaced |= hasPriority;
+      end.waitingBytes += isBulk(input) ? 0 : sizeOf(input);
+      Lane lane = hasPriority ? Lane.PRIORITY : isBulk(input) ? Lane.BULK : Lane.ORDINARY;
+      line.send(link, sizeOf(input), lane, isBarrier(input), new ThinTransfer(end, input, onLeft));
       return;
     }
     onLeft.run();
@@ -207,6 +217,12 @@ final class Network {
       case Input.FrameArrived arrived -> WireSize.of(arrived.frame(), true);
       default -> 0;
     };
+  }
+
+  private static boolean isBarrier(Input input) {
+    return !(input instanceof Input.FrameArrived(_, var frame, _))
+        || frame instanceof Frame.Hello
+        || frame instanceof Frame.Goodbye;
   }
 
   private static boolean isBulk(Input input) {
@@ -235,6 +251,11 @@ final class Network {
     }
 
     @Override
+    public boolean isPaced() {
+      return to.isPaced;
+    }
+
+    @Override
     public void onProgress(int bytes) {
       if (isCancelled() || to.isStalled()) {
         return;
@@ -247,7 +268,11 @@ final class Network {
         to.run.receive(new Input.BytesRead(to.peer.node.id, to.unreportedBytes));
         to.unreportedBytes = 0;
         to.reportedAt = world.simulation.nanos();
-        if (to.bulkFrames > 0) {
+        boolean hasBacklog = to.isPaced && to.waitingBytes > ThinLine.WINDOW_BYTES;
+        if (hasBacklog) {
+          to.peer.receive(new Input.SendQueueAdvanced(to.run.node.id));
+        }
+        if (to.bulkFrames > 0 || hasBacklog) {
           to.peer.receive(new Input.LineBusy(to.run.node.id));
         }
       }
@@ -255,6 +280,7 @@ final class Network {
 
     @Override
     public void onEnded() {
+      to.waitingBytes -= isBulk(input) ? 0 : sizeOf(input);
       to.bulkFrames -= isBulk(input) ? 1 : 0;
       onLeft.run();
       if (!isCancelled()) {
@@ -369,7 +395,16 @@ final class Network {
     }
 
     @Override
-    public void send(LinkId link, Dialect dialect, Frame intended) {
+    public void send(LinkId link, Dialect dialect, Frame frame) {
+      send(link, frame, false);
+    }
+
+    @Override
+    public void sendWithPriority(LinkId link, Frame frame) {
+      send(link, frame, true);
+    }
+
+    private void send(LinkId link, Frame intended, boolean hasPriority) {
       End end = ends.get(link);
       if (end == null || end.isHalfClosed) {
         return;
@@ -404,7 +439,11 @@ final class Network {
               && linksOf(end.peer.node) > world.scenario.meshLimit(),
           Situation.CATCH_UP_ABOVE_THE_MESH_LIMIT);
       PeerId peer = end.peer.node.id;
-      tell(end.other, new Input.FrameArrived(end.other, frame, true), () -> onLeft(frame, peer));
+      tell(
+          end.other,
+          new Input.FrameArrived(end.other, frame, true),
+          hasPriority,
+          () -> onLeft(frame, peer));
     }
 
     private void onLeft(Frame frame, PeerId peer) {

@@ -29,8 +29,13 @@ public final class FragmentFrames {
         .build();
   }
 
-  public static PeerMessage receipt(int count) {
-    Receipt receipt = Receipt.newBuilder().setCount(count).build();
+  /**
+   * Confirms fragments.
+   *
+   * @param atMillis the age of the link, or 0 to leave it out
+   */
+  public static PeerMessage receipt(int count, long atMillis) {
+    Receipt receipt = Receipt.newBuilder().setCount(count).setAtMillis(atMillis).build();
     return message(LinkFrame.newBuilder().setReceipt(receipt).build().toByteString());
   }
 
@@ -38,9 +43,14 @@ public final class FragmentFrames {
    * Adds the offer to take fragments and compact frames to a hello. Protobuf merges two messages
    * that are joined.
    */
-  public static PeerMessage offer(PeerMessage hello, List<Interrupted> interrupted) {
+  public static PeerMessage offer(
+      PeerMessage hello, List<Interrupted> interrupted, boolean wantsPacing) {
     Hello.Builder more =
-        Hello.newBuilder().setFragments(true).setCompactFrames(true).addAllInterrupted(interrupted);
+        Hello.newBuilder()
+            .setFragments(true)
+            .setCompactFrames(true)
+            .setWantsPacing(wantsPacing)
+            .addAllInterrupted(interrupted);
     ByteString added = LinkFrame.newBuilder().setHello(more).build().toByteString();
     return hello.toBuilder().setPayload(hello.getPayload().concat(added)).build();
   }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Joins the fragments of one peer. It holds the beginning of the frame that is arriving, and those
- * of a few frames that earlier links interrupted. Thread-safe.
+ * Joins the fragments of one peer. It holds the beginning of a frame for each lane, and those of a
+ * few frames that earlier links interrupted. Thread-safe.
  */
 public final class Reassembly {
 

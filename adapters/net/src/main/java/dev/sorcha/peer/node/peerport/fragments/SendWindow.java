@@ -1,14 +1,19 @@
 package dev.sorcha.peer.node.peerport.fragments;
 
+import dev.sorcha.peer.core.boundary.LineActivity;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * The bytes of fragments that may be on their way: as many as the line delivers in a round trip and
- * one more second. Bytes count after compression. Receipts come from the other end, so this also
- * limits what waits in sockets, proxies and modems, where no later frame can overtake it.
+ * The bytes that may be on their way: as many as the line delivers in a round trip and one more
+ * second. Bytes count after compression. Receipts come from the other end, so this also limits what
+ * waits in sockets, proxies and modems, where no later frame can overtake it.
  *
  * <p>The rate is sampled as in BBR: the bytes delivered between sending a fragment and its receipt.
+ *
+ * <p>Plain messages get no receipts. A link keeps its order, so the next fragment's receipt
+ * confirms them too. They are forgotten once the slowest line would have delivered them, so a quiet
+ * link needs no fragments.
  */
 final class SendWindow {
 
@@ -43,9 +48,20 @@ final class SendWindow {
   /** A slow line may let a smaller burst pass at once. */
   private static final int MIN_FAST_SAMPLE_BYTES = 32 << 10;
 
-  private record Sent(int bytes, long atNanos, long deliveredBefore) {}
+  /**
+   * A fragment with the plain messages before it.
+   *
+   * @param leadNanos how long before the fragment the first of those was sent
+   */
+  private record Sent(
+      int fragmentBytes, long plainBytes, long leadNanos, long atNanos, long deliveredBefore) {
+    long bytes() {
+      return fragmentBytes + plainBytes;
+    }
+  }
 
   private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
+  private final ArrivalRate arrivals = new ArrivalRate();
   private long size = FIRST_BYTES;
   private long inFlight;
   private long delivered;
@@ -53,8 +69,19 @@ final class SendWindow {
   private long confirmedAtNanos;
   private boolean isFast;
 
+  /** The plain messages since the last fragment. */
+  private long plainBytes;
+
+  private long plainSinceNanos;
+
   boolean isOpen() {
-    return inFlight < size && unconfirmed.size() < MAX_FRAGMENTS;
+    // Without a fragment on its way, no receipt would open the window again.
+    return isEmpty() || (inFlight + plainBytes < size && unconfirmed.size() < MAX_FRAGMENTS);
+  }
+
+  /** All bytes that the peer has confirmed. */
+  long delivered() {
+    return delivered;
   }
 
   /** Whether the line has shown that it is faster than compression. */
@@ -76,20 +103,46 @@ final class SendWindow {
     return (int) Math.max(MIN_BYTES / 2, size / 4);
   }
 
+  /** Whether a message may go without asking for a receipt. */
+  boolean takesPlain(int bytes, long nowNanos) {
+    forgetPlain(nowNanos);
+    return plainBytes + bytes <= nextBytes(nowNanos);
+  }
+
+  void onPlainSent(long bytes, long nowNanos) {
+    forgetPlain(nowNanos);
+    plainBytes += bytes;
+  }
+
+  private void forgetPlain(long nowNanos) {
+    if (plainBytes == 0
+        || nowNanos - plainSinceNanos > LineActivity.slowestTime(plainBytes).toNanos()) {
+      plainBytes = 0;
+      plainSinceNanos = nowNanos;
+    }
+  }
+
   void onSent(int bytes, long nowNanos) {
-    unconfirmed.add(new Sent(bytes, nowNanos, delivered));
-    inFlight += bytes;
+    forgetPlain(nowNanos);
+    unconfirmed.add(new Sent(bytes, plainBytes, nowNanos - plainSinceNanos, nowNanos, delivered));
+    inFlight += bytes + plainBytes;
+    plainBytes = 0;
   }
 
   /** Replaces the size of the last fragment with its size on the wire, and starts its time. */
   void resizeLast(int bytes, long nowNanos) {
     Sent last = unconfirmed.removeLast();
-    unconfirmed.add(new Sent(bytes, nowNanos, last.deliveredBefore()));
-    inFlight += bytes - last.bytes();
+    unconfirmed.add(
+        new Sent(bytes, last.plainBytes(), last.leadNanos(), nowNanos, last.deliveredBefore()));
+    inFlight += bytes - last.fragmentBytes();
   }
 
-  /** The oldest fragment on its way has arrived. */
-  void onReceipt(long nowNanos) {
+  /**
+   * The oldest fragment on its way has arrived.
+   *
+   * @param peerMillis the time in the receipt; 0 if it has none
+   */
+  void onReceipt(long peerMillis, long nowNanos) {
     Sent sent = unconfirmed.remove();
     inFlight -= sent.bytes();
     delivered += sent.bytes();
@@ -97,12 +150,21 @@ final class SendWindow {
     long took = Math.max(1, nowNanos - sent.atNanos());
     // The smallest window causes no queue, so a longer round trip is that of the line.
     baseNanos = Math.min(took, size == MIN_BYTES ? MAX_BASE_NANOS : baseNanos);
-    double growth = Math.min(MAX_GROWTH, (double) (baseNanos + QUEUE_NANOS) / took);
+    double target = baseNanos + QUEUE_NANOS;
+    double growth = Math.min(MAX_GROWTH, target / took);
     isFast =
         (isFast && growth >= 1)
-            || (sent.bytes() >= MIN_FAST_SAMPLE_BYTES
-                && sent.bytes() * 1e9 / took >= FAST_BYTES_PER_SECOND);
-    long fitting = (long) ((delivered - sent.deliveredBefore()) * growth);
+            || (sent.fragmentBytes() >= MIN_FAST_SAMPLE_BYTES
+                && sent.fragmentBytes() * 1e9 / took >= FAST_BYTES_PER_SECOND);
+    // Plain messages that met no queue may have arrived long before their fragment.
+    long span = growth < 1 ? took : took + sent.leadNanos();
+    long fitting =
+        (long) ((delivered - sent.deliveredBefore()) * Math.min(MAX_GROWTH, target / span));
+    if (peerMillis != 0) {
+      arrivals.onArrived(sent.bytes(), sent.atNanos(), peerMillis);
+      // Receipts that wait behind the peer's own backlog must not throttle this direction.
+      fitting = Math.max(fitting, Math.min(MAX_GROWTH * size, arrivals.bytesIn(target)));
+    }
     // A prompt receipt may show only that there was little to send.
     size = Math.clamp(growth < 1 ? fitting : Math.max(size, fitting), MIN_BYTES, MAX_BYTES);
   }

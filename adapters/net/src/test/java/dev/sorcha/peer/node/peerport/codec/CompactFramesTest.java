@@ -51,8 +51,8 @@ final class CompactFramesTest {
 
   @BeforeEach
   void greet() throws Exception {
-    leaf.read(FragmentFrames.offer(hello(), List.of()), PEER);
-    hub.read(FragmentFrames.offer(hello(), List.of()), PEER);
+    leaf.read(FragmentFrames.offer(hello(), List.of(), false), PEER);
+    hub.read(FragmentFrames.offer(hello(), List.of(), false), PEER);
   }
 
   private PeerMessage hello() {

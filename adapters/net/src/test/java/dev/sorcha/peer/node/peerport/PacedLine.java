@@ -1,0 +1,152 @@
+package dev.sorcha.peer.node.peerport;
+
+import com.google.protobuf.ByteString;
+import dev.sorcha.peer.node.peerport.fragments.FragmentFrames;
+import dev.sorcha.peer.node.peerport.fragments.Lane;
+import dev.sorcha.peer.node.peerport.fragments.Reassembly;
+import dev.sorcha.peer.wire.communication.PeerMessage;
+import dev.sorcha.peer.wire.link.LinkFrame;
+import io.grpc.stub.CallStreamObserver;
+import java.io.UncheckedIOException;
+import java.net.ProtocolException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/** Two send queues at the ends of a line with unlimited buffers. Times are virtual seconds. */
+final class PacedLine {
+
+  record Sent(int number, Lane lane, int bytes, double at) {}
+
+  record Arrival(Sent frame, double at) {
+    double delay() {
+      return at - frame.at();
+    }
+  }
+
+  private record Event(double at, long number, Runnable action) {}
+
+  private final PriorityQueue<Event> events =
+      new PriorityQueue<>(Comparator.comparingDouble(Event::at).thenComparingLong(Event::number));
+  private final double roundTrip;
+  private long eventCount;
+  private double now;
+
+  final End near = new End();
+  final End far = new End();
+
+  PacedLine(int bytesPerSecond, double roundTrip, boolean isPaced) {
+    near.bytesPerSecond = bytesPerSecond;
+    far.bytesPerSecond = bytesPerSecond;
+    this.roundTrip = roundTrip;
+    near.queue.onFragmentsTaken(List.of(), isPaced);
+    far.queue.onFragmentsTaken(List.of(), isPaced);
+  }
+
+  void at(double time, Runnable action) {
+    events.add(new Event(time, eventCount++, action));
+  }
+
+  void runUntil(double time) {
+    while (!events.isEmpty() && events.element().at() <= time) {
+      Event next = events.remove();
+      now = next.at();
+      next.action().run();
+    }
+    now = time;
+  }
+
+  /** One end, with the direction in which it sends. */
+  final class End extends CallStreamObserver<PeerMessage> {
+    final List<Arrival> delivered = new ArrayList<>();
+    long lineBytes;
+
+    int bytesPerSecond;
+
+    private final OutboundQueue queue =
+        new OutboundQueue(this, new WireBytes(), () -> (long) (now * 1e9));
+    private final Reassembly reassembly = new Reassembly();
+    private final List<Sent> sent = new ArrayList<>();
+    private double freeAt;
+
+    void send(Lane lane, int count, int bytes) {
+      for (int i = 0; i < count; i++) {
+        queue.add(lane, List.of(frame(lane, bytes)), false, () -> {});
+      }
+    }
+
+    void sendBarrier() {
+      queue.addBarrier(frame(Lane.ORDINARY, 20));
+    }
+
+    List<Arrival> delivered(Lane lane) {
+      return delivered.stream().filter(it -> it.frame().lane() == lane).toList();
+    }
+
+    double deliveredBytes(Lane lane) {
+      return delivered(lane).stream().mapToDouble(it -> it.frame().bytes()).sum();
+    }
+
+    private PeerMessage frame(Lane lane, int bytes) {
+      byte tag = LinkFrame.BODY_FIELD_NUMBER << 3;
+      ByteBuffer frame = ByteBuffer.allocate(bytes).put(0, tag).putInt(1, sent.size());
+      sent.add(new Sent(sent.size(), lane, bytes, now));
+      return FragmentFrames.message(ByteString.copyFrom(frame));
+    }
+
+    @Override
+    public void onNext(PeerMessage message) {
+      int bytes = message.getSerializedSize() + OutboundQueue.FRAMING_BYTES;
+      lineBytes += bytes;
+      freeAt = Math.max(freeAt, now) + (double) bytes / bytesPerSecond;
+      at(freeAt + roundTrip / 2, () -> arrive(message));
+    }
+
+    private void arrive(PeerMessage message) {
+      End other = this == near ? far : near;
+      LinkFrame frame = FragmentFrames.peek(message);
+      if (frame.hasReceipt()) {
+        other.queue.onReceipt(frame.getReceipt());
+      } else if (frame.hasFragment()) {
+        try {
+          reassembly.add(frame.getFragment()).ifPresent(this::deliver);
+        } catch (ProtocolException misfit) {
+          throw new UncheckedIOException(misfit);
+        }
+        other.queue.confirmFragment();
+      } else {
+        deliver(message.getPayload());
+      }
+    }
+
+    private void deliver(ByteString frame) {
+      int number = ByteBuffer.wrap(frame.substring(1, 5).toByteArray()).getInt();
+      delivered.add(new Arrival(sent.get(number), now));
+    }
+
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void setMessageCompression(boolean enable) {}
+
+    @Override
+    public void setOnReadyHandler(Runnable handler) {}
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public void disableAutoInboundFlowControl() {}
+
+    @Override
+    public void onError(Throwable cause) {}
+
+    @Override
+    public void onCompleted() {}
+  }
+}
