@@ -27,6 +27,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -73,7 +77,7 @@ final class TopicSinkTest {
     client.close();
   }
 
-  /** Restarts the first node without its topic index, so that it repeats all messages. */
+  /** Restarts the first node without its index and bookmarks, so that it repeats all messages. */
   static void rebuildIndex(TestNetwork network) throws IOException {
     network.node(0).peer().close();
     try (Stream<Path> files = Files.walk(network.node(0).dataFolder())) {
@@ -83,6 +87,13 @@ final class TopicSinkTest {
       for (Path file : index) {
         Files.delete(file);
       }
+    }
+    Path database = network.node(0).dataFolder().resolve("tx_queue.db");
+    try (Connection on = DriverManager.getConnection("jdbc:sqlite:" + database);
+        Statement statement = on.createStatement()) {
+      statement.execute("UPDATE subscribers SET bookmark_sequence = NULL");
+    } catch (SQLException e) {
+      throw new IOException(e);
     }
     network.restart(0);
   }

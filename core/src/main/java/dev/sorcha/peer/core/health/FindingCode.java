@@ -568,7 +568,7 @@ public enum FindingCode {
       Duration.ofSeconds(10),
       "The topic index is being rebuilt",
       "The index was lost or damaged. Publishing waits or fails until the rebuild ends, and"
-          + " subscribers of topics get the stored messages again. Plain transactions are not"
+          + " readers of topics may get stored messages again. Plain transactions are not"
           + " affected.",
       "keep the node running, and check the disk unless you deleted topics.db",
       List.of()),
@@ -577,8 +577,8 @@ public enum FindingCode {
       Severity.INFO,
       Duration.ZERO,
       "The topic index was rebuilt",
-      "The node found damage in the index, and has rebuilt it from its log. Subscribers of topics"
-          + " get the stored messages again.",
+      "The node found damage in the index, and has rebuilt it from its log. Readers of topics"
+          + " may get stored messages again.",
       "check the disk. A restart ends the finding",
       List.of()),
   MESSAGES_STALLED(

@@ -295,6 +295,10 @@ public final class HistoryFile implements LogPages.Identity {
 
   private void begin(TransactionStore store, long run, Instant now) throws StoreException {
     long last = store.pages().lastRecord();
+    if (catchUp.isEmpty()) {
+      // Members may still lack what is past its age, and need time to say so.
+      store.restartAges();
+    }
     CatchUpState found = catchUp.isPresent() ? catchUp.get() : firstState(store, now);
     CatchUpState state = last < cursorsThrough ? found.withoutCursors() : found;
     Optional<Instant> lastStoredAt =

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What a subscriber gets after its node has lost the topic index. */
 @Tag("system")
-@ExtendWith({QuietNodes.class, WaitingTests.class})
+@ExtendWith(QuietNodes.class)
 final class IndexRebuildTest {
   @Test
   void subscriberDoesNotGetItsAcknowledgedHistoryAgain() {

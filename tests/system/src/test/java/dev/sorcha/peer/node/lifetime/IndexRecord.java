@@ -48,6 +48,9 @@ final class IndexRecord {
     /** Present if a fault may have taken this slot from the index, which excuses a repeat. */
     Optional<MessageExcuse> undoneBy = Optional.empty();
 
+    /** The cause of a notice that a rebuild has written. */
+    Optional<Gap.Cause> restates = Optional.empty();
+
     private Slot(long last, Optional<SignedEnvelope> envelope, long indexedAt) {
       this.first = last + 1 - envelope.map(it -> it.messages.size()).orElse(1);
       this.last = last;
@@ -79,6 +82,7 @@ final class IndexRecord {
   private int rollbacks;
   private boolean hasFoundDamage;
   private boolean mayBeDamaged;
+  private boolean isRebuilding;
   private long checkedAt;
   private boolean canSave = true;
 
@@ -141,6 +145,7 @@ final class IndexRecord {
 
   void onIndexLost() {
     losses++;
+    isRebuilding = true;
     savedUntil = -1;
     undoUnsaved(MessageExcuse.REPEATED_BY_A_NEW_INDEX);
     holes.onIndexLost();
@@ -191,6 +196,7 @@ final class IndexRecord {
       // The indexer opens the file again, and the next call continues here.
       return;
     }
+    isRebuilding = run.topics.status().isRebuilding();
     checkInvariants(run);
     StoreStatus store = run.store.status();
     canSave = node.isHealthy() && !store.failed();
@@ -254,7 +260,11 @@ final class IndexRecord {
   private void readNoticesThrough(TopicIndex index, long position) {
     for (Gap notice : index.notices()) {
       if (observedThrough < notice.through() && notice.through() <= position) {
-        add(notice.through(), Optional.empty()).ifPresent(_ -> judge(notice));
+        add(notice.through(), Optional.empty())
+            .ifPresent(slot -> {
+              judge(notice);
+              slot.restates = Optional.of(notice.cause()).filter(_ -> isRebuilding);
+            });
       }
     }
     observedThrough = position;

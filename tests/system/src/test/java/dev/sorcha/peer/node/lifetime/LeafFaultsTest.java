@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What a shop and its hubs owe each other when a hub is lost, new, away or short of space. */
 @Tag("system")
-@ExtendWith({QuietNodes.class, WaitingTests.class})
+@ExtendWith(QuietNodes.class)
 final class LeafFaultsTest {
   private static final Scenario CHAIN = Scenario.small(true, 0);
 

@@ -157,8 +157,21 @@ final class ReaderRecord {
             position,
             slot.envelope.get());
       }
-      untold.add(slot);
+      if (slot.restates.filter(this::isOldNews).isEmpty()) {
+        untold.add(slot);
+      }
     }
+  }
+
+  /** A rebuild need not tell a reader of a gap again, or of losses among what it has received. */
+  private boolean isOldNews(Gap.Cause cause) {
+    if (!cause.isCertain()) {
+      return toldAt >= 0;
+    }
+    return owed()
+        .filter(it -> node.history.hasStanding(it.tracked) && isSelectedAndLost(it))
+        .filter(it -> !index.hasStanding(it))
+        .allMatch(it -> hasAll(it) || excuseForLacking(it).isPresent());
   }
 
   /**

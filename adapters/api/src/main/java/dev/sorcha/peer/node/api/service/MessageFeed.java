@@ -10,6 +10,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -24,9 +27,13 @@ final class MessageFeed implements CursorFeed {
   /** Rows are small, because they hold no content. */
   private static final int MAX_ROWS = TopicLimits.MAX_MESSAGES;
 
+  /** How often a subscriber checks whether a rebuild has found its place. */
+  private static final Duration REBUILD_POLL_INTERVAL = Duration.ofMillis(100);
+
   private final DeliveryReader reader;
   private final TopicIndex index;
   private final MessageSelection selection;
+  private final Supplier<OptionalLong> resumePoint;
   private final String remedy;
   private final UnaryOperator<ApiException> onGap;
 
@@ -50,6 +57,7 @@ final class MessageFeed implements CursorFeed {
       DeliveryReader reader,
       TopicIndex index,
       MessageSelection selection,
+      Supplier<OptionalLong> resumePoint,
       long cursor,
       DeliveryFeed.Pruned rule,
       String remedy,
@@ -57,13 +65,14 @@ final class MessageFeed implements CursorFeed {
     this.reader = reader;
     this.index = index;
     this.selection = selection;
+    this.resumePoint = resumePoint;
     this.remedy = remedy;
     this.onGap = onGap;
     this.scanned = cursor;
     this.previous = cursor;
     this.acceptedGap = rule.accepted();
     this.isSkipping = rule.isSkipped();
-    if (cursor > index.last()) {
+    if (cursor > Math.max(index.last(), resumePoint.get().orElse(cursor))) {
       throw new ApiException(
           ErrorCode.CURSOR_AHEAD,
           "cursor: %d (expected: <= %d); it belongs to another data folder, %safter=0"
@@ -91,6 +100,14 @@ final class MessageFeed implements CursorFeed {
     long end = index.last();
     List<Delivered> rows = new ArrayList<>();
     while (rows.isEmpty()) {
+      if (resumePoint.get().isEmpty()) {
+        long left = deadline - System.nanoTime();
+        if (left <= 0) {
+          break;
+        }
+        TimeUnit.NANOSECONDS.sleep(Math.min(left, REBUILD_POLL_INTERVAL.toNanos()));
+        continue;
+      }
       if (entries.isEmpty()) {
         if (!index.awaitAfter(scanned, deadline - System.nanoTime())) {
           break;
@@ -114,6 +131,16 @@ final class MessageFeed implements CursorFeed {
 
   private void readPage() {
     TopicIndex.Page page = Backend.read(() -> index.read(selection, scanned));
+    // Asked afterwards, because the page may already be one of a rebuilt index.
+    OptionalLong resumesAfter = resumePoint.get();
+    if (resumesAfter.isEmpty()) {
+      return;
+    }
+    if (resumesAfter.getAsLong() > scanned) {
+      scanned = resumesAfter.getAsLong();
+      previous = scanned;
+      return;
+    }
     if (page.prunedThrough() > 0) {
       pass(new Gap(scanned, page.prunedThrough(), Gap.Cause.PRUNED));
     }

@@ -1,8 +1,11 @@
 package dev.sorcha.peer.node.api.service;
 
+import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The messages of some topics, as a source for subscribers and for readers with a cursor. */
@@ -11,11 +14,26 @@ final class MessageRows extends RowSource {
   private final DeliveryReader reader;
   private final TopicIndex index;
   private final MessageSelection selection;
+  private final Supplier<OptionalLong> resumePoint;
 
   MessageRows(DeliveryReader reader, TopicIndex index, MessageSelection selection) {
+    this(reader, index, selection, () -> OptionalLong.of(0));
+  }
+
+  private MessageRows(
+      DeliveryReader reader,
+      TopicIndex index,
+      MessageSelection selection,
+      Supplier<OptionalLong> resumePoint) {
+    this.resumePoint = resumePoint;
     this.reader = reader;
     this.index = index;
     this.selection = selection;
+  }
+
+  @Override
+  RowSource readBy(Subscriber kept) {
+    return new MessageRows(reader, index, selection, () -> index.resumePoints().of(kept));
   }
 
   @Override
@@ -76,6 +94,6 @@ final class MessageRows extends RowSource {
   @Override
   CursorFeed feed(
       long cursor, DeliveryFeed.Pruned rule, String remedy, UnaryOperator<ApiException> onGap) {
-    return new MessageFeed(reader, index, selection, cursor, rule, remedy, onGap);
+    return new MessageFeed(reader, index, selection, resumePoint, cursor, rule, remedy, onGap);
   }
 }

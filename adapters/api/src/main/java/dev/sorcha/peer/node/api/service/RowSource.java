@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api.service;
 
+import dev.sorcha.peer.node.facts.Subscriber;
 import java.util.function.UnaryOperator;
 
 /** What a named subscriber reads: the transactions of the log, or some topics of the index. */
@@ -14,6 +15,11 @@ public abstract sealed class RowSource permits LogRows, MessageRows {
    */
   boolean trusts(Delivered row) {
     return true;
+  }
+
+  /** Returns this source as a named subscriber reads it. */
+  RowSource readBy(Subscriber reader) {
+    return this;
   }
 
   /** The cursor of a reader that wants only new rows. */

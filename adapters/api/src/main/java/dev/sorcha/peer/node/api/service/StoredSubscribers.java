@@ -124,8 +124,9 @@ public final class StoredSubscribers {
 
   CursorFeed rowsOf(RowSource source, Subscriber kept) {
     String remedy = "remove the subscriber '" + kept.name() + "' and create it again with ";
-    return source.feed(
-        kept.acknowledged(), ruleOf(kept), remedy, refusal -> suspend(kept.name(), refusal));
+    return source
+        .readBy(kept)
+        .feed(kept.acknowledged(), ruleOf(kept), remedy, refusal -> suspend(kept.name(), refusal));
   }
 
   /** Suspends a subscriber at the gap of a refusal, and returns why its stream ends. */

@@ -260,8 +260,8 @@ public final class FolderCheck {
       copyDatabase(file, scratch.resolve(FileNames.TOPICS));
     }
     String remedy =
-        "delete it, and start the node: it rebuilds the index from the log, and subscribers of"
-            + " topics get the stored messages again";
+        "delete it, and start the node: it rebuilds the index from the log, and readers of"
+            + " topics may get stored messages again";
     others
         .topicIndexDamage(needsCopy ? scratch : dataDir)
         .ifPresent(damage -> add(new Problem(file, "is damaged: " + damage, remedy)));

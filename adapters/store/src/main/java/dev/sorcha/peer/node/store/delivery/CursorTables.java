@@ -47,6 +47,8 @@ public record CursorTables(
   private static final Set<String> PROGRESS =
       Set.of(
           "acknowledged",
+          "bookmark_sequence",
+          "bookmark_position",
           "last_seen",
           "gap_through",
           "handled",

@@ -28,6 +28,8 @@ public final class SubscriberRows {
 
   public static final SharedLimit LIMIT = new SharedLimit(MAX, 8, 8);
 
+  private static final String NO_BOOKMARK = "bookmark_sequence = NULL, bookmark_position = NULL";
+
   private SubscriberRows() {}
 
   /**
@@ -191,7 +193,9 @@ public final class SubscriberRows {
         on,
         "UPDATE subscribers SET acknowledged = ?, handled = NULL, suspended_at = NULL, gap_after ="
             + " NULL, gap_through = nullif(?, 0), gap_since = NULL, gap_recorded = NULL, rewound_at"
-            + " = max(?, rewound_at + 1), rewound_through = ? WHERE name = ? RETURNING *",
+            + " = max(?, rewound_at + 1), rewound_through = ?, "
+            + NO_BOOKMARK
+            + " WHERE name = ? RETURNING *",
         SubscriberRows::subscriber,
         cursor,
         prunedAtStart,
@@ -209,7 +213,9 @@ public final class SubscriberRows {
       throws SQLException {
     String change =
         "UPDATE subscribers SET topics = ?, gap_through = nullif(max(coalesce(gap_through, 0), ?),"
-            + " 0) WHERE name = ? AND topics IS NOT NULL";
+            + " 0), "
+            + NO_BOOKMARK
+            + " WHERE name = ? AND topics IS NOT NULL";
     return Sql.update(on, change, topics, pruned, name) == 1;
   }
 
@@ -219,7 +225,8 @@ public final class SubscriberRows {
         on,
         "UPDATE retention SET given_through = 0; UPDATE subscribers SET handled = NULL,"
             + " acknowledged = CASE WHEN topics IS NULL"
-            + " THEN min(acknowledged, (SELECT pruned_through FROM retention)) ELSE 0 END");
+            + " THEN min(acknowledged, (SELECT pruned_through FROM retention)) ELSE 0 END, "
+            + NO_BOOKMARK);
   }
 
   /** Resumes a subscriber after its gap; returns it, or empty if it does not exist. */
@@ -271,7 +278,7 @@ public final class SubscriberRows {
     return Sql.list(on, "SELECT * FROM subscribers ORDER BY name", SubscriberRows::subscriber);
   }
 
-  private static Subscriber subscriber(ResultSet row) throws SQLException {
+  static Subscriber subscriber(ResultSet row) throws SQLException {
     boolean hasMissed = row.getString("gap_after") != null || row.getString("gap_since") != null;
     return new Subscriber(
         row.getString(1),

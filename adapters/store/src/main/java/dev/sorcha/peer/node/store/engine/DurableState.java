@@ -63,6 +63,7 @@ final class DurableState {
   boolean isDirty() {
     return outbox.isDirty()
         || gaps.isDirty()
+        || retention.ages().isDirty()
         || publications.isDirty()
         || transactions.ends().isDirty()
         || !saved.equals(transactions.horizon().marks());
@@ -83,7 +84,12 @@ final class DurableState {
     LogState state =
         new LogState(marks, deliveries.first() - 1, transactions.last(), transactions.last());
     // Compaction deletes the records behind saved marks.
-    boolean isFlushed = flushes || !marks.equals(saved) || gaps.isDirty() || cursors.isCopyDue();
+    boolean isFlushed =
+        flushes
+            || !marks.equals(saved)
+            || gaps.isDirty()
+            || retention.ages().isDirty()
+            || cursors.isCopyDue();
     // A commit that somebody waits for leaves the publications to the next checkpoint if it can.
     boolean hasPublications = !flushes || copiesAtOnce || !marks.equals(saved);
     List<Runnable> afterCommit = new ArrayList<>();
@@ -98,6 +104,7 @@ final class DurableState {
           if (hasPublications) {
             afterCommit.add(publications.write(on, deliveries.last()));
           }
+          afterCommit.add(retention.ages().write(on, copiesAtOnce));
           further.on(on);
           retention.countSuspended(on);
           cursors.seal(on);

@@ -7,12 +7,15 @@ import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.facts.SubscriberVerdict;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.delivery.Bookmark;
+import dev.sorcha.peer.node.store.delivery.BookmarkRows;
 import dev.sorcha.peer.node.store.delivery.DeliveryRange;
 import dev.sorcha.peer.node.store.delivery.SubscriberRows;
 import dev.sorcha.peer.node.store.delivery.VerdictRows;
 import dev.sorcha.peer.node.store.log.LogReads;
 import dev.sorcha.peer.node.store.sql.Sql;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +82,17 @@ public final class SubscriberStore {
   /** Records the value of {@link #assignedPositions}. */
   public CompletableFuture<?> setAssignedPositions(long last) {
     return writer.edit(on -> Sql.update(on, "UPDATE retention SET positions_through = ?", last));
+  }
+
+  /** Returns every subscriber of topics with its bookmark. */
+  public Map<Subscriber, Bookmark> bookmarks() throws StoreException {
+    return reader.query(BookmarkRows::all);
+  }
+
+  /** Saves bookmarks, as {@link BookmarkRows#write} describes. */
+  public CompletableFuture<?> setBookmarks(
+      Map<Subscriber, Bookmark> bookmarks, boolean movesCursors) {
+    return writer.edit(on -> BookmarkRows.write(on, bookmarks, movesCursors));
   }
 
   /** Sets a cursor, also back, and ends a suspension; empty if the subscriber does not exist. */

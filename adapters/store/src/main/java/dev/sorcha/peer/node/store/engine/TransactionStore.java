@@ -442,6 +442,11 @@ public final class TransactionStore implements AutoCloseable {
     writes.retention.setLimits(peers, own);
   }
 
+  /** Lets the stored transactions count as new. */
+  public void restartAges() {
+    writes.retention.ages().restart();
+  }
+
   /** Sets whether a partition is suspected: bodies that arrive during one are kept for longer. */
   public void setPartitionSuspected(boolean isSuspected) {
     writes.retention.setPartitionSuspected(isSuspected);

@@ -1,35 +1,72 @@
 package dev.sorcha.peer.node.store.retention;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Tracks the age of rows by the time that this node has run, so that a wrongly set wall clock
- * expires nothing (guarantee D8). Rows found at a start count as new.
+ * expires nothing (guarantee D8). Times are milliseconds since the start of this process.
  *
  * <p>Rows have no dates. Instead, a mark every sixtieth of the age records the last row of that
- * moment. A row may stay that much longer, and there are at most 62 marks.
+ * moment. A row may stay that much longer.
  */
 final class AgeTracker {
 
-  private static final int MARKS = 60;
+  static final int MARKS = 60;
 
-  private record Mark(long through, long atNanos) {}
+  /** Only an age that is raised again and again needs more than {@link #MARKS}. */
+  private static final int MAX_MARKS = 4 * MARKS;
 
-  private final ArrayDeque<Mark> marks = new ArrayDeque<>();
-  private long expiredThrough;
+  private record Mark(long through, long atMillis) {}
+
+  /** The newest expired mark stays, so that a longer age applies to its rows too. */
+  private final List<Mark> marks = new ArrayList<>();
+
+  /** Continues from {@link #toBytes}. The log may have lost its end since. */
+  void load(byte[] saved, long last) {
+    for (ByteBuffer in = ByteBuffer.wrap(saved); in.hasRemaining(); ) {
+      marks.add(new Mark(Math.min(in.getLong(), last), -in.getLong()));
+    }
+  }
+
+  /** Returns the row and the present age of each mark. */
+  byte[] toBytes(long nowMillis) {
+    ByteBuffer out = ByteBuffer.allocate(2 * Long.BYTES * marks.size());
+    marks.forEach(it -> out.putLong(it.through()).putLong(nowMillis - it.atMillis()));
+    return out.array();
+  }
 
   /** Records the last row of this moment; returns the last row that has reached an age. */
-  long expiredThrough(Duration age, long last, long nowNanos) {
-    // Saturates: a long holds nanoseconds for only 292 years.
-    long ageNanos = TimeUnit.NANOSECONDS.convert(age);
-    if (marks.isEmpty() || nowNanos - marks.getLast().atNanos() >= ageNanos / MARKS) {
-      marks.addLast(new Mark(last, nowNanos));
+  long expiredThrough(Duration age, long last, long nowMillis) {
+    boolean isMarkDue =
+        marks.isEmpty()
+            ? last > 0
+            : last > marks.getLast().through()
+                && hasReached(marks.getLast(), age.dividedBy(MARKS), nowMillis);
+    if (isMarkDue) {
+      marks.add(new Mark(last, nowMillis));
     }
-    while (!marks.isEmpty() && nowNanos - marks.getFirst().atNanos() >= ageNanos) {
-      expiredThrough = marks.removeFirst().through();
+    while (marks.size() > MAX_MARKS
+        || (marks.size() > 1 && hasReached(marks.get(1), age, nowMillis))) {
+      marks.removeFirst();
     }
-    return expiredThrough;
+    return !marks.isEmpty() && hasReached(marks.getFirst(), age, nowMillis)
+        ? marks.getFirst().through()
+        : 0;
+  }
+
+  /** Whether some row had yet to reach an age at that time. */
+  boolean hasUnexpired(Duration age, long atMillis) {
+    return !marks.isEmpty() && !hasReached(marks.getLast(), age, atMillis);
+  }
+
+  void clear() {
+    marks.clear();
+  }
+
+  private static boolean hasReached(Mark mark, Duration age, long nowMillis) {
+    return nowMillis - mark.atMillis() >= age.toMillis();
   }
 }

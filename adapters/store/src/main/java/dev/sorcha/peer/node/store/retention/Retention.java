@@ -92,7 +92,6 @@ public final class Retention {
   private final DeliveryRange deliveries;
   private final StoreConfig config;
   private final Consumer<Input> sink;
-  private final LongSupplier nanos;
   private final Horizon horizon;
   private final LowDiskPruning relief;
   private final DisplacedIds displaced;
@@ -100,8 +99,7 @@ public final class Retention {
   /** Later records may have idempotency keys that the database lacks. No limit passes them. */
   private final LongSupplier recordedThrough;
 
-  private final AgeTracker peers = new AgeTracker();
-  private final AgeTracker own = new AgeTracker();
+  private final RetentionAges ages;
 
   /** Released outbox entries that stay in the log until their IDs can be saved as displaced. */
   private final Set<TxId> unsaved = new LinkedHashSet<>();
@@ -117,6 +115,14 @@ public final class Retention {
 
   /** The store starts before the node has told it which IDs to keep, and must wait for that. */
   private volatile boolean mayForgetIds;
+
+  /** The same for what members and topics need beyond its age. */
+  private volatile boolean knowsMembersHold;
+
+  private volatile boolean knowsTopicsHold;
+
+  /** A partition suspends expiry, and the restart has not necessarily ended it. */
+  private boolean stoppedInPartition;
 
   /** Whether the last step ended before its goal. */
   private boolean isBusy;
@@ -145,7 +151,7 @@ public final class Retention {
     this.recordedThrough = recordedThrough;
     this.config = config;
     this.sink = sink;
-    this.nanos = nanos;
+    this.ages = new RetentionAges(nanos);
     this.horizon = transactions.horizon();
     this.relief = new LowDiskPruning(transactions, outbox, stages, diskSpace, nanos);
     this.displaced = new DisplacedIds(file);
@@ -155,6 +161,8 @@ public final class Retention {
   /** Sums what the log has, and exempts pending transactions behind the marks. */
   public void load() throws StoreException {
     file.query(this::countSuspended);
+    ages.load(file.query(RetentionAges::read), transactions.last());
+    stoppedInPartition = horizon.marks().isInPartition();
     // A partition that was suspected when the node stopped ends with that run.
     horizon.move(horizon.marks().withPartitionEnded(transactions.last()));
     long reached = Math.max(horizon.marks().own(), horizon.marks().peers());
@@ -251,12 +259,17 @@ public final class Retention {
   /** Sets the position after which some member has not read the log. Any thread. */
   public void holdAfter(long position) {
     heldAfter = position;
+    knowsMembersHold = true;
   }
 
   /** Sets the position at which the latest backlog ends. Any thread. */
   public void holdIdsThrough(long position) {
     idsHeldThrough = position;
     mayForgetIds = true;
+  }
+
+  public RetentionAges ages() {
+    return ages;
   }
 
   public DisplacedIds displacedIds() {
@@ -278,6 +291,7 @@ public final class Retention {
   /** Sets the sequence after which the topic index or its subscribers need the log. Any thread. */
   public void holdForTopics(long sequence) {
     topicsNeedAfter = sequence;
+    knowsTopicsHold = true;
   }
 
   /** Changes how much to keep. Any thread. */
@@ -368,9 +382,9 @@ public final class Retention {
     if (keep.isArchive()) {
       return;
     }
-    long now = nanos.getAsLong();
-    long peersExpired = peers.expiredThrough(keep.peers().age(), transactions.last(), now);
-    long ownExpired = own.expiredThrough(keep.own().age(), transactions.last(), now);
+    boolean countsEarlierRuns = knowsMembersHold && knowsTopicsHold && !stoppedInPartition;
+    RetentionAges.Expired expired =
+        ages.advance(keep.peers().age(), keep.own().age(), transactions.last(), countsEarlierRuns);
     trackPartition();
     unsaved.removeIf(outbox::has);
     released(unsaved.stream().limit(BATCH).toList());
@@ -389,8 +403,8 @@ public final class Retention {
             && pass(
                 PruningCause.SIZE, Kind.BODIES, Long.MAX_VALUE, overBytes, SegmentEntry::sizeBytes);
     if (!toGoalRows && !toGoalBytes) {
-      fit(Kind.PEERS, keep.peers(), sums.peers(), sums.peerBytes(), peersExpired);
-      fit(Kind.OWN, keep.own(), sums.own(), sums.ownBytes(), ownExpired);
+      fit(Kind.PEERS, keep.peers(), sums.peers(), sums.peerBytes(), expired.peers());
+      fit(Kind.OWN, keep.own(), sums.own(), sums.ownBytes(), expired.own());
     }
   }
 

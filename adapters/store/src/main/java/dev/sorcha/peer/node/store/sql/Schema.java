@@ -249,6 +249,17 @@ public record Schema(String content, int applicationId, int before, List<String>
                 number INTEGER PRIMARY KEY,
                 hash BLOB NOT NULL UNIQUE
               ) STRICT;
+              """,
+              """
+              -- How long the node has run since it stored each part of the log; see AgeTracker.
+              CREATE TABLE retention_ages (
+                id TEXT PRIMARY KEY,
+                checksum INTEGER NOT NULL,
+                content BLOB NOT NULL
+              ) STRICT, WITHOUT ROWID;
+              -- Where a subscriber of topics continues if the index is rebuilt; see Bookmark.
+              ALTER TABLE subscribers ADD COLUMN bookmark_sequence INTEGER;
+              ALTER TABLE subscribers ADD COLUMN bookmark_position INTEGER;
               """));
 
   /** Known peers. */

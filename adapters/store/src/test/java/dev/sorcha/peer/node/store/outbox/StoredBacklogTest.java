@@ -233,6 +233,9 @@ final class StoredBacklogTest {
       OpenStore.run(shell, "DROP TABLE displaced_ids");
       OpenStore.run(shell, "DROP TABLE publication_progress");
       OpenStore.run(shell, "DROP TABLE backlog");
+      OpenStore.run(shell, "DROP TABLE retention_ages");
+      OpenStore.run(shell, "ALTER TABLE subscribers DROP COLUMN bookmark_sequence");
+      OpenStore.run(shell, "ALTER TABLE subscribers DROP COLUMN bookmark_position");
       OpenStore.run(shell, "DROP TABLE rejections");
       OpenStore.run(shell, "DROP TABLE rejected_chunks");
       OpenStore.run(shell, "ALTER TABLE subscribers DROP COLUMN topics");

@@ -295,18 +295,6 @@ final class RetentionTest {
   }
 
   @Test
-  void restartResetsTheAge() throws Exception {
-    try (OpenStore open = open(StoreConfig.DEFAULT)) {
-      open.keep(PEERS, ALICE);
-      passes(open, HOUR.minusSeconds(1));
-    }
-    try (OpenStore open = open(StoreConfig.DEFAULT)) {
-      passes(open, HOUR.minusSeconds(1));
-      assertThat(has(open, PEERS)).isTrue();
-    }
-  }
-
-  @Test
   void prunedBodyReturnsWithItsFirstSequence() throws Exception {
     try (OpenStore open = open(StoreConfig.DEFAULT)) {
       open.keep(PEERS, ALICE);

@@ -39,6 +39,7 @@ public final class TopicIndex {
   final IndexTail tail = new IndexTail();
   final Backlogs backlogs = new Backlogs();
 
+  private final ResumePoints resumePoints = new ResumePoints();
   private final IndexFile file;
   private final TransactionStore store;
   private final Runnable onSaveWanted;
@@ -72,6 +73,10 @@ public final class TopicIndex {
   /** The gaps of the log, each at a position of its own. */
   public List<Gap> notices() {
     return notices;
+  }
+
+  public ResumePoints resumePoints() {
+    return resumePoints;
   }
 
   void setNotices(List<Gap> all) {
@@ -114,7 +119,7 @@ public final class TopicIndex {
     }
   }
 
-  private MessageSelection resolved(MessageSelection asked) {
+  MessageSelection resolved(MessageSelection asked) {
     return asked.signers().origins().isEmpty()
         ? asked
         : new MessageSelection(

@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.store.log.Horizon;
 import dev.sorcha.peer.node.topics.index.IndexProgress;
 import dev.sorcha.peer.node.topics.index.IndexWriter;
 import java.time.InstantSource;
@@ -116,6 +117,25 @@ final class GapNotices {
     long from = damagedFrom;
     damagedFrom = NONE;
     return OptionalLong.of(from);
+  }
+
+  /** The sequence after which a repair may yet give the index an envelope that the scan passed. */
+  long repairableAfter() {
+    if (damagedFrom == NONE) {
+      return NONE;
+    }
+    KnownGaps gaps = store.gaps();
+    Horizon.Marks marks = store.pruningMarks();
+    long pruned = Math.min(marks.own(), marks.peers());
+    if (damagedFrom > pruned || gaps.repairs() != repairs) {
+      return damagedFrom - 1;
+    }
+    return gaps.all().stream()
+        .map(KnownGaps.Entry::gap)
+        .filter(gap -> gap.cause() == Gap.Cause.DAMAGED && gap.through() > pruned)
+        .mapToLong(Gap::after)
+        .min()
+        .orElse(NONE);
   }
 
   long scannedThrough() {

@@ -89,7 +89,8 @@ final class IndexPruner {
       needed = reader.suspended() ? needed : Math.min(needed, backlog.needsFrom() - 1);
       long known =
           Math.max(reader.prunedAtStart(), reader.gap().map(Subscriber.Gap::through).orElse(0L));
-      if (backlog.prunedThrough() > Math.max(cursor, known)) {
+      if (backlog.prunedThrough() > Math.max(cursor, known)
+          && index.resumePoints().of(reader).isPresent()) {
         Gap gap = new Gap(cursor, backlog.prunedThrough(), Gap.Cause.PRUNED);
         var _ = store.subscribers().suspend(reader.name(), gap);
       }

@@ -74,6 +74,8 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   private final GapNotices notices;
   private final IndexSaver saver;
   private final IndexPruner pruner;
+  private final BookmarkSaver bookmarks;
+  private final CursorRebuild cursors;
   private final IndexStart start;
   private final long startSequence;
 
@@ -82,6 +84,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
 
   private String lastStranger = "";
   private boolean isPruning;
+  private boolean isFinishing;
 
   IndexRun(Shared shared, IndexLimits limits, boolean followsError)
       throws StoreException, IOException {
@@ -109,6 +112,8 @@ public final class IndexRun implements EnvelopeScanner.Listener {
       saver.begin(true);
     }
     pruner = new IndexPruner(store, shared.index(), tables);
+    bookmarks = new BookmarkSaver(shared);
+    cursors = new CursorRebuild(shared, progress, order, judge, tables.entries());
     leafRows = new LeafRows(file);
     var comparison =
         new StreamComparison(
@@ -135,6 +140,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     rewindToRepairs();
     adoptAdmittedKeys();
     judge.onTick(elapsedMillis);
+    bookmarks.onTick();
     isPruning = true;
   }
 
@@ -146,17 +152,22 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   boolean work(boolean isTick) throws StoreException {
     boolean hasMore = scanner.scan(this);
     notices.onScanned(scanner.cursor());
-    if (notices.isDue() && hasPositions()) {
+    hasMore |= cursors.work(this::hasPositions);
+    if (notices.isDue() && cursors.admitsNotice() && hasPositions()) {
       notices.writeTo(tables.entries(), context.wallClock());
     }
     hasMore |= judge.prepare();
-    hasMore |= releaseWaiting();
+    hasMore |= !cursors.isSaving() && releaseWaiting();
     isPruning = isPruning && pruner.prune();
     if (!notices.isDue()) {
       if (isTick || shared.index().isSaveWanted()) {
         saver.begin(isTick);
       }
       hasMore |= saver.finish(progress()) && !scanner.isAtEnd();
+    }
+    if (bookmarks.isDue() && servesLeaves()) {
+      bookmarks.step(completeThrough());
+      hasMore |= bookmarks.isDue();
     }
     shared.leaves().wake(shared.index(), leafRows);
     if (isTick) {
@@ -169,6 +180,10 @@ public final class IndexRun implements EnvelopeScanner.Listener {
           .review(tables.streams(), scanner.cursor(), context.nanos().getAsLong());
     }
     return hasMore || isPruning;
+  }
+
+  private long completeThrough() {
+    return Math.min(scanner.cursor(), notices.repairableAfter());
   }
 
   /** Returns the sequence after which some leaf needs the log. */
@@ -201,7 +216,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
       }
       if (order.mayHaveReady()) {
         order.releaseReady();
-      } else if (judge.isDue(scanner.cursor())) {
+      } else if (!cursors.isPending() && judge.isDue(scanner.cursor())) {
         judge.step();
       } else {
         return false;
@@ -218,7 +233,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
 
   @Override
   public boolean admits(Delivery row) {
-    return hasPositions() && saver.admit(row.sequence());
+    return cursors.admits(row.sequence()) && hasPositions() && saver.admit(row.sequence());
   }
 
   @Override
@@ -294,7 +309,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
 
   private IndexProgress progress() {
     return new IndexProgress(
-        scanner.cursor(),
+        Math.min(scanner.cursor(), cursors.nextSequence() - 1),
         Math.max(scanner.cursor(), notices.scannedThrough()),
         start.progress().knownSince(),
         notices.endNoticedAt(),
@@ -320,6 +335,10 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   /** Saves everything, so that the next start repeats nothing. Returns whether that has ended. */
   boolean finish() throws StoreException {
     rewindToRepairs();
+    if (!isFinishing && servesLeaves()) {
+      bookmarks.finish(completeThrough());
+    }
+    isFinishing = true;
     shared.leaves().evidence().save();
     saver.begin(true);
     return (notices.isDue() || saver.finish(progress()))

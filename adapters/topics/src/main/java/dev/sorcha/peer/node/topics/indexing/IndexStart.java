@@ -44,7 +44,7 @@ record IndexStart(IndexProgress progress, boolean isSaved, long assigned, boolea
     }
     long assigned = Math.max(index.last(), store.subscribers().assignedPositions());
     if (saved.isEmpty() && assigned > 0) {
-      log.warn("the topic index is being rebuilt; subscribers get the stored messages again");
+      log.warn("the topic index is being rebuilt; readers may get stored messages again");
     }
     IndexProgress progress = saved.isPresent() ? saved.get() : firstProgress(context);
     boolean isNewHistory = isNewHistory(store, progress.gapsThrough());

@@ -37,6 +37,10 @@ public final class HoleRule {
      * This node has published it, and a rebuild has read the whole log without filling the hole.
      */
     LOCAL_AFTER_REBUILD,
+    /**
+     * A subscriber's bookmark shows that a lost index had delivered it at this point of the log.
+     */
+    DELIVERED_BY_LOST_INDEX,
     /** Nobody could be asked for the whole timeout, and the node is up to date. */
     NOBODY_TO_ASK
   }
@@ -64,6 +68,9 @@ public final class HoleRule {
     }
     if (facts.contains(Fact.OLDEST_AFTER_REBUILD)) {
       return Verdict.REBUILT;
+    }
+    if (facts.contains(Fact.DELIVERED_BY_LOST_INDEX)) {
+      return Verdict.SETTLED;
     }
     if (facts.contains(Fact.LOCAL_AFTER_REBUILD)) {
       return Verdict.NO_ORIGIN_TO_ASK;

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.IndexProgress;
 import dev.sorcha.peer.node.topics.index.IndexTables;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
@@ -143,20 +144,24 @@ public final class HoleJudge {
   public void step() throws StoreException {
     if (!evidence.isEmpty()) {
       Optional<Wait> wait = waiting.of(evidence.element().stream());
-      if (wait.isEmpty() || !judge(wait.get(), Optional.of(evidence.element()), false)) {
+      if (wait.isEmpty() || !judge(wait.get(), Optional.of(evidence.element()), Set.of())) {
         evidence.remove();
       }
       return;
     }
     List<Wait> due = waiting.dueForReview(now, 1);
     if (!due.isEmpty()) {
-      var _ = judge(due.getFirst(), Optional.empty(), false);
+      var _ = judge(due.getFirst(), Optional.empty(), Set.of());
       return;
     }
     rebuiltThrough = 0;
     var _ = room.protect();
     if (room.crowding().isPresent()) {
-      var _ = judge(waiting.of(room.crowding().get()).orElseThrow(), Optional.empty(), true);
+      var _ =
+          judge(
+              waiting.of(room.crowding().get()).orElseThrow(),
+              Optional.empty(),
+              Set.of(Fact.NO_ROOM));
       return;
     }
     isDue = false;
@@ -165,8 +170,15 @@ public final class HoleJudge {
     }
   }
 
+  /** Gives up one hole in topics that a lost index had delivered this far, if there is one. */
+  public boolean releaseAsBefore(TopicFilter topics) throws StoreException {
+    List<Wait> first = waiting.longest(new MessageSelection(topics, false), 1);
+    return !first.isEmpty()
+        && judge(first.getFirst(), Optional.empty(), Set.of(Fact.DELIVERED_BY_LOST_INDEX));
+  }
+
   /** Returns whether an envelope was released. */
-  private boolean judge(Wait wait, Optional<HoleInquiry.Evidence> shown, boolean hasNoRoom)
+  private boolean judge(Wait wait, Optional<HoleInquiry.Evidence> shown, Set<Fact> given)
       throws StoreException {
     VerifiedEnvelope first = order.firstOf(wait);
     Set<Fact> facts = EnumSet.noneOf(Fact.class);
@@ -179,7 +191,7 @@ public final class HoleJudge {
     note(facts, Fact.NO_ORIGIN, inquiry.hasNoOrigin(wait.stream()));
     note(facts, Fact.AWAITS_ARCHIVE, awaitsArchive(first));
     note(facts, Fact.IMPORTED_OFFLINE, first.sequence() <= importedThrough);
-    note(facts, Fact.NO_ROOM, hasNoRoom);
+    facts.addAll(given);
     note(facts, Fact.RELEASED_BY_OPERATOR, first.sequence() <= wait.releasedThrough());
     note(facts, Fact.MAX_WAIT_OVER, waitLeft <= 0);
     note(facts, Fact.OLDEST_AFTER_REBUILD, isOldestAfterRebuild(first));
