@@ -166,6 +166,7 @@ final class Assembly {
     Engine engine =
         new Engine(
             inForce, dataDir, store, mailbox, Engine.Host.ofProcess(settings, context.clock()));
+    parts.add(engine::saveProgress);
     // The stored state must be the core's first input, so it is sent before a peer can connect.
     engine.load(self.setup().bootstrap(settings.bootstrap()));
     // It must see every certificate and removal that peers bring.

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * Owns the {@link CatchUpState} and saves it. Peers hear only of the saved state, so that no cursor
- * that they rely on is ahead of this node's disk.
+ * that they rely on is ahead of this node's flushed log. After a crash, a leaf may still read a
+ * little again.
  *
  * <p>Invariants: the tables stay within their limits, and at most one save is in progress.
  */

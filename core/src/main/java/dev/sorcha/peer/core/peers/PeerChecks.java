@@ -364,8 +364,10 @@ public final class PeerChecks {
       }
       if (row.linkDialled && reachable.isUp(row.info.id())) {
         // The live link was dialled to the peer's address, which is as good as a check.
+        if (row.reachedAt.isEmpty()) {
+          table.touch(row);
+        }
         row.confirmedByLink(now, nextCheck(now));
-        table.touch(row);
       } else if (!checks.isInFlight(row.info.id())) {
         due.add(row);
       }

@@ -41,8 +41,8 @@ public final class PeerDirectory {
 
   private static final Duration SAVE_PAUSE = Duration.ofSeconds(5);
 
-  /** The time of the last contact is written to disk at most this often. A guess. */
-  private static final Duration SEEN_GRAIN = Duration.ofMinutes(1);
+  /** The time of the last contact is written to disk this often, and when the contact ends. */
+  private static final Duration SEEN_GRAIN = Duration.ofHours(1);
 
   private MembershipConfig config;
   private final RandomGenerator random;
@@ -244,6 +244,15 @@ public final class PeerDirectory {
         });
   }
 
+  /** Lets the last save have the exact times of contact. */
+  public void onStopping() {
+    for (PeerRecord row : table.rows()) {
+      if (row.lastSeen.filter(row.savedSeen::isBefore).isPresent()) {
+        table.touch(row);
+      }
+    }
+  }
+
   /** A peer became reachable. The node asks it for peers, unless it has done so. */
   public void onPeerUp(PeerId peer, Instant now, Effects out) {
     reachable.onUp(peer);
@@ -324,6 +333,7 @@ public final class PeerDirectory {
             table.remove(row);
             return;
           }
+          table.touch(row);
           if (excused) {
             row.excusedUntil = now.plus(config.peerTimeout());
           }

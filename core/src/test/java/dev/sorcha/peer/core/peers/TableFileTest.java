@@ -138,6 +138,10 @@ final class TableFileTest {
     bench.now = bench.now.plusSeconds(60);
     bench.directory.onContact(peer(1), bench.now);
     bench.passes(Duration.ofSeconds(6));
+    assertThat(saved()).isEmpty();
+    bench.now = bench.now.plus(Duration.ofHours(1));
+    bench.directory.onContact(peer(1), bench.now);
+    bench.passes(Duration.ofSeconds(6));
     assertThat(saved()).containsExactly(peer(1));
     PeersFixture next = bench.restartedAt(bench.now, MembershipConfig.DEFAULT);
     next.passes(Duration.ofSeconds(6));

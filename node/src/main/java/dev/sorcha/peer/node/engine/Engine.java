@@ -26,6 +26,7 @@ import dev.sorcha.peer.node.facts.StoreStatus;
 import dev.sorcha.peer.node.history.AbsenceDetector;
 import dev.sorcha.peer.node.history.GapRecorder;
 import dev.sorcha.peer.node.history.HistoryFile;
+import dev.sorcha.peer.node.history.HistorySaver;
 import dev.sorcha.peer.node.history.HistoryService;
 import dev.sorcha.peer.node.history.LeafService;
 import dev.sorcha.peer.node.logging.Journal;
@@ -87,6 +88,7 @@ public final class Engine {
   private final Mailbox mailbox;
   private final Host host;
   private final HistoryFile historyFile;
+  private final HistorySaver historySaver;
   private final LeafService leaves;
   private volatile Duration cacheTtl;
 
@@ -123,7 +125,15 @@ public final class Engine {
     this.cacheTtl = settings.cacheTtl();
     this.historyFile =
         HistoryFile.read(dataDir, settings.retention(), store.status().lostThrough() > 0);
+    this.historySaver = new HistorySaver(historyFile, host.clock(), () -> cacheTtl);
     this.leaves = new LeafService(historyFile, mailbox::put);
+  }
+
+  /** Writes the progress that has waited, after the event loop has stopped. */
+  public void saveProgress() {
+    if (store.status().displaced().isEmpty()) {
+      historySaver.flush();
+    }
   }
 
   public LeafService leaves() {
@@ -246,7 +256,13 @@ public final class Engine {
     InputObserver absences = absenceDetector(gaps, wallClock);
     HistoryService history =
         new HistoryService(
-            store, historyFile, leaves, mailbox::put, host.background(), host.clock());
+            store,
+            historyFile,
+            historySaver,
+            leaves,
+            mailbox::put,
+            host.background(),
+            host.clock());
     return new EventLoop(
         host.loop(),
         host.clock(),
@@ -287,7 +303,7 @@ public final class Engine {
         },
         wallClock,
         historyFile.lastContact(),
-        at -> host.background().execute(() -> historyFile.saveContact(at)),
+        at -> host.background().execute(() -> historySaver.saveContact(at)),
         () -> gaps.add(Gap.Cause.ABSENT));
   }
 

@@ -130,17 +130,28 @@ public final class HistoryFile implements LogPages.Identity {
   }
 
   /**
-   * Saves the state of catching up, and returns whether that succeeded. Blocks for the disk.
+   * Sets the state of catching up for the next write.
    *
    * @param through the newest record of the log, which is flushed
    */
-  boolean save(Effect.SaveCatchUp request, long through) {
-    return write(() -> {
+  void setCatchUp(Effect.SaveCatchUp request, long through) {
+    writing.lock();
+    try {
       catchUp = Optional.of(request.state());
       cursorsThrough = through;
       fetchedThrough = request.hasFetchedOld() ? through : fetchedThrough;
       idsHeldThrough = request.holdsIds() ? through : idsHeldThrough;
-    });
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  Optional<CatchUpState> catchUp() {
+    return catchUp;
+  }
+
+  long cursorsThrough() {
+    return cursorsThrough;
   }
 
   /** How far each leaf had read the topic index at the last save. */
@@ -206,9 +217,13 @@ public final class HistoryFile implements LogPages.Identity {
     return contactAt == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(contactAt));
   }
 
-  /** Notes that this node has a peer. Blocks for the disk. */
-  public void saveContact(Instant at) {
-    write(() -> contactAt = at.toEpochMilli());
+  void setContact(Instant at) {
+    contactAt = at.toEpochMilli();
+  }
+
+  /** Returns whether the file was written. Blocks for the disk. */
+  boolean write() {
+    return write(() -> {});
   }
 
   private boolean write(Runnable change) {

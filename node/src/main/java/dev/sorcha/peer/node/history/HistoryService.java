@@ -17,6 +17,7 @@ public final class HistoryService {
 
   private final TransactionStore store;
   private final HistoryFile file;
+  private final HistorySaver saver;
   private final LeafService leaves;
   private final Consumer<Input> sink;
   private final Executor background;
@@ -26,12 +27,14 @@ public final class HistoryService {
   public HistoryService(
       TransactionStore store,
       HistoryFile file,
+      HistorySaver saver,
       LeafService leaves,
       Consumer<Input> sink,
       Executor background,
       NodeClock clock) {
     this.store = store;
     this.file = file;
+    this.saver = saver;
     this.leaves = leaves;
     this.sink = sink;
     this.background = background;
@@ -78,9 +81,9 @@ public final class HistoryService {
     try {
       LogMemory memory = memory();
       long through = store.pages().lastRecord();
+      var flush = saver.changeOf(request) == CatchUpChange.FACTS ? store.flush() : store.flushLog();
       var _ =
-          store
-              .flush()
+          flush
               .handleAsync((_, failure) -> failure == null && write(request, through), background)
               .thenAccept(isSaved ->
                   sink.accept(new Input.CatchUpSaved(Optional.of(memory).filter(_ -> isSaved))));
@@ -102,7 +105,7 @@ public final class HistoryService {
 
   /** Displaced IDs may go only when the cursors that have passed them are on the disk. */
   private boolean write(Effect.SaveCatchUp request, long through) {
-    boolean isSaved = file.save(request, through);
+    boolean isSaved = saver.save(request, through);
     if (isSaved) {
       store.displacedIds().releaseThrough(request.state().idHolds().releasedThrough());
     }

@@ -76,6 +76,10 @@ public final class SteppedNode {
         .start();
   }
 
+  public void saveProgress() {
+    engine.saveProgress();
+  }
+
   public LeafService leaves() {
     return engine.leaves();
   }

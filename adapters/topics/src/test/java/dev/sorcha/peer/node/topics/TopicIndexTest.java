@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.Subscriber;
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.sql.Database;
@@ -151,6 +152,35 @@ final class TopicIndexTest {
     assertThat(saved).isCompleted();
     try (Connection on = Database.connect(node.folder.resolve(FileNames.TOPICS), true)) {
       assertThat(Sql.number(on, "SELECT max(last) FROM entries")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void entriesThatTheLogCanRebuildWaitForAReaderOrTheReplayLimit() throws Exception {
+    node.arrive("1:1");
+    node.pass(2);
+    node.arrive("1:2");
+    node.pass(ReplayLimit.TIME.toSeconds() / 2);
+    assertThat(savedEntries()).isLessThan(2);
+    node.pass(ReplayLimit.TIME.toSeconds() / 2);
+    assertThat(savedEntries()).isEqualTo(2);
+
+    node.arrive("1:3");
+    node.index().onHandedOut(3);
+    node.pass(1);
+    assertThat(savedEntries()).isEqualTo(3);
+
+    for (int i = 1; i <= ReplayLimit.COUNT; i++) {
+      node.store("stock", "1:" + (3 + i));
+    }
+    node.work();
+    node.pass(1);
+    assertThat(savedEntries()).isEqualTo(3 + ReplayLimit.COUNT);
+  }
+
+  private long savedEntries() throws Exception {
+    try (Connection on = Database.connect(node.folder.resolve(FileNames.TOPICS), true)) {
+      return Sql.number(on, "SELECT count(*) FROM entries");
     }
   }
 

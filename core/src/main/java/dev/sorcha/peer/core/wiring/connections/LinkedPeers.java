@@ -89,6 +89,7 @@ public final class LinkedPeers {
 
   public void onStopping(Effects out) {
     dialling.onStopping();
+    directory.onStopping();
     directory.save(links.streams().oldestDialled(ANCHORS), out);
     links.streams().closeAll(CloseReason.SHUTDOWN, out);
   }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.lifetime;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.facts.StoreStatus;
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
@@ -11,6 +12,7 @@ import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.order.Placement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,7 @@ import java.util.stream.Stream;
 final class IndexRecord {
   private static final MessageSelection ALL = new MessageSelection(TopicFilter.ALL, false);
 
-  /** An undisturbed node indexes and saves what its log has within this time. */
+  /** An undisturbed node indexes what its log has, and saves what readers got, within this time. */
   private static final Duration SAVE_TIME = Duration.ofSeconds(3);
 
   /** A check of the invariants reads whole tables, and a broken one stays broken. */
@@ -50,6 +52,12 @@ final class IndexRecord {
 
     /** The cause of a notice that a rebuild has written. */
     Optional<Gap.Cause> restates = Optional.empty();
+
+    /** When a reader first got this position or a later one. */
+    long handedOutAt = Long.MAX_VALUE;
+
+    /** Whether a crash took the slot while it waited for the {@link ReplayLimit}. */
+    boolean isReplayed;
 
     private Slot(long last, Optional<SignedEnvelope> envelope, long indexedAt) {
       this.first = last + 1 - envelope.map(it -> it.messages.size()).orElse(1);
@@ -76,6 +84,9 @@ final class IndexRecord {
   private final Map<SignedEnvelope, Slot> latest = new LinkedHashMap<>();
   private long observedThrough;
 
+  /** The slots that the node has yet to call saved. Its word only narrows what a crash excuses. */
+  private final List<Slot> unsaved = new ArrayList<>();
+
   /** The last position of a slot since the latest rollback. */
   private long assignedThrough;
 
@@ -89,7 +100,7 @@ final class IndexRecord {
   /** When the log last could not be flushed, or had a record that awaited its repair. */
   private long hinderedAt;
 
-  /** What the log had before this time is indexed and saved. */
+  /** What the log had before this time is indexed, and saved unless it is replayable. */
   private long savedUntil = -1;
 
   /** The gaps of the log, how many the process has added, and when each of the two last changed. */
@@ -137,8 +148,10 @@ final class IndexRecord {
     } else if (!hasIndex) {
       onIndexLost();
     } else if (node.history.wasKilled || !canSave) {
+      undoReplayable();
       undoUnsaved(MessageExcuse.REPEATED_AFTER_A_CRASH);
     }
+    unsaved.clear();
     // Until a restored node has assigned a position, each start takes the first one from the clock.
     observedThrough = assignedThrough;
   }
@@ -149,6 +162,25 @@ final class IndexRecord {
     savedUntil = -1;
     undoUnsaved(MessageExcuse.REPEATED_BY_A_NEW_INDEX);
     holes.onIndexLost();
+  }
+
+  void onHandedOut(long position) {
+    unsaved.stream()
+        .filter(it -> it.first <= position)
+        .forEach(it -> it.handedOutAt = Math.min(it.handedOutAt, now()));
+  }
+
+  /** A few envelopes of the last minute may get new positions, if no reader relies on the old. */
+  private void undoReplayable() {
+    unsaved.stream()
+        .filter(it ->
+            it.envelope.isPresent() && it.indexedAt <= savedUntil && it.handedOutAt > savedUntil)
+        .filter(it -> it.indexedAt > savedUntil - ReplayLimit.TIME.toNanos())
+        .limit(ReplayLimit.COUNT)
+        .forEach(it -> {
+          it.isReplayed = true;
+          it.undoneBy = Optional.of(MessageExcuse.REPEATED_AFTER_A_CRASH);
+        });
   }
 
   private void undoUnsaved(MessageExcuse fault) {
@@ -197,6 +229,7 @@ final class IndexRecord {
       return;
     }
     isRebuilding = run.topics.status().isRebuilding();
+    unsaved.removeIf(it -> run.topics.index().resultNow().isSaved(it.last));
     checkInvariants(run);
     StoreStatus store = run.store.status();
     canSave = node.isHealthy() && !store.failed();
@@ -280,6 +313,7 @@ final class IndexRecord {
     Slot slot = new Slot(last, envelope, now());
     slots.tailMap(slot.first).clear();
     slots.put(last, slot);
+    unsaved.add(slot);
     return Optional.of(slot);
   }
 
@@ -350,7 +384,7 @@ final class IndexRecord {
                 || world
                     .messaging
                     .envelopeOf(copy.tracked.id())
-                    .filter(it -> !latest.containsKey(it))
+                    .filter(it -> slotOf(it).filter(slot -> !slot.isReplayed).isEmpty())
                     .isPresent());
   }
 

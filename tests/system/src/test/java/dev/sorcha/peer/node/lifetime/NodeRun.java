@@ -271,6 +271,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     if (isAlive) {
       losesPowerInFsync = false;
       world.simulation.remove(loop);
+      engine.saveProgress();
       closeStore();
       die();
     }

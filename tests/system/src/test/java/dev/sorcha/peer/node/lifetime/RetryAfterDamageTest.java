@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import dev.sorcha.peer.node.store.ReplayLimit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,7 @@ final class RetryAfterDamageTest {
     Node mill = script.start();
     Node shop = script.start();
     script.publish(mill, 1);
-    script.pass(Duration.ofSeconds(5));
+    script.pass(ReplayLimit.TIME);
     NodeRun run = mill.running().orElseThrow();
     world.messaging.publish(run, "stock");
     world.simulation.runUntil(() -> shop.history.lastSequence() == 2, Script.EXCHANGE);

@@ -124,6 +124,7 @@ final class TopicApplication {
           check(message);
         }
         cursor = row.sequence();
+        messaging.indexOf(node).onHandedOut(cursor);
       }
       feed.pendingGap().ifPresent(record::onGap);
       if (isNamed) {

@@ -120,6 +120,7 @@ final class MessageFeed implements CursorFeed {
         break;
       }
     }
+    index.onHandedOut(previous);
     pendingGap = entries.isEmpty() ? withNotices(passed, scanned + 1) : Optional.empty();
     return rows;
   }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.delivery;
 
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The copy follows the database's fsync, so it is never newer than an intact database. It has
  * every subscriber before that is answered, and every mark before compaction acts on it. Its
- * cursors may be a few seconds old, which repeats deliveries but skips none.
+ * cursors may lag by the {@link ReplayLimit}, which repeats deliveries but skips none.
  *
  * <p>Only the store thread uses this class, except for {@link #problem}.
  */
@@ -203,7 +204,11 @@ public final class CursorGuard {
 
   /** Whether the next commit should wait for its fsync, so that the copy can follow it. */
   public boolean isCopyDue() {
-    return nanos.getAsLong() - copiedNanos >= COPY_INTERVAL.toNanos();
+    CursorTables rows = committed;
+    boolean isClose =
+        rows != null && copy.filter(it -> rows.distanceFrom(it) < ReplayLimit.COUNT).isPresent();
+    return nanos.getAsLong() - copiedNanos
+        >= (isClose && !isCopyFailing ? ReplayLimit.TIME : COPY_INTERVAL).toNanos();
   }
 
   /**

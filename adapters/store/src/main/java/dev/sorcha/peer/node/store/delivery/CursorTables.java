@@ -159,6 +159,18 @@ public record CursorTables(
         && IntStream.range(0, subscribers().size()).allMatch(i -> cursor(i) >= other.cursor(i));
   }
 
+  /** How far the log, a cursor or the count of commits has moved since older rows, at most. */
+  long distanceFrom(CursorTables older) {
+    if (!differsOnlyInProgress(older)) {
+      return Long.MAX_VALUE;
+    }
+    return IntStream.range(0, subscribers().size())
+        .mapToLong(i -> cursor(i) - older.cursor(i))
+        .reduce(
+            Math.max(generation - older.generation, maxAssigned() - older.maxAssigned()),
+            Math::max);
+  }
+
   private long cursor(int subscriber) {
     return rows("subscribers").get(subscriber).get("acknowledged") instanceof Number cursor
         ? cursor.longValue()

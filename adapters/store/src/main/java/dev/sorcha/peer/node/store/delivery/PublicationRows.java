@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.delivery;
 
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.sql.Sql;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -24,6 +25,9 @@ public final class PublicationRows {
 
   /** The number of written heads after which the limit is applied again. */
   private static final int TRIM_INTERVAL = 32_768;
+
+  /** A few messages can complete one block, begin the next, and let a third expire. */
+  private static final int QUIET_BLOCKS = 3;
 
   private static final int MAX_UNSAVED_BLOCKS = 1_024;
   private static final int MAX_UNSAVED_HEADS = 65_536;
@@ -104,6 +108,11 @@ public final class PublicationRows {
     return heads.size() >= MAX_UNSAVED_HEADS
         || (blocks.size() >= MAX_UNSAVED_BLOCKS
             && blocks.values().stream().filter(it -> it.length > 0).count() >= MAX_UNSAVED_BLOCKS);
+  }
+
+  /** Whether the changes are too many to leave to a replay of the log. */
+  public boolean hasManyChanges() {
+    return heads.size() >= ReplayLimit.COUNT || blocks.size() > QUIET_BLOCKS;
   }
 
   public boolean isDirty() {

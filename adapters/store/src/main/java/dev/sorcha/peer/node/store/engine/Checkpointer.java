@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.store.engine;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.SubscriberRows;
 import dev.sorcha.peer.node.store.large.StagingFiles;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * Runs the background writes: the fsync of the log, and the checkpoints that commit the {@link
  * DurableState}. An edit of a subscriber or a dead letter causes a checkpoint at once. A failed
  * write is repeated.
+ *
+ * <p>What a start can rebuild from the log waits for the {@link ReplayLimit}. An entry that stays
+ * in the outbox does not, because its row reveals the loss of what may be the only copy.
  *
  * <p>The log is flushed once a second. The node fetches the bodies that a power cut took again, and
  * it acknowledges a body to peers only after its fsync.
@@ -87,6 +91,14 @@ final class Checkpointer {
   private final BlockingQueue<Edit<?>> edits = new ArrayBlockingQueue<>(MAX_EDITS);
   private final Deadline flush;
   private final Deadline checkpoint;
+  private final Deadline lateCheckpoint;
+
+  /** The callers that wait only for the log and its gaps. */
+  private final BlockingQueue<CompletableFuture<Boolean>> logFlushes =
+      new ArrayBlockingQueue<>(MAX_EDITS);
+
+  /** The last record when a checkpoint was last considered. */
+  private long reviewedThrough;
 
   /** The last record when the rows were written. */
   private long checkpointedThrough;
@@ -111,6 +123,8 @@ final class Checkpointer {
     this.sink = sink;
     this.flush = new Deadline(FLUSH_INTERVAL, nanos);
     this.checkpoint = new Deadline(CHECKPOINT_INTERVAL, nanos);
+    this.lateCheckpoint = new Deadline(ReplayLimit.TIME, nanos);
+    this.reviewedThrough = transactions.last();
   }
 
   /** Adds an edit to the next commit; never blocks. */
@@ -118,6 +132,14 @@ final class Checkpointer {
     if (!edits.offer(edit)) {
       edit.fail(MAX_EDITS + " edits of subscribers wait for the disk; try again later");
     }
+  }
+
+  /** Completes when the records and gaps so far survive a power cut; never blocks. */
+  CompletableFuture<Boolean> requestLogFlush() {
+    var answer = new CompletableFuture<Boolean>();
+    return logFlushes.offer(answer)
+        ? answer
+        : CompletableFuture.failedFuture(new StoreException("too many flushes wait for the disk"));
   }
 
   /**
@@ -137,7 +159,9 @@ final class Checkpointer {
 
   /** Nanoseconds until the next write is due. */
   long untilNanos() {
-    long until = Math.min(flush.untilNanos(), checkpoint.untilNanos());
+    long until =
+        Math.min(
+            flush.untilNanos(), Math.min(checkpoint.untilNanos(), lateCheckpoint.untilNanos()));
     return compaction.isRunning() || upgrade.isRunning()
         ? Math.min(until, POLL_INTERVAL.toNanos())
         : until;
@@ -155,6 +179,16 @@ final class Checkpointer {
     if (outbox.isUrgent() || !edits.isEmpty()) {
       save(true);
     }
+    if (!logFlushes.isEmpty()) {
+      List<CompletableFuture<Boolean>> taken = new ArrayList<>();
+      logFlushes.drainTo(taken);
+      if (file.isOpen() && flushLog() && (!state.hasUnsavedGaps() || save(true))) {
+        taken.forEach(it -> it.complete(true));
+      } else {
+        taken.forEach(
+            it -> it.completeExceptionally(new StoreException("the log cannot be flushed")));
+      }
+    }
   }
 
   /** Does the writes that are due, and frees space. The files must be open. */
@@ -163,19 +197,39 @@ final class Checkpointer {
       return;
     }
     boolean needsSweep = stages.needsSweep();
-    if (needsSweep || state.isDirty()) {
-      checkpoint.plan(Duration.ZERO);
-    }
-    if (checkpoint.untilNanos() == 0
+    if (isCheckpointDue(needsSweep || state.isDirty())
         || transactions.last() - checkpointedThrough > OutboxState.MAX_RECORDS_AFTER_CHECKPOINT) {
       checkpointedThrough = transactions.last();
       checkpoint.clear();
+      lateCheckpoint.clear();
       if (save(needsSweep) && needsSweep) {
         stages.sweep();
       }
     }
     upgrade.step(transactions.reads());
     compaction.step(state.savedMarks());
+  }
+
+  /** Plans the next checkpoints, and returns whether one is due now. */
+  private boolean isCheckpointDue(boolean isDirty) {
+    if (checkpoint.untilNanos() == 0) {
+      boolean hasLingeringEntry = outbox.lacksRowThrough(reviewedThrough);
+      reviewedThrough = transactions.last();
+      if (isDirty || hasLingeringEntry) {
+        return true;
+      }
+      checkpoint.clear();
+    }
+    if (isDirty || outbox.lacksRowThrough(Long.MAX_VALUE)) {
+      // The pause keeps the beat that has just passed from counting again.
+      checkpoint.plan(Duration.ofNanos(1));
+    }
+    if (state.lagsBehindLog()) {
+      lateCheckpoint.plan(Duration.ofNanos(1));
+    } else {
+      lateCheckpoint.clear();
+    }
+    return lateCheckpoint.untilNanos() == 0;
   }
 
   /** Returns whether the fsync succeeded. */
@@ -248,6 +302,9 @@ final class Checkpointer {
   void refuse(String reason) {
     for (Edit<?> edit = edits.poll(); edit != null; edit = edits.poll()) {
       edit.fail(reason);
+    }
+    for (var answer = logFlushes.poll(); answer != null; answer = logFlushes.poll()) {
+      answer.completeExceptionally(new StoreException(reason));
     }
   }
 }

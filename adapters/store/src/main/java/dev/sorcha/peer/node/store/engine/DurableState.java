@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.engine;
 
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.CursorGuard;
 import dev.sorcha.peer.node.store.delivery.DeliveryRange;
@@ -34,6 +35,9 @@ final class DurableState {
   private final PublicationRows publications;
   private Horizon.Marks saved;
 
+  /** The end of the log at the last commit that left nothing out. */
+  private long savedThrough;
+
   DurableState(
       QueueFile file,
       TransactionLog transactions,
@@ -52,6 +56,7 @@ final class DurableState {
     this.retention = retention;
     this.publications = publications;
     this.saved = transactions.horizon().marks();
+    this.savedThrough = transactions.last();
   }
 
   /** The marks of the last commit, which survive a power cut. */
@@ -59,14 +64,24 @@ final class DurableState {
     return saved;
   }
 
-  /** Whether the database lacks a change. */
+  /** Whether the database lacks a change that the log cannot rebuild, or too many others. */
   boolean isDirty() {
-    return outbox.isDirty()
+    return outbox.needsCheckpoint()
         || gaps.isDirty()
         || retention.ages().isDirty()
-        || publications.isDirty()
+        || publications.hasManyChanges()
+        || (lagsBehindLog() && transactions.last() - savedThrough >= ReplayLimit.COUNT)
         || transactions.ends().isDirty()
         || !saved.equals(transactions.horizon().marks());
+  }
+
+  /** Whether a start would have to rebuild something from the log. */
+  boolean lagsBehindLog() {
+    return publications.isDirty() || transactions.ends().hasProgress();
+  }
+
+  boolean hasUnsavedGaps() {
+    return gaps.isDirty();
   }
 
   /** Whether the start has found something that must be saved before readers are served. */
@@ -115,5 +130,6 @@ final class DurableState {
     transactions.ends().written();
     cursors.written(isFlushed, copiesAtOnce);
     saved = marks;
+    savedThrough = hasPublications ? transactions.last() : savedThrough;
   }
 }

@@ -156,6 +156,13 @@ public final class StoreWriter implements AutoCloseable {
     return offer(new Checkpointer.Edit<>(_ -> true, true, new CompletableFuture<>()));
   }
 
+  /** The same, but the database is written only if it lacks a gap. */
+  CompletableFuture<Boolean> flushLog() {
+    CompletableFuture<Boolean> answer = checkpointer.requestLogFlush();
+    wake();
+    return answer;
+  }
+
   private <T> CompletableFuture<T> offer(Checkpointer.Edit<T> edit) {
     checkpointer.offer(edit);
     wake();

@@ -410,6 +410,11 @@ public final class TransactionStore implements AutoCloseable {
   }
 
   /** Completes when all records and gaps so far survive a power cut. */
+  public CompletableFuture<Boolean> flushLog() {
+    return writes.writer.flushLog();
+  }
+
+  /** The same, together with the outbox and the marks of retention. */
   public CompletableFuture<Boolean> flush() {
     return writes.writer.flush();
   }
@@ -435,6 +440,12 @@ public final class TransactionStore implements AutoCloseable {
   /** Keeps the bodies after a sequence beyond their age, because topics still need them. */
   public void holdForTopics(long sequence) {
     writes.retention.holdForTopics(sequence);
+  }
+
+  /** Whether the record after a sequence may be pruned soon. It reads the disk. */
+  public boolean mayPruneAfter(long sequence) throws StoreException {
+    return sequence < Math.max(firstSequence() - 1, writes.retention.expiredThrough())
+        || retentionShareAfter(sequence) > 1.0 / 16;
   }
 
   /** Changes how much to keep of the transactions of peers, and of own ones. */
@@ -465,6 +476,10 @@ public final class TransactionStore implements AutoCloseable {
   /** The limit for the bytes of the outbox and the dead letters. */
   public long maxOutboxBytes() {
     return config.maxQueuedBytes();
+  }
+
+  public boolean isDiskLow() {
+    return files.diskSpace.isLow();
   }
 
   /** The current gauges. */

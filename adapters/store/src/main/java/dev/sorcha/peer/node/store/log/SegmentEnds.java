@@ -107,9 +107,14 @@ public final class SegmentEnds {
     appended.clear();
   }
 
-  /** Whether a segment has no row yet. Mere progress waits for a commit that is due anyway. */
+  /** Whether a segment has no row yet. */
   public boolean isDirty() {
     return isOutdated || unsaved.higherKey(newestSaved) != null;
+  }
+
+  /** Whether a row lags behind its segment. */
+  public boolean hasProgress() {
+    return !unsaved.isEmpty();
   }
 
   /** Writes the changes in the open transaction; {@link #written} must follow its commit. */

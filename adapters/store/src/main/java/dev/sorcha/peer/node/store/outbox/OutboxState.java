@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.log.Horizon;
 import dev.sorcha.peer.node.store.log.LogCursor;
 import dev.sorcha.peer.node.store.log.LogReads;
@@ -34,7 +35,7 @@ import org.sqlite.SQLiteErrorCode;
 
 /**
  * The outbox and the dead letters as the store knows them. Their bytes are in the log. Their rows
- * are written together every two seconds, so most transactions leave the outbox without one.
+ * are written together after a few seconds, so most transactions leave the outbox without one.
  * Entries that the core has no room for are in the {@link StoredBacklog} instead, and need no row.
  *
  * <p>After a crash, own transactions without a row are in the outbox again, and the node announces
@@ -255,9 +256,22 @@ public final class OutboxState {
     return isUrgent;
   }
 
+  /** Whether an entry up to this sequence has no row. */
+  public boolean lacksRowThrough(long sequence) {
+    return fresh.values().stream().anyMatch(it -> it.accepted().sequence() <= sequence);
+  }
+
   /** Whether rows differ from this state. */
   public boolean isDirty() {
-    return !fresh.isEmpty() || !changes.isEmpty() || backlog.isDirty();
+    return !fresh.isEmpty() || needsCheckpoint();
+  }
+
+  /** Whether they differ in more than a few new entries, which the log has too. */
+  public boolean needsCheckpoint() {
+    return fresh.size() >= ReplayLimit.COUNT
+        || !changes.isEmpty()
+        || backlog.isDirty()
+        || fresh.values().stream().anyMatch(it -> !it.changes().isEmpty());
   }
 
   /**

@@ -109,6 +109,7 @@ public final class Retention {
   private volatile Limits limits;
   private volatile boolean partition;
   private volatile long idsHeldThrough;
+  private volatile long expiredThrough;
   private volatile long heldAfter = Long.MAX_VALUE;
   private volatile long topicsNeedAfter = Long.MAX_VALUE;
   private volatile PruningCause lastPruning = PruningCause.NONE;
@@ -239,6 +240,11 @@ public final class Retention {
   /** The cause of the last pruning since the start. Any thread. */
   public PruningCause lastPruning() {
     return lastPruning;
+  }
+
+  /** The last record that has reached either age, even if a hold keeps it. Any thread. */
+  public long expiredThrough() {
+    return expiredThrough;
   }
 
   /** Number of suspended subscribers. Any thread. */
@@ -385,6 +391,7 @@ public final class Retention {
     boolean countsEarlierRuns = knowsMembersHold && knowsTopicsHold && !stoppedInPartition;
     RetentionAges.Expired expired =
         ages.advance(keep.peers().age(), keep.own().age(), transactions.last(), countsEarlierRuns);
+    expiredThrough = Math.max(expired.peers(), expired.own());
     trackPartition();
     unsaved.removeIf(outbox::has);
     released(unsaved.stream().limit(BATCH).toList());

@@ -45,6 +45,7 @@ public final class IndexFile implements AutoCloseable {
 
   private @Nullable IndexConnection connection;
   private boolean isClosed;
+  private long changeCount;
   private volatile boolean hasChanges;
   private volatile boolean hasFailed;
   private volatile String damage = "";
@@ -110,6 +111,7 @@ public final class IndexFile implements AutoCloseable {
         on.execute("PRAGMA synchronous = " + synchronous + "; BEGIN IMMEDIATE");
         hasChanges = true;
       }
+      changeCount++;
       return change.on(on);
     });
   }
@@ -137,6 +139,11 @@ public final class IndexFile implements AutoCloseable {
   /** Whether there is anything to commit beside the progress. */
   public boolean hasChanges() {
     return hasChanges;
+  }
+
+  /** A number that rises with each change. Only for the indexer's thread, which makes them. */
+  public long changeCount() {
+    return changeCount;
   }
 
   /** Whether changes were undone since {@link #load}. */

@@ -23,6 +23,20 @@ public record IndexProgress(
     long importedThrough,
     Uptime uptime) {
 
+  /** Whether nothing has happened since an earlier progress except that the log was read on. */
+  public boolean onlyAdvances(IndexProgress earlier) {
+    return indexedThrough >= earlier.indexedThrough
+        && earlier.equals(
+            new IndexProgress(
+                earlier.indexedThrough,
+                earlier.gapsThrough,
+                knownSince,
+                endNoticedAt,
+                rebuiltThrough,
+                importedThrough,
+                uptime));
+  }
+
   void write(IndexConnection on) throws SQLException {
     on.update("DELETE FROM progress");
     on.update(

@@ -65,6 +65,11 @@ public final class IndexWriter {
     return totals;
   }
 
+  /** Whether readers have unsaved positions, or see nothing new before the next save. */
+  public boolean doReadersNeedSave() {
+    return hidesUnsaved || index.hasHandedOutUnsaved();
+  }
+
   /** The last position that was given out. */
   public long last() {
     return last;

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -46,8 +47,10 @@ public final class TopicIndex {
   private final UnaryOperator<OriginFilter> resolver;
   private volatile List<Gap> notices = List.of();
 
-  /** This object's monitor guards these two. */
+  /** This object's monitor guards these three. */
   private long savedThrough;
+
+  private long handedOutThrough;
 
   private @Nullable CompletableFuture<Void> nextSave;
 
@@ -93,14 +96,34 @@ public final class TopicIndex {
    * point there. It may complete on the indexer's thread.
    */
   public synchronized CompletableFuture<Void> saved(long position) {
-    if (position <= savedThrough) {
+    if (isSaved(position)) {
       return CompletableFuture.allOf();
     }
+    requestSave();
+    return Objects.requireNonNull(nextSave).copy();
+  }
+
+  public synchronized boolean isSaved(long position) {
+    return position <= savedThrough;
+  }
+
+  public synchronized void requestSave() {
     if (nextSave == null) {
       nextSave = new CompletableFuture<>();
       onSaveWanted.run();
     }
-    return nextSave.copy();
+  }
+
+  /**
+   * A reader may keep this position as its cursor. The index is then saved within a second, because
+   * a crash gives the unsaved entries new positions, and the reader would get them again.
+   */
+  public synchronized void onHandedOut(long position) {
+    handedOutThrough = Math.max(handedOutThrough, position);
+  }
+
+  synchronized boolean hasHandedOutUnsaved() {
+    return handedOutThrough > savedThrough;
   }
 
   public synchronized boolean isSaveWanted() {

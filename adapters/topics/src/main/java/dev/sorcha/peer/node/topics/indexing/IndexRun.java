@@ -141,6 +141,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     adoptAdmittedKeys();
     judge.onTick(elapsedMillis);
     bookmarks.onTick();
+    saver.onTick(elapsedMillis, scanner.cursor());
     isPruning = true;
   }
 
@@ -160,7 +161,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     hasMore |= !cursors.isSaving() && releaseWaiting();
     isPruning = isPruning && pruner.prune();
     if (!notices.isDue()) {
-      if (isTick || shared.index().isSaveWanted()) {
+      if (shared.index().isSaveWanted() || (isTick && saver.isDue(progress()))) {
         saver.begin(isTick);
       }
       hasMore |= saver.finish(progress()) && !scanner.isAtEnd();
@@ -248,9 +249,14 @@ public final class IndexRun implements EnvelopeScanner.Listener {
       if (signer.isReplaced()) {
         tables.streams().noteReplaced(envelope.get().stream(), signer);
       }
+      long last = tables.entries().last();
+      long changes = shared.file().changeCount();
       // During a rebuild, the rest of the log may still have its predecessors.
       order.offer(
           envelope.get(), judge.isLocal(envelope.get()) && row.sequence() > judge.rebuiltThrough());
+      if (tables.waiting().envelopes() == 0 && row.sequence() > notices.scannedThrough()) {
+        saver.onAddedInOrder(tables.entries().last() - last, shared.file().changeCount() - changes);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics.indexing;
 
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.index.IndexFile;
@@ -11,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Commits the index after the log's fsync, so that the file never names an envelope that a power
  * cut can take. Newer envelopes wait for that commit.
+ *
+ * <p>Entries that were added in the order of the log wait for the {@link ReplayLimit}, because a
+ * start adds them again. Any other change is saved at the next tick.
  */
 final class IndexSaver {
   private final TransactionStore store;
@@ -28,6 +32,12 @@ final class IndexSaver {
   private long flushingThrough;
   private boolean hasFlushFailed;
 
+  /** The file's count of changes at the last commit, plus those that a start would repeat. */
+  private long coveredChanges;
+
+  private long unsavedMessages;
+  private long unsavedMillis;
+
   IndexSaver(
       TransactionStore store,
       IndexFile file,
@@ -39,6 +49,7 @@ final class IndexSaver {
     this.tables = tables;
     this.saved = saved;
     this.onFlushed = onFlushed;
+    this.coveredChanges = file.hasChanges() ? 0 : file.changeCount();
   }
 
   /** Returns whether the index may name this sequence now. */
@@ -48,6 +59,28 @@ final class IndexSaver {
     }
     namedThrough = Math.max(namedThrough, sequence);
     return true;
+  }
+
+  /** An envelope has got its positions straight from the log, with so many changes of the file. */
+  void onAddedInOrder(long messages, long changes) {
+    unsavedMessages += messages;
+    coveredChanges += changes;
+  }
+
+  void onTick(long elapsedMillis, long indexedThrough) {
+    unsavedMillis = indexedThrough == savedThrough() ? 0 : unsavedMillis + elapsedMillis;
+  }
+
+  /** Whether a tick must save. */
+  boolean isDue(IndexProgress progress) throws StoreException {
+    long unsavedRecords = progress.indexedThrough() - savedThrough();
+    return hasFlushFailed
+        || saved.filter(progress::onlyAdvances).isEmpty()
+        || file.changeCount() != coveredChanges
+        || tables.entries().doReadersNeedSave()
+        || Math.max(unsavedRecords, unsavedMessages) >= ReplayLimit.COUNT
+        || unsavedMillis >= ReplayLimit.TIME.toMillis()
+        || (unsavedRecords > 0 && store.mayPruneAfter(savedThrough()));
   }
 
   /** Begins a save, unless one is under way. After a failed flush, only a tick tries again. */
@@ -60,7 +93,7 @@ final class IndexSaver {
       flush = Optional.of(CompletableFuture.completedFuture(true));
     } else {
       flushingThrough = Math.max(namedThrough, store.lastSequence());
-      flush = Optional.of(store.flush());
+      flush = Optional.of(store.flushLog());
       var _ = flush.get().whenComplete((_, _) -> onFlushed.run());
     }
   }
@@ -80,6 +113,9 @@ final class IndexSaver {
         file.commit(progress);
       }
       saved = Optional.of(progress);
+      coveredChanges = file.changeCount();
+      unsavedMessages = 0;
+      unsavedMillis = 0;
       tables.entries().onSaved(hasChanges);
     }
     return true;

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Indexer implements Worker {
   private static final Logger log = LoggerFactory.getLogger(Indexer.class);
 
-  /** Holes are judged, and the index is saved and pruned, at this interval. */
+  /** Holes are judged, and the index is pruned and may be saved, at this interval. */
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private static final Duration SCRUB_INTERVAL = Duration.ofHours(6);
@@ -126,6 +126,10 @@ public final class Indexer implements Worker {
     for (int left = requests.size(); left > 0; left--) {
       requests.element().serve(current);
       requests.remove();
+    }
+    if (isTick && failedAt.isPresent()) {
+      // Only a save shows that the failure is over.
+      shared.index().requestSave();
     }
     boolean hasMore = current.work(isTick);
     if (current.hasCaughtUp()) {

@@ -226,6 +226,7 @@ final class LeafListing {
         omitted = List.of(new PageDetails.Omission(age, Optional.empty(), 0));
       } else if (item instanceof LeafRows.Stored stored) {
         entries.add(stored.what());
+        index.onHandedOut(next);
         bytes += stored.what().sizeBytes();
       } else if (item instanceof LeafRows.Pruned last) {
         pruned.add(last.hash());

@@ -248,7 +248,9 @@ public final class Publisher implements Worker {
     unresolvedBytes = unresolved;
     for (var oldest = writers.values().iterator();
         oldest.hasNext() && writers.size() - busy.size() > MAX_WRITERS; ) {
-      if (oldest.next().isIdle()) {
+      TopicWriter writer = oldest.next();
+      if (writer.isIdle()) {
+        writer.onEvicted();
         oldest.remove();
       }
     }

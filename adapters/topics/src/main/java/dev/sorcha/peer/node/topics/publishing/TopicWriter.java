@@ -85,6 +85,8 @@ final class TopicWriter {
     /** The log does not have the envelope up to this sequence. */
     long absentThrough;
 
+    boolean isInJournal;
+
     Sealed(Transaction transaction, EnvelopeKeys keys, List<Request> requests, long absentThrough) {
       this.transaction = transaction;
       this.keys = keys;
@@ -130,6 +132,13 @@ final class TopicWriter {
 
   void add(Request request) {
     queue.add(request);
+  }
+
+  /** The topic's next writer must not continue an epoch that a refusal has ended. */
+  void onEvicted() {
+    if (place.head().number() > 0 && place.head().epoch() != place.epoch()) {
+      history.heads().put(topic, place);
+    }
   }
 
   boolean isIdle() {
@@ -180,7 +189,11 @@ final class TopicWriter {
     if (envelope.failedAt.isPresent()) {
       renewHold(envelope);
     }
-    history.journal().add(envelope.keys, envelope.absentThrough);
+    // A low disk will refuse the envelope, and its keys must not take the last space.
+    if (!context.store().isDiskLow()) {
+      history.journal().add(envelope.keys, envelope.absentThrough);
+      envelope.isInJournal = true;
+    }
     CompletableFuture<Report.OfSubmission> attempt =
         outbox.submit(
             envelope.transaction,
@@ -339,9 +352,6 @@ final class TopicWriter {
         // Its numbers were signed once, and are never signed again.
         sealed = Optional.empty();
         place = history.heads().newEpochAfter(place.head());
-        if (place.head().number() > 0) {
-          history.heads().put(topic, place);
-        }
       }
     } else {
       packing.onAccepted(envelope.transaction.size(), now);
@@ -363,6 +373,10 @@ final class TopicWriter {
   }
 
   private void onAccepted(Sealed envelope) {
+    if (!envelope.isInJournal) {
+      history.journal().add(envelope.keys, envelope.absentThrough);
+      history.journal().flush();
+    }
     sealed = Optional.empty();
     place = OwnHeads.Place.after(envelope.keys.header(), envelope.keys.count());
     history.heads().put(topic, place);
