@@ -92,6 +92,11 @@ export class PeerClient {
     return new Topic(this.#api, this.#publications, patterns, options);
   }
 
+  /** Flushes every topic, as `Topic.flush` does. Call it before the process exits if messages may still linger. */
+  flush(): Promise<void> {
+    return this.#publications.flush();
+  }
+
   /**
    * Returns the topics of which the node has messages, by name. Beyond 10,000 pairs of topic and origin, it leaves out
    * the longest idle ones. `topicPage` reaches them all.

@@ -50,22 +50,43 @@ export class Publications {
     this.#api = api;
   }
 
-  async publish(topic: string, message: Outgoing, signal: AbortSignal | undefined): Promise<PublishReceipt> {
+  async publish(topic: string, message: Outgoing, lingerMillis: number, signal: AbortSignal | undefined): Promise<PublishReceipt> {
     signal?.throwIfAborted();
     const queue = this.#queues.get(topic) ?? new TopicQueue(topic);
     this.#queues.set(topic, queue);
-    const receipt = new Promise<PublishReceipt>((resolve, reject) => queue.add({ ...message, signal, resolve, reject }));
-    queue.callers++;
+    const receipt = new Promise<PublishReceipt>((resolve, reject) =>
+      queue.add({ ...message, signal, resolve, reject }, lingerMillis, () => this.#stopLingering(queue)),
+    );
+    const call = abortable(receipt, signal);
+    queue.calls.add(call);
     this.#offer(queue);
     try {
-      return await abortable(receipt, signal);
+      return await call;
     } finally {
+      queue.calls.delete(call);
       // A cancelled request may still arrive, so it runs on while later messages wait behind it.
-      if (--queue.callers === 0) {
+      if (queue.calls.size === 0) {
+        queue.stopLingering();
         this.#queues.delete(topic);
         queue.abandoned.abort();
       }
     }
+  }
+
+  /** Sends what lingers in one topic or in all, waits for every open call, and then throws the first failure. */
+  async flush(topic?: string): Promise<void> {
+    const queues = [...this.#queues.values()].filter((queue) => topic === undefined || queue.topic === topic);
+    for (const queue of queues) {
+      this.#stopLingering(queue);
+    }
+    const calls = queues.flatMap((queue) => [...queue.calls]);
+    await Promise.allSettled(calls);
+    await Promise.all(calls);
+  }
+
+  #stopLingering(queue: TopicQueue): void {
+    queue.stopLingering();
+    this.#offer(queue);
   }
 
   #offer(queue: TopicQueue): void {

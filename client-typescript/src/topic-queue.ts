@@ -5,8 +5,11 @@ import type { Batch, Group, PublishReceipt } from "./publish-routes.js";
 const MAX_OPEN_BATCHES = 2;
 const MAX_BATCH_MESSAGES = 1_024;
 
-/** The node cannot split a group, so small ones let it choose the size of its envelopes. */
-const MAX_GROUP_BYTES = 64 << 10;
+/** The node cannot split a group, and one of this size fits into a priority envelope. */
+const MAX_GROUP_BYTES = 13 << 10;
+
+/** Messages stop lingering at this size, because more may not share an envelope. */
+const MAX_LINGERING_BYTES = 256 << 10;
 
 interface Waiting extends Outgoing {
   readonly signal: AbortSignal | undefined;
@@ -34,14 +37,36 @@ export interface OpenBatch extends Batch {
  */
 export class TopicQueue {
   readonly abandoned = new AbortController();
-  callers = 0;
+  /** The calls that have not returned. */
+  readonly calls = new Set<Promise<PublishReceipt>>();
   #unsent: Waiting[] = [];
   readonly #open: OpenBatch[] = [];
+  /** The messages behind the unsent ones that wait for company. */
+  readonly #lingering: Waiting[] = [];
+  #lingeringBytes = 0;
+  #lingerEnd = Infinity;
+  #lingerTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(readonly topic: string) {}
 
-  add(message: Waiting): void {
-    this.#unsent.push(message);
+  /** Adds a message. `onLingered` runs when the shortest linger time is over, and must call `stopLingering`. */
+  add(message: Waiting, lingerMillis: number, onLingered: () => void): void {
+    this.#lingering.push(message);
+    this.#lingeringBytes += message.size;
+    if (lingerMillis === 0 || this.#lingering.length >= MAX_BATCH_MESSAGES || this.#lingeringBytes >= MAX_LINGERING_BYTES) {
+      this.stopLingering();
+    } else if (performance.now() + lingerMillis < this.#lingerEnd) {
+      clearTimeout(this.#lingerTimer);
+      this.#lingerEnd = performance.now() + lingerMillis;
+      this.#lingerTimer = setTimeout(onLingered, lingerMillis);
+    }
+  }
+
+  stopLingering(): void {
+    clearTimeout(this.#lingerTimer);
+    this.#unsent.push(...this.#lingering.splice(0));
+    this.#lingeringBytes = 0;
+    this.#lingerEnd = Infinity;
   }
 
   /** Returns the first message of the next batch, if that may be sent now. */
@@ -107,6 +132,7 @@ export class TopicQueue {
         this.#unsent.unshift(...rest);
       } else {
         // The application's retry must not end up behind a later message that succeeded.
+        this.stopLingering();
         const later = this.#open.splice(0).flatMap((each) => each.messages);
         for (const each of [...rest, ...later, ...this.#unsent.splice(0)]) {
           each.reject(end.failure);

@@ -18,7 +18,15 @@ const ORIGIN = /^([A-Za-z0-9][\w.-]{0,62}|[0-9a-f]{64})$/;
 
 const MAX_ORIGINS = 64;
 
+const MAX_LINGER_MILLIS = 3_600_000;
+
 export interface TopicOptions {
+  /**
+   * Gathers published messages in memory for this time, up to an hour, so that they share an envelope. Do not await one
+   * receipt before you publish the next message. A full batch, a message of this topic without a linger time, and `flush`
+   * send them at once. The default is 0.
+   */
+  lingerMillis?: number | undefined;
   /** Also reads the messages of keys that were never a full member's. */
   strangers?: boolean;
   /**
@@ -46,12 +54,14 @@ export class Topic {
   readonly #publications: Publications;
   readonly #patterns: string;
   readonly #selection: Selection;
+  readonly #lingerMillis: number;
 
   /** Use `PeerClient.topic`. */
   constructor(api: Api, publications: Publications, patterns: string, options: TopicOptions) {
     this.#api = api;
     this.#publications = publications;
     this.#patterns = checkedPatterns(patterns);
+    this.#lingerMillis = checkedLinger(options.lingerMillis ?? 0);
     this.#selection = { topics: [this.#patterns, ...conditionsOf(options)].join(","), strangers: options.strangers ?? false };
   }
 
@@ -64,12 +74,21 @@ export class Topic {
    * the node may have accepted the message nevertheless.
    */
   async publish(payload: Payload, options: Wait | PublishOptions = {}): Promise<PublishReceipt> {
-    const topics = this.#patterns;
-    if (!NAME.test(topics)) {
-      throw badTopic(topics, "one topic to publish in");
-    }
+    const topic = this.#single();
     const all: PublishOptions = options instanceof Wait ? { wait: options } : options;
-    return this.#publications.publish(topics, outgoing(topics, payload, all), all.signal);
+    return this.#publications.publish(topic, outgoing(topic, payload, all), this.#lingerMillis, all.signal);
+  }
+
+  /** Sends the messages that linger in this topic, and waits for all that are on their way. Fails if one of them does. */
+  async flush(): Promise<void> {
+    await this.#publications.flush(this.#single());
+  }
+
+  #single(): string {
+    if (!NAME.test(this.#patterns)) {
+      throw badTopic(this.#patterns, "one topic to publish in");
+    }
+    return this.#patterns;
   }
 
   /**
@@ -90,6 +109,13 @@ export class Topic {
   messagesAfter(position: number, { id, signal, onGap }: MessageCursorOptions = {}): AsyncGenerator<Message, never> {
     return readMessages(this.#api, this.#selection, { sequence: position, hash: id }, signal, onGap);
   }
+}
+
+function checkedLinger(millis: number): number {
+  if (!Number.isFinite(millis) || millis < 0 || millis > MAX_LINGER_MILLIS) {
+    throw new RangeError(`lingerMillis: ${millis} (expected: 0 to ${MAX_LINGER_MILLIS})`);
+  }
+  return millis;
 }
 
 function checkedPatterns(patterns: string): string {

@@ -14,6 +14,7 @@ async function start(t, wait) {
   const node = await fakeNode(t, (_, response, sent) => posts.push({ response, body: sent.toString("latin1") }));
   const peer = new PeerClient(node);
   return {
+    peer,
     publish: (key) => peer.topic(key[0]).publish("x", { key, wait }),
     next: () => until(() => posts.length > 0).then(() => posts.shift()),
   };
@@ -66,6 +67,45 @@ for (const [status, code] of [[403, "MISSING_RIGHT"], [405, "METHOD_NOT_ALLOWED"
     await Promise.all([first, second]);
   });
 }
+
+const HOUR = { lingerMillis: 3_600_000 };
+
+for (const [event, options, size, act] of [
+  ["their time is over", { lingerMillis: 1 }, 1],
+  ["one does not linger", {}, 1],
+  ["the batch is full", HOUR, 256 << 10],
+  ["the topic is flushed", HOUR, 1, (peer) => peer.topic("a").flush()],
+  ["the client is flushed", HOUR, 1, (peer) => peer.flush()],
+]) {
+  test(`messages linger without holding up other topics until ${event}`, async (t) => {
+    const { peer, publish, next } = await start(t);
+    const calls = [peer.topic("a", HOUR).publish("x", { key: "a1", signal: t.signal }), publish("b1")];
+    const other = await next();
+    assert.doesNotMatch(other.body, /a1/);
+    other.response.end(line(stored(1)));
+
+    calls.push(peer.topic("a", options).publish("x".repeat(size), { key: "a2", signal: t.signal }), act?.(peer));
+    const gathered = await next();
+    assert.match(gathered.body, /a1.*a2/s);
+    gathered.response.end(line(stored(2)));
+    await Promise.all(calls);
+  });
+}
+
+test("a failure ends the flush and the lingering messages behind it", async (t) => {
+  const { peer, publish, next } = await start(t);
+  const calls = [publish("a1"), peer.flush(), peer.topic("a", HOUR).publish("x", { signal: t.signal })];
+  const failures = calls.map((call) => assert.rejects(call, { code: "KEY_REUSED" }));
+  refuse((await next()).response, 422, "KEY_REUSED");
+  await Promise.all(failures);
+});
+
+test("a linger time must be a number of up to an hour", async (t) => {
+  const { peer } = await start(t);
+  for (const lingerMillis of [-1, Number.NaN, "5", 3_600_001]) {
+    assert.throws(() => peer.topic("a", { lingerMillis }), RangeError);
+  }
+});
 
 test("raw payloads are the same wherever the stream is split", () => {
   const payloads = ["\n\ndata: \xff\r", ""];

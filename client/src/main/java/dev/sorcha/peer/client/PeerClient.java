@@ -137,8 +137,13 @@ public final class PeerClient implements Peer {
     return retrier.retried(() -> transport.topicPage(patterns, after, limit));
   }
 
-  CompletionStage<PublishReceipt> publish(String topic, OutgoingMessage message, Wait wait) {
-    return publications.publish(topic, message, wait);
+  CompletionStage<PublishReceipt> publish(
+      String topic, OutgoingMessage message, Wait wait, Duration linger) {
+    return publications.publish(topic, message, wait, linger);
+  }
+
+  CompletionStage<Void> flush(String topic) {
+    return publications.flush(topic);
   }
 
   CompletionStage<Void> reject(String name, long position, String reason) {
@@ -295,6 +300,7 @@ public final class PeerClient implements Peer {
     long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
     // An earlier interrupt must not cost the last acknowledgements.
     boolean interrupted = Thread.interrupted();
+    publications.onClosing();
     consumers.forEach(RunningConsumer::stop);
     subscriptions.forEach(DeliverySubscription::complete);
     consumers.forEach(consumer -> consumer.close(deadlineNanos));

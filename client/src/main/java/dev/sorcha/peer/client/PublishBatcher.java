@@ -26,6 +26,11 @@ final class PublishBatcher {
   /** Further messages wait in {@link #publish}. */
   private static final long MAX_BYTES = 64 << 20;
 
+  /** Beyond that limit, each topic may still hold its share of a reserve. Both are guesses. */
+  private static final long RESERVE_BYTES = 16 << 20;
+
+  private static final int TOPIC_SHARE_BYTES = 16 << 10;
+
   /** The node remembers a key for ten minutes, and a later retry could make a second message. */
   private static final Duration MAX_RETRY_TIME = Duration.ofMinutes(9);
 
@@ -46,7 +51,7 @@ final class PublishBatcher {
   private static final int MAX_OPEN_REQUESTS = 16;
 
   /** While calls overlap, a request waits this long for further ones. A lone caller never waits. */
-  private static final Duration LINGER = Duration.ofMillis(2);
+  private static final Duration BURST_DELAY = Duration.ofMillis(2);
 
   private static final int OVERHEAD_BYTES = 128;
 
@@ -84,6 +89,7 @@ final class PublishBatcher {
   private final ThreadLocal<Boolean> isCalledBack = ThreadLocal.withInitial(() -> false);
 
   private long heldBytes;
+  private boolean mayLinger = true;
   private boolean closed;
 
   private boolean isSending;
@@ -97,7 +103,8 @@ final class PublishBatcher {
     this.retrier = retrier;
   }
 
-  CompletableFuture<PublishReceipt> publish(String topic, OutgoingMessage message, Wait copies) {
+  CompletableFuture<PublishReceipt> publish(
+      String topic, OutgoingMessage message, Wait copies, Duration linger) {
     int bytes =
         OVERHEAD_BYTES
             + topic.length()
@@ -108,7 +115,8 @@ final class PublishBatcher {
 
     synchronized (this) {
       try {
-        while (heldBytes >= MAX_BYTES && !isCalledBack.get() && !closed) {
+        while (!hasRoom(topic, bytes) && !isCalledBack.get() && !closed) {
+          queues.values().forEach(this::stopLingering);
           wait();
         }
       } catch (InterruptedException interruption) {
@@ -121,11 +129,41 @@ final class PublishBatcher {
       }
       heldBytes += bytes;
       TopicQueue queue = queues.computeIfAbsent(topic, TopicQueue::new);
-      if (queue.add(waiting)) {
+      if (queue.add(waiting, mayLinger ? linger : Duration.ZERO, () -> stopLingering(queue))) {
         offer(queue);
       }
     }
     return waiting.receipt();
+  }
+
+  private synchronized boolean hasRoom(String topic, int bytes) {
+    if (heldBytes < MAX_BYTES) {
+      return true;
+    }
+    TopicQueue queue = queues.get(topic);
+    return heldBytes < MAX_BYTES + RESERVE_BYTES
+        && (queue == null ? 0 : queue.heldBytes()) + bytes <= TOPIC_SHARE_BYTES;
+  }
+
+  /** See {@link Topic#flush}. */
+  synchronized CompletableFuture<Void> flush(String topic) {
+    TopicQueue queue = queues.get(topic);
+    if (queue == null) {
+      return CompletableFuture.allOf();
+    }
+    stopLingering(queue);
+    return CompletableFuture.allOf(queue.lastReceipt());
+  }
+
+  /** Sends all messages at once from now on, because handlers may wait for their receipts. */
+  synchronized void onClosing() {
+    mayLinger = false;
+    queues.values().forEach(this::stopLingering);
+  }
+
+  private synchronized void stopLingering(TopicQueue queue) {
+    queue.stopLingering();
+    offer(queue);
   }
 
   private synchronized void offer(TopicQueue queue) {
@@ -142,7 +180,7 @@ final class PublishBatcher {
       Executor sender =
           lane.wasBatched || lane.open > 0
               ? CompletableFuture.delayedExecutor(
-                  LINGER.toNanos(), TimeUnit.NANOSECONDS, retrier.threads())
+                  BURST_DELAY.toNanos(), TimeUnit.NANOSECONDS, retrier.threads())
               : retrier.threads();
       sender.execute(this::sendNext);
       isSending = true;

@@ -23,6 +23,7 @@ public final class Topic {
   private static final String NAME = "(?=[^,]{1,128}(,|$))[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*";
   private static final Pattern SINGLE = Pattern.compile(NAME);
   private static final Pattern PATTERN = Pattern.compile("\\*|" + NAME + "(\\.\\*)?");
+  private static final Duration MAX_LINGER = Duration.ofHours(1);
 
   private final PeerClient client;
   private final String patterns;
@@ -30,19 +31,26 @@ public final class Topic {
   private final Wait wait;
   private final boolean withStrangers;
   private final Signers signers;
+  private final Duration linger;
 
   Topic(PeerClient client, String patterns, Wait wait, boolean withStrangers) {
-    this(client, patterns, wait, withStrangers, Signers.ANY);
+    this(client, patterns, wait, withStrangers, Signers.ANY, Duration.ZERO);
   }
 
   private Topic(
-      PeerClient client, String patterns, Wait wait, boolean withStrangers, Signers signers) {
+      PeerClient client,
+      String patterns,
+      Wait wait,
+      boolean withStrangers,
+      Signers signers,
+      Duration linger) {
     this.client = client;
     this.patterns = requirePatterns(patterns);
     this.isSingle = SINGLE.matcher(this.patterns).matches();
     this.wait = wait;
     this.withStrangers = withStrangers;
     this.signers = signers;
+    this.linger = linger;
   }
 
   private static String requirePatterns(String patterns) {
@@ -68,7 +76,7 @@ public final class Topic {
   /**
    * Publishes a message after those of this client's earlier calls. Equal payloads are separate
    * messages, and the client's retries never make a second one. Blocks while 64 MiB wait for the
-   * node.
+   * node, unless hardly any of them belong to this topic.
    *
    * @return completes when the node has the message on its disk. If it fails, so do the messages of
    *     this topic that were waiting behind it. After a {@linkplain PeerException#isTemporary
@@ -76,10 +84,40 @@ public final class Topic {
    * @throws IllegalStateException if this is a pattern or several topics
    */
   public CompletionStage<PublishReceipt> publish(OutgoingMessage message) {
+    return client.publish(requireSingle(), Objects.requireNonNull(message), wait, linger);
+  }
+
+  private String requireSingle() {
     if (!isSingle) {
       throw new IllegalStateException("cannot publish in '" + patterns + "': name one topic");
     }
-    return client.publish(patterns, Objects.requireNonNull(message), wait);
+    return patterns;
+  }
+
+  /**
+   * Returns this topic with a time for which its messages gather in memory, so that they share an
+   * envelope. Do not wait for one receipt before you publish the next message. A full batch, a
+   * message of this topic without a linger time, {@link #flush} and closing the client send them at
+   * once.
+   *
+   * @param time from zero, which is the default, to one hour
+   */
+  public Topic withLinger(Duration time) {
+    if (time.isNegative() || time.compareTo(MAX_LINGER) > 0) {
+      throw new IllegalArgumentException("linger: " + time + " (expected: 0 to 1 hour)");
+    }
+    return new Topic(client, patterns, wait, withStrangers, signers, time);
+  }
+
+  /**
+   * Sends the messages that this client has {@linkplain #withLinger gathered} in this topic.
+   *
+   * @return completes when the topic's messages that are on their way have been published, and
+   *     fails if one of them does
+   * @throws IllegalStateException if this is a pattern or several topics
+   */
+  public CompletionStage<Void> flush() {
+    return client.flush(requireSingle());
   }
 
   /**
@@ -87,12 +125,13 @@ public final class Topic {
    * meanwhile, so they may be published although they fail together with an earlier one.
    */
   public Topic withWait(Wait copies) {
-    return new Topic(client, patterns, Objects.requireNonNull(copies), withStrangers, signers);
+    return new Topic(
+        client, patterns, Objects.requireNonNull(copies), withStrangers, signers, linger);
   }
 
   /** Returns this topic with the messages of keys that were never a full member's, too. */
   public Topic withStrangers() {
-    return new Topic(client, patterns, wait, true, signers);
+    return new Topic(client, patterns, wait, true, signers, linger);
   }
 
   /**
@@ -102,7 +141,7 @@ public final class Topic {
    * @param origins 1 to 64 certified names of members, or full IDs
    */
   public Topic fromOrigins(String... origins) {
-    return new Topic(client, patterns, wait, withStrangers, signers.from(origins));
+    return new Topic(client, patterns, wait, withStrangers, signers.from(origins), linger);
   }
 
   /**
@@ -110,7 +149,7 @@ public final class Topic {
    * readers fail if the node is older than 0.3.0.
    */
   public Topic validKeysOnly() {
-    return new Topic(client, patterns, wait, withStrangers, signers.withValidKeys());
+    return new Topic(client, patterns, wait, withStrangers, signers.withValidKeys(), linger);
   }
 
   Transport.Query selectedBy(Transport.Query query) {

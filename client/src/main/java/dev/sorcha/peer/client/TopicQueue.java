@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -7,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +22,11 @@ final class TopicQueue {
   private static final int MAX_OPEN_BATCHES = 2;
   private static final int MAX_BATCH_MESSAGES = 1_024;
 
-  /** The node cannot split a group, so small ones let it choose the size of its envelopes. */
-  private static final int MAX_GROUP_BYTES = 64 << 10;
+  /** The node cannot split a group, and one of this size fits into a priority envelope. */
+  private static final int MAX_GROUP_BYTES = 13 << 10;
+
+  /** Messages stop lingering at this size, because more may not share an envelope. */
+  private static final int MAX_LINGERING_BYTES = 256 << 10;
 
   /** A message, with an upper bound for its bytes in a request. */
   record Waiting(
@@ -91,18 +96,76 @@ final class TopicQueue {
   private final Deque<Waiting> unsent = new ArrayDeque<>();
   private final Deque<OpenBatch> open = new ArrayDeque<>();
 
+  /** The messages behind {@link #unsent} that wait for company. */
+  private final List<Waiting> lingering = new ArrayList<>();
+
+  private long lingeringBytes;
+  private long lingerEndNanos;
+  private @Nullable CompletableFuture<Boolean> lingerTimer;
+  private CompletableFuture<?> lastReceipt = CompletableFuture.completedFuture(true);
+  private long heldBytes;
+
   TopicQueue(String topic) {
     this.topic = topic;
   }
 
-  /** Returns whether no other message waits to be sent. */
-  boolean add(Waiting message) {
-    unsent.add(message);
-    return unsent.size() == 1;
+  /**
+   * Adds a message, and returns whether the queue may have become ready.
+   *
+   * @param onLingered runs when the shortest linger time is over, and must {@link #stopLingering}
+   */
+  boolean add(Waiting message, Duration linger, Runnable onLingered) {
+    boolean wasEmpty = unsent.isEmpty();
+    lastReceipt = message.receipt();
+    heldBytes += message.bytes();
+    lingering.add(message);
+    lingeringBytes += message.bytes();
+    if (linger.isZero()
+        || lingering.size() >= MAX_BATCH_MESSAGES
+        || lingeringBytes >= MAX_LINGERING_BYTES) {
+      stopLingering();
+    } else {
+      lingerAtMost(linger.toNanos(), onLingered);
+    }
+    return wasEmpty;
+  }
+
+  private void lingerAtMost(long nanos, Runnable onLingered) {
+    long endNanos = System.nanoTime() + nanos;
+    if (lingerTimer == null || endNanos - lingerEndNanos < 0) {
+      cancelTimer();
+      CompletableFuture<Boolean> timer = new CompletableFuture<>();
+      var unused = timer.thenRun(onLingered);
+      lingerEndNanos = endNanos;
+      lingerTimer = timer.completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  void stopLingering() {
+    cancelTimer();
+    unsent.addAll(lingering);
+    lingering.clear();
+    lingeringBytes = 0;
+  }
+
+  private void cancelTimer() {
+    if (lingerTimer != null) {
+      lingerTimer.cancel(false);
+      lingerTimer = null;
+    }
+  }
+
+  /** The receipt of the newest message, which fails if an earlier one in this queue does. */
+  CompletableFuture<?> lastReceipt() {
+    return lastReceipt;
+  }
+
+  long heldBytes() {
+    return heldBytes;
   }
 
   boolean isEmpty() {
-    return unsent.isEmpty() && open.isEmpty();
+    return lingering.isEmpty() && unsent.isEmpty() && open.isEmpty();
   }
 
   boolean isReady() {
@@ -164,12 +227,14 @@ final class TopicQueue {
       } else {
         // The application's retry must not end up behind a later message that succeeded.
         open.forEach(later -> rest.addAll(later.messages));
+        stopLingering();
         rest.addAll(unsent);
         open.clear();
         unsent.clear();
         rest.forEach(each -> ended.add(new Ended(each, null, batch.failure)));
       }
     }
+    ended.forEach(each -> heldBytes -= each.waiting().bytes());
     return ended;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests order and retries with a transport whose outcomes the test decides. */
 @Timeout(60)
@@ -77,7 +79,10 @@ final class PublishBatcherTest {
       return Stream.of(keys)
           .map(key ->
               batcher.publish(
-                  key.substring(0, 1), OutgoingMessage.of(key).withKey(key), Wait.copies(2)))
+                  key.substring(0, 1),
+                  OutgoingMessage.of(key).withKey(key),
+                  Wait.copies(2),
+                  Duration.ZERO))
           .toList()
           .get(keys.length - 1);
     }
@@ -159,5 +164,78 @@ final class PublishBatcherTest {
 
     assertThat(half.keys()).containsExactly("a1", "a2");
     assertThat(sent.take().keys()).containsExactly("a3", "a4");
+  }
+
+  private CompletableFuture<PublishReceipt> linger(String key, int sizeBytes, Duration time) {
+    var message = OutgoingMessage.of(new byte[sizeBytes]).withKey(key);
+    return batcher.publish(key.substring(0, 1), message, Wait.copies(2), time);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"time", "no linger", "full", "flush", "close"})
+  void messagesLingerWithoutHoldingUpOtherTopicsUntil(String event) throws Exception {
+    Duration hour = Duration.ofHours(1);
+    var _ = linger("a1", 1, hour);
+    var _ = publish("b1");
+    assertThat(sent.take().keys()).containsExactly("b1");
+
+    var _ =
+        switch (event) {
+          case "time" -> linger("a2", 1, Duration.ofMillis(1));
+          case "no linger" -> publish("a2");
+          case "full" -> linger("a2", 256 << 10, hour);
+          default -> linger("a2", 1, hour);
+        };
+    if (event.equals("flush")) {
+      assertThat(batcher.flush("a")).isNotDone();
+    } else if (event.equals("close")) {
+      batcher.onClosing();
+    }
+
+    assertThat(sent.take().keys()).containsExactly("a1", "a2");
+  }
+
+  @Test
+  void failureEndsTheFlushAndTheLingeringMessagesBehindIt() throws Exception {
+    var _ = publish("a1");
+    var flush = batcher.flush("a");
+    var later = linger("a2", 1, Duration.ofHours(1));
+    sent.take().fail("KEY_REUSED", 422);
+
+    assertThatThrownBy(flush::get).hasCauseInstanceOf(PeerException.KeyReused.class);
+    assertThatThrownBy(later::get).hasCauseInstanceOf(PeerException.KeyReused.class);
+  }
+
+  @Test
+  void topicThatFillsTheMemoryDoesNotBlockAnother() throws Exception {
+    var reading = OutgoingMessage.of(new byte[256 << 10]);
+    for (int i = 0; i < 256; i++) {
+      var _ = batcher.publish("r", reading, Wait.copies(2), Duration.ZERO);
+    }
+    var _ = sent.take();
+
+    // An interrupt turns a call that would block into a failure.
+    Thread.currentThread().interrupt();
+    var blocked = publish("r1");
+    var alarm = publish("a1");
+    var _ = Thread.interrupted();
+
+    assertThat(blocked).isCancelled();
+    assertThat(alarm).isNotDone();
+    assertThat(sent.take().keys()).containsExactly("a1");
+  }
+
+  @Test
+  void burstIsSentInGroupsThatFitIntoPriorityEnvelopes() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      var _ =
+          batcher.publish(
+              "a", OutgoingMessage.of(new byte[6_000]), Wait.none(), Duration.ofHours(1));
+    }
+    var _ = batcher.flush("a");
+
+    assertThat(sent.take().batches().get(0).groups())
+        .extracting(it -> it.messages().size())
+        .containsExactly(2, 1);
   }
 }

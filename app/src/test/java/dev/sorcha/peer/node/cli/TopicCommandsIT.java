@@ -388,4 +388,16 @@ final class TopicCommandsIT {
     assertThat(run("list", "--valid-keys-only").err()).contains("open network");
     assertThat(run("list", "--origin", "").exitCode()).isEqualTo(ExitCode.USAGE);
   }
+
+  @Test
+  void lingerGathersLinesIntoOneEnvelope() {
+    // Without its line feed, the last line has not arrived until the input ends.
+    assertThat(feed("a\nb", "publish", "readings", "--lines").lines()).hasSize(2);
+    assertThat(feed("c\nd", "publish", "readings", "--lines", "--linger", "1h").lines()).hasSize(1);
+
+    assertThat(payloads(ok("subscribe readings --after 0 --count 4")))
+        .containsExactly("a", "b", "c", "d");
+    assertThat(run("publish", "readings", "--lines", "--linger=1s", "--key=k").err())
+        .contains("without --key");
+  }
 }

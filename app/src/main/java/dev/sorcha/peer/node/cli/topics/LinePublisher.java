@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.cli.topics;
 
-import com.google.protobuf.ByteString;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
@@ -8,23 +7,17 @@ import dev.sorcha.peer.node.cli.command.Sender;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.Formats;
-import dev.sorcha.peer.node.input.TransactionLines;
+import dev.sorcha.peer.node.cli.topics.LineBatches.Line;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Publishes the lines of a text in their order. Those that have already arrived share a request.
- */
+/** Publishes the lines of a text in their order, with a request for each batch. */
 final class LinePublisher {
-
-  /** With the lines that the reader has buffered, this stays below the API's limit of 1 MiB. */
-  private static final int MAX_FIRST_LINE_BYTES = 512 << 10;
 
   /** Leaves room for a line number in an idempotency key. */
   static final int MAX_KEY_LENGTH = 100;
@@ -33,8 +26,6 @@ final class LinePublisher {
   interface Listener {
     void onPublished(Document<TopicJson.Published> response) throws CommandFailed, NodeUnreachable;
   }
-
-  private record Line(long number, ByteString bytes) {}
 
   private final Sender sender;
   private final String topic;
@@ -68,17 +59,9 @@ final class LinePublisher {
     this.maxLines = key == null ? TopicLimits.MAX_MESSAGES : 1;
   }
 
-  void publishAll(TransactionLines reader)
+  void publishAll(LineBatches input)
       throws IOException, CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
-    for (Optional<byte[]> first = reader.next(); first.isPresent(); first = reader.next()) {
-      List<Line> batch = new ArrayList<>();
-      batch.add(new Line(reader.lineNumber(), ByteString.copyFrom(first.get())));
-      while (batch.size() < maxLines
-          && first.get().length <= MAX_FIRST_LINE_BYTES
-          && reader.isNextBuffered()) {
-        ByteString next = ByteString.copyFrom(reader.next().orElseThrow());
-        batch.add(new Line(reader.lineNumber(), next));
-      }
+    for (List<Line> batch = input.next(maxLines); !batch.isEmpty(); batch = input.next(maxLines)) {
       publish(batch);
     }
   }

@@ -61,6 +61,8 @@ import picocli.CommandLine.Parameters;
     })
 public final class PublishCommand extends NodeCommand {
 
+  private static final Duration MAX_LINGER = Duration.ofHours(1);
+
   /** The envelopes that {@code --wait} waits for. */
   private final List<TxId> envelopes = new ArrayList<>();
 
@@ -106,6 +108,15 @@ public final class PublishCommand extends NodeCommand {
       paramLabel = "N",
       description = "With --lines: start at this line, to resume after a failure.")
   private long fromLine = 1;
+
+  @Option(
+      names = "--linger",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description =
+          "With --lines: gather lines for this time, such as 1s, so that they share an envelope. A"
+              + " full batch and the end of the input send them at once.")
+  private Duration linger = Duration.ZERO;
 
   @Option(
       names = "--header",
@@ -184,6 +195,9 @@ public final class PublishCommand extends NodeCommand {
     if (text != null && (payload != null || file != null)) {
       throw new UsageException(
           (file != null ? "--file" : "PAYLOAD") + ", --text: both given (expected: only one)");
+    }
+    if (!linger.isZero() && (!lines || key != null || linger.compareTo(MAX_LINGER) > 0)) {
+      throw new UsageException("--linger (expected: at most 1h, with --lines and without --key)");
     }
     if (fromLine < 1 || (fromLine > 1 && !lines)) {
       throw new UsageException("--from-line: " + fromLine + " (expected: 1 or more, with --lines)");
@@ -273,7 +287,7 @@ public final class PublishCommand extends NodeCommand {
     boolean isComplete = false;
     try (InputStream in = input.open(console())) {
       TransactionLines reader = new TransactionLines(in, input.name(), fromLine);
-      linePublisher.publishAll(reader);
+      linePublisher.publishAll(new LineBatches(reader, linger));
       isComplete = true;
       reader.unseen().map(note -> note.replace("transaction", "message")).ifPresent(console()::say);
       console()
