@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.network;
 
+import java.util.Collections;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -32,8 +33,11 @@ final class Renewer {
   /** The longest pause between two attempts. */
   private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
-  /** The same for a member whose certificate is not valid, because it can do nothing else. */
-  private static final Duration MAX_PAUSE_INVALID = Duration.ofMinutes(1);
+  /** The same for a member that its peers may refuse, because it can do nothing else. */
+  private static final Duration MAX_PAUSE_CUT_OFF = Duration.ofMinutes(1);
+
+  /** Its first pause, which then doubles. A clock is usually corrected soon after a boot. */
+  private static final Duration FIRST_PAUSE_CUT_OFF = Duration.ofSeconds(5);
 
   private final MemberState state;
   private final Issuer issuer;
@@ -45,6 +49,7 @@ final class Renewer {
   private final InstantSource clock;
   private final Supplier<KeyPair> newKeys;
   private final RetryTimer retry = new RetryTimer();
+  private Duration shortPause = FIRST_PAUSE_CUT_OFF;
   private volatile String problem = "";
   private volatile Optional<Duration> clockLead = Optional.empty();
 
@@ -94,12 +99,11 @@ final class Renewer {
     X509Certificate own = state.certificate();
     Instant end = own.getNotAfter().toInstant();
     Duration lifetime = state.about().lifetime();
-    boolean due =
-        urgent
-            || isReplaced()
-            || !MemberCertificate.isValidAt(own, now)
+    boolean mayBeCutOff = urgent || isReplaced() || !MemberCertificate.isValidAt(own, now);
+    boolean due = mayBeCutOff
             || !now.isBefore(end.minus(lifetime.dividedBy(3)));
     if (!due) {
+      shortPause = FIRST_PAUSE_CUT_OFF;
       // An earlier attempt may have been due only by a wrong clock.
       problem = "";
       clockLead = Optional.empty();
@@ -110,7 +114,7 @@ final class Renewer {
     retry.pause(
         now,
         lifetime.dividedBy(100),
-        MemberCertificate.isValidAt(own, now) ? MAX_PAUSE : MAX_PAUSE_INVALID);
+        mayBeCutOff ? nextShortPause() : MAX_PAUSE);
     foundLead = Optional.empty();
     try {
       renewOrFinishKeyChange();
@@ -121,6 +125,12 @@ final class Renewer {
       listener.onNotRenewed(end, problem);
     }
     clockLead = foundLead;
+  }
+
+  private Duration nextShortPause() {
+    Duration pause = shortPause;
+    shortPause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE_CUT_OFF));
+    return pause;
   }
 
   /**
@@ -192,6 +202,7 @@ final class Renewer {
     } catch (IOException unanswered) {
       // A renewal shows whether the authority has made the change.
       urgent = true;
+      retry.limitTo(FIRST_PAUSE_CUT_OFF);
       throw unanswered;
     }
     accept(issued);

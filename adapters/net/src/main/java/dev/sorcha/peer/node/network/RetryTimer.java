@@ -19,6 +19,11 @@ final class RetryTimer {
     end = now.plus(usual.compareTo(limit) > 0 ? limit : usual);
   }
 
+  /** Shortens the present pause to this length. */
+  void limitTo(Duration limit) {
+    end = end.isAfter(start.plus(limit)) ? start.plus(limit) : end;
+  }
+
   void reset() {
     end = Instant.MIN;
   }

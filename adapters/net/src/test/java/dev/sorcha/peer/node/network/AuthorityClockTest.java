@@ -88,6 +88,20 @@ final class AuthorityClockTest {
   }
 
   @Test
+  void changeOfKeyThatAFastAuthorityBrokeOffEndsSoonAfterTheCorrection() throws Exception {
+    first.clockError = YEAR;
+    assertThatThrownBy(lab.member::changeKey).hasMessageContaining("correct the clock");
+    lab.tick();
+
+    first.clockError = Duration.ZERO;
+    network.pass(Duration.ofSeconds(10));
+    lab.tick();
+
+    assertThat(lab.restartWanted).isTrue();
+    assertThat(first.accepts(lab.start().certificate())).isTrue();
+  }
+
+  @Test
   void clockThatWasAheadDoesNotProlongAnInvitation() throws Exception {
     first.clockError = YEAR;
     Invitation forAnHour = first.invite("guest", 1);

@@ -57,6 +57,14 @@ final class LifetimeTest {
 
   @Test
   @Tag("system")
+  void lifeWithNightlyPowerCutsKeepsEveryPromise() {
+    Transcript life = requireEveryPromiseKept(30).getFirst();
+
+    assertThat(life.hasReached(Situation.DELIVERY_AFTER_A_NIGHT_AND_A_CORRECTED_CLOCK)).isTrue();
+  }
+
+  @Test
+  @Tag("system")
   void aSeedRepeatsItsRun() {
     Optional<Set<Fault>> faults = Optional.of(EnumSet.allOf(Fault.class));
     assertThat(run(9, faults).toString())

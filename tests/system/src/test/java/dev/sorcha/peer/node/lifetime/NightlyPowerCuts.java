@@ -95,6 +95,7 @@ final class NightlyPowerCuts {
     if (phase != Phase.DAY) {
       world.transcript.note("the clock of %s is corrected", site);
       site.clock.setBootError(Duration.ZERO);
+      site.member.filter(Member::isRunning).ifPresent(it -> it.node().member.onClockStepped());
       corrected = site.run;
       correctedAfter = site.history.lastSequence();
       begin(Phase.DAY, 10, 30);
