@@ -2,7 +2,7 @@ package dev.sorcha.peer.core.health;
 
 import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.NodeEvent;
-import java.time.temporal.ChronoUnit;
+import java.time.Instant;
 import java.util.Optional;
 
 /** Finds a wrong clock by the dates of certificates, when no link may be left to measure it. */
@@ -12,6 +12,7 @@ final class CertificateDateRules {
 
   static Optional<Finding> of(Facts facts) {
     ClockFacts clock = facts.machine().clock();
+    Instant minute = Instant.ofEpochSecond(clock.now().getEpochSecond() / 60 * 60);
     return clock
         .lead()
         .map(lead ->
@@ -22,8 +23,7 @@ final class CertificateDateRules {
         .map(evidence ->
             new Finding(
                 FindingCode.CLOCK_WRONG,
-                "this machine's clock says %s, %s"
-                    .formatted(clock.now().truncatedTo(ChronoUnit.MINUTES), evidence)));
+                "this machine's clock says %s, %s".formatted(minute, evidence)));
   }
 
   private static Optional<String> ownCertificate(Facts facts) {

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.network;
 
-import java.util.Collections;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -18,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -100,8 +100,7 @@ final class Renewer {
     Instant end = own.getNotAfter().toInstant();
     Duration lifetime = state.about().lifetime();
     boolean mayBeCutOff = urgent || isReplaced() || !MemberCertificate.isValidAt(own, now);
-    boolean due = mayBeCutOff
-            || !now.isBefore(end.minus(lifetime.dividedBy(3)));
+    boolean due = mayBeCutOff || !now.isBefore(end.minus(lifetime.dividedBy(3)));
     if (!due) {
       shortPause = FIRST_PAUSE_CUT_OFF;
       // An earlier attempt may have been due only by a wrong clock.
@@ -111,10 +110,7 @@ final class Renewer {
     if (!due || keyChanged || !retry.isOver(now)) {
       return;
     }
-    retry.pause(
-        now,
-        lifetime.dividedBy(100),
-        mayBeCutOff ? nextShortPause() : MAX_PAUSE);
+    retry.pause(now, lifetime.dividedBy(100), mayBeCutOff ? nextShortPause() : MAX_PAUSE);
     foundLead = Optional.empty();
     try {
       renewOrFinishKeyChange();
