@@ -132,6 +132,7 @@ public final class PeerCore {
   private final Relaying relaying;
   private final Conditions conditions;
   private final HubLinks hubs;
+  private final IdleMode idle;
 
   /** The core of a node that takes no messages from leaves. */
   public PeerCore(NodeConfig config, RandomGenerator random) {
@@ -148,6 +149,7 @@ public final class PeerCore {
             config.membership(), config.self(), config.listenPort(), config.pinsKeys(), random);
     Members members = new Members(config.self().id());
     boolean isLeaf = config.membership().isLeaf();
+    this.idle = new IdleMode(isLeaf);
     int maxLeaves = config.roles().distributes() && !isLeaf ? LeafLinks.MAX_PER_HUB : 0;
     this.links =
         new Links(
@@ -277,7 +279,13 @@ public final class PeerCore {
     Effects out = new Effects(links);
     handle(input, now, out);
     traces.onStepped(out.written(), now);
+    idle.onStepped(input, now, out);
     return out.written();
+  }
+
+  /** Whether this is a leaf to which nothing has happened for a while. */
+  public boolean isIdle() {
+    return idle.isIdle();
   }
 
   /**
@@ -491,6 +499,7 @@ public final class PeerCore {
         linkedPeers.onLinksDue(now, out);
         unaryPeers.onLinksDue(now, out);
         guard.onDue(now, out);
+        idle.onLinksDue(now).forEach(deferred -> onTimer(deferred, now, out));
       }
       case Timer.ReachExpired(var peer) -> linkedPeers.onReachExpired(peer, now, out);
       case Timer.ProbeExpired() -> linkedPeers.onProbeExpired(now, out);

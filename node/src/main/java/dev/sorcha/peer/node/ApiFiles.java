@@ -149,7 +149,8 @@ record ApiFiles(
    */
   AutoCloseable watch(Runnable endRevoked) {
     Thread thread =
-        Thread.ofVirtual()
+        Thread.ofPlatform()
+            .daemon()
             .name("api-files")
             .start(() -> {
               try {

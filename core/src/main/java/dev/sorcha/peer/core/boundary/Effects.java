@@ -6,8 +6,10 @@ import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Collects the effects of one step: one method per effect. */
 public final class Effects {
@@ -138,6 +140,18 @@ public final class Effects {
   /** Sets a reminder. */
   public void schedule(Duration delay, Timer timer) {
     written.add(new Effect.Schedule(delay, timer));
+  }
+
+  /** Takes back some of the timers that this step has set, and returns them. */
+  public List<Timer> unschedule(Predicate<Timer> isChosen) {
+    List<Timer> taken = new ArrayList<>();
+    for (Iterator<Effect> each = written.iterator(); each.hasNext(); ) {
+      if (each.next() instanceof Effect.Schedule(_, var timer) && isChosen.test(timer)) {
+        taken.add(timer);
+        each.remove();
+      }
+    }
+    return taken;
   }
 
   /** Requests a durable change. */

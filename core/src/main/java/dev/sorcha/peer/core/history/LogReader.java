@@ -454,7 +454,10 @@ public final class LogReader {
     notifyReaders(peer -> peer.equals(member) && local.isMember(peer), out);
   }
 
-  /** Lets the store forget the IDs that no read needs. Runs once a second. */
+  /**
+   * Lets the store forget the IDs that no read needs. Runs once a second, or less often on an idle
+   * leaf.
+   */
   public void releaseIds(Predicate<PeerId> isRemoved, Instant now) {
     new IdRelease(config, cursors, sources, isRemoved).onTick(now);
   }

@@ -85,7 +85,7 @@ public final class HubChoice {
   }
 
   /**
-   * Runs once a second.
+   * Runs once a second, or less often on an idle leaf.
    *
    * @param linked the linked hubs with their reports
    * @param spare the other hubs that can be dialled, in a stable order

@@ -4,16 +4,18 @@ import dev.sorcha.peer.core.health.Board;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.health.Rules;
+import dev.sorcha.peer.node.loop.IdleThrottle;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
  * Checks the node's health every {@link #INTERVAL} and on request, and reports raised and cleared
- * findings. It also works while the node hangs.
+ * findings. It also works while the node hangs. An idle leaf skips most periodic checks.
  */
 final class HealthMonitor implements AutoCloseable {
 
@@ -26,7 +28,7 @@ final class HealthMonitor implements AutoCloseable {
   private final InstantSource clock;
   private final BiConsumer<Facts, Board.Look> listener;
   private final Board board = new Board();
-  private final Thread thread;
+  private volatile Optional<Thread> thread = Optional.empty();
   private volatile HealthVerdict latest = new HealthVerdict(List.of());
   private Instant checkedAt = Instant.MIN;
 
@@ -39,17 +41,19 @@ final class HealthMonitor implements AutoCloseable {
     this.facts = facts;
     this.clock = clock;
     this.listener = listener;
-    this.thread = Thread.ofPlatform().daemon().name("health-watch").unstarted(this::run);
   }
 
-  void start() {
-    thread.start();
+  void start(IdleThrottle throttle) {
+    thread =
+        Optional.of(Thread.ofPlatform().daemon().name("health-watch").start(() -> run(throttle)));
   }
 
-  private void run() {
+  private void run(IdleThrottle throttle) {
     try {
       while (true) {
-        check();
+        if (throttle.admitRound()) {
+          check();
+        }
         Thread.sleep(INTERVAL);
       }
     } catch (InterruptedException stopped) {
@@ -78,6 +82,6 @@ final class HealthMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
+    thread.ifPresent(Thread::interrupt);
   }
 }

@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.lifecycle.StartContext;
 import dev.sorcha.peer.node.lifecycle.StopSignal;
 import dev.sorcha.peer.node.logging.Journal;
+import dev.sorcha.peer.node.loop.IdleThrottle;
 import dev.sorcha.peer.node.monitoring.Monitoring;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Checks the health of a running node periodically, and answers its probes. */
 public final class NodeHealth implements HealthProbes {
@@ -85,8 +88,10 @@ public final class NodeHealth implements HealthProbes {
     if (context.settings().localListeners()
         || node.summaries().isSharing()
         || monitoring.isExporting()) {
-      monitor.start();
-      subscribers.start();
+      BooleanSupplier isIdle = () -> context.mailbox().isCoreIdle() && !subscribers.hasBacklog();
+      LongSupplier changes = () -> store.subscribers().editCount() + node.topics().lastPosition();
+      monitor.start(new IdleThrottle(isIdle, changes, System::nanoTime));
+      subscribers.start(new IdleThrottle(isIdle, changes, System::nanoTime));
     }
     return new NodeHealth(node, context.stop(), monitor, subscribers, source);
   }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.health;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.node.facts.Resource;
 import dev.sorcha.peer.node.facts.Subscriber;
+import dev.sorcha.peer.node.loop.IdleThrottle;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -32,13 +34,14 @@ final class SubscriberMonitor implements AutoCloseable {
 
   private final InstantSource clock;
   private final Consumer<List<Facts.Backlog>> lags;
-  private final Thread thread;
+  private volatile Optional<Thread> thread = Optional.empty();
 
   private Map<String, Watched> watched = new HashMap<>();
 
   private volatile Map<String, Integer> rejected = Map.of();
   private volatile Map<String, Integer> failed = Map.of();
   private volatile List<Facts.Backlog> backlogs = List.of();
+  private volatile boolean hasBacklog;
 
   /** Reads the subscribers from the disk. */
   @FunctionalInterface
@@ -94,16 +97,22 @@ final class SubscriberMonitor implements AutoCloseable {
 
     this.clock = clock;
     this.lags = lags;
-    this.thread = Thread.ofVirtual().name("subscriber-watch").unstarted(this::run);
   }
 
-  void start() {
-    thread.start();
+  void start(IdleThrottle throttle) {
+    thread =
+        Optional.of(
+            Thread.ofPlatform().daemon().name("subscriber-watch").start(() -> run(throttle)));
   }
 
   /** Returns the backlogs of all subscribers, by name. */
   List<Facts.Backlog> backlogs() {
     return backlogs;
+  }
+
+  /** Whether a subscriber is behind. Its findings then change as time passes. */
+  boolean hasBacklog() {
+    return hasBacklog;
   }
 
   /** Returns the number of kept rejections of each subscriber, without deliberate verdicts. */
@@ -118,10 +127,12 @@ final class SubscriberMonitor implements AutoCloseable {
         RejectionRows.MAX_COUNT);
   }
 
-  private void run() {
+  private void run(IdleThrottle throttle) {
     try {
       while (true) {
-        check();
+        if (throttle.admitRound()) {
+          check();
+        }
         Thread.sleep(INTERVAL);
       }
     } catch (InterruptedException stopped) {
@@ -146,6 +157,7 @@ final class SubscriberMonitor implements AutoCloseable {
     }
 
     watched = current;
+    hasBacklog = current.values().stream().anyMatch(it -> it.count().behind() > 0);
     backlogs =
         current.values().stream()
             .map(it -> it.progress().update(it.row(), it.count(), now))
@@ -167,6 +179,6 @@ final class SubscriberMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
+    thread.ifPresent(Thread::interrupt);
   }
 }

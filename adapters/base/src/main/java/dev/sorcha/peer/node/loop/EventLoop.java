@@ -98,6 +98,8 @@ public final class EventLoop implements AutoCloseable {
   private long turn() {
     lastBeatNanos = clock.nanos();
     saved = false;
+    // A loop that hangs or fails must not look idle.
+    mailbox.setCoreIdle(false);
     try {
       batch();
     } catch (RuntimeException | Error bug) {
@@ -111,6 +113,7 @@ public final class EventLoop implements AutoCloseable {
     if (!running) {
       return over();
     }
+    mailbox.setCoreIdle(core.isIdle());
     long max = (saved ? Mailbox.LATER : BEAT).toNanos();
     return mailbox.isEmpty() ? timers.waitNanos(clock.nanos(), max) : 0;
   }

@@ -39,6 +39,7 @@ public final class Mailbox implements CoreInbox {
   private final AtomicInteger waiting = new AtomicInteger();
   private final Replies replies = new Replies();
   private volatile boolean closed;
+  private volatile boolean isCoreIdle;
 
   /** An input, those that came in the same message, and an action to run after their steps. */
   record Mail(Input input, List<Input> following, Runnable stepped) {}
@@ -155,6 +156,15 @@ public final class Mailbox implements CoreInbox {
   /** Number of inputs that wait for the loop. */
   public int waiting() {
     return waiting.get();
+  }
+
+  /** Whether the core has had only routine inputs for a while, and is not in a step now. */
+  public boolean isCoreIdle() {
+    return isCoreIdle;
+  }
+
+  void setCoreIdle(boolean isIdle) {
+    isCoreIdle = isIdle;
   }
 
   /** The time slices of the loop that reads this mailbox. */

@@ -27,7 +27,7 @@ public final class InterfaceMonitor implements AutoCloseable {
     this.addresses = addresses;
     this.changed = changed;
     this.last = addresses.get();
-    this.thread = Thread.ofVirtual().name("network-watch").unstarted(this::watch);
+    this.thread = Thread.ofPlatform().daemon().name("network-watch").unstarted(this::watch);
   }
 
   public static InterfaceMonitor start(Runnable changed) {

@@ -80,6 +80,11 @@ public final class CoreNeighbours implements Neighbours {
   }
 
   @Override
+  public boolean isIdle() {
+    return mailbox.isCoreIdle();
+  }
+
+  @Override
   public void reportIndexing(boolean canIndex) {
     mailbox.put(new Input.IndexingChanged(canIndex));
   }

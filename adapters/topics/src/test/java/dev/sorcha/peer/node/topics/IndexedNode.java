@@ -138,6 +138,11 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   }
 
   @Override
+  public boolean isIdle() {
+    return false;
+  }
+
+  @Override
   public void reportIndexing(boolean canIndex) {}
 
   @Override

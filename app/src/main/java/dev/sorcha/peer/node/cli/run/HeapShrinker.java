@@ -17,7 +17,9 @@ import java.util.function.LongSupplier;
  */
 final class HeapShrinker {
 
-  /** Two must fit into the 40 s in which an idle node with full tables fills its young generation. */
+  /**
+   * Two must fit into the 40 s in which an idle node with full tables fills its young generation.
+   */
   private static final Duration INTERVAL = Duration.ofSeconds(15);
 
   /** One collection can count three times, together with the two pauses of a concurrent cycle. */

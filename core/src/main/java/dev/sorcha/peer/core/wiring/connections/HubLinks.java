@@ -16,7 +16,7 @@ import java.util.Optional;
 /** Carries out a leaf's {@link HubChoice}. */
 public record HubLinks(HubChoice choice, Links links, Dialling dialling, PeerLifecycle lifecycle) {
 
-  /** Runs once a second. */
+  /** Runs once a second, or less often on an idle leaf. */
   public void onDue(Instant now, Effects out) {
     Map<PeerId, Optional<NodeCondition>> linked = new LinkedHashMap<>();
     for (PeerId hub : links.reachable()) {

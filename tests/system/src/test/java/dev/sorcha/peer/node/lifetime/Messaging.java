@@ -255,6 +255,11 @@ final class Messaging {
       }
 
       @Override
+      public boolean isIdle() {
+        return run.neighbours.isIdle();
+      }
+
+      @Override
       public void reportIndexing(boolean canIndex) {
         run.neighbours.reportIndexing(canIndex);
       }

@@ -27,8 +27,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples the node once a second for all dashboards and the {@link SampleHistory}, on one virtual
- * thread. Without an open dashboard it asks the core only every ten seconds.
+ * Samples the node once a second for all dashboards and the {@link SampleHistory}, on one thread.
+ * Without an open dashboard it asks the core only every ten seconds.
  */
 final class NodeSampler implements AutoCloseable {
 
@@ -110,7 +110,7 @@ final class NodeSampler implements AutoCloseable {
     this.reader = services.reader();
     this.clock = clock;
     this.period = period;
-    this.thread = Thread.ofVirtual().name("dashboard-sampler").unstarted(this::run);
+    this.thread = Thread.ofPlatform().daemon().name("dashboard-sampler").unstarted(this::run);
   }
 
   /** Starts sampling. */

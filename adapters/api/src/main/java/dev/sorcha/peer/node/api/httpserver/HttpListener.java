@@ -31,6 +31,7 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.LowResourceMonitor;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
@@ -157,6 +158,8 @@ public final class HttpListener implements AutoCloseable {
     config.jetty.addConnector(connector);
     config.jetty.modifyServer(server -> {
       server.setStopTimeout(STOP_MILLIS);
+      // Javalin adds this monitor without any limit to watch, and it would poll every second.
+      server.getBeans(LowResourceMonitor.class).forEach(server::removeBean);
       server.setHandler(filter);
       server.setErrorHandler(RequestFilter::onError);
     });

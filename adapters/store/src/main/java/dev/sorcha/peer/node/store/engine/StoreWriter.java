@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +58,7 @@ public final class StoreWriter implements AutoCloseable {
   private final Consumer<Input> sink;
   private final boolean sharesThread;
   private final Checkpointer checkpointer;
+  private final AtomicLong editCount = new AtomicLong();
   private final GroupCommit groups;
   private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
 
@@ -148,7 +150,13 @@ public final class StoreWriter implements AutoCloseable {
 
   /** Commits an edit together with waiting changes. Never blocks. */
   <T> CompletableFuture<T> edit(Sql.Query<T> edit) {
-    return offer(new Checkpointer.Edit<>(edit, false, new CompletableFuture<>()));
+    var answer = new CompletableFuture<T>();
+    var _ = answer.whenComplete((_, _) -> editCount.incrementAndGet());
+    return offer(new Checkpointer.Edit<>(edit, false, answer));
+  }
+
+  long editCount() {
+    return editCount.get();
   }
 
   /** Completes after an fsync of the log and of the database. Never blocks. */

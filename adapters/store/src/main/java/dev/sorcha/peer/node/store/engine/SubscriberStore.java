@@ -137,6 +137,11 @@ public final class SubscriberStore {
     return writer.edit(on -> SubscriberRows.remove(on, name));
   }
 
+  /** A number that grows with each edit of a subscriber or a rejection. Does not block. */
+  public long editCount() {
+    return writer.editCount();
+  }
+
   /** All subscribers, by name. */
   public List<Subscriber> all() throws StoreException {
     return reader.query(SubscriberRows::all);

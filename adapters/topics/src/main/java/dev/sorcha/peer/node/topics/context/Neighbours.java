@@ -19,6 +19,9 @@ public interface Neighbours {
   /** Describes them as they are now. It may block briefly. */
   Neighbourhood now();
 
+  /** Whether this node has exchanged nothing new with them for a while. Does not block. */
+  boolean isIdle();
+
   /**
    * Asks the answering neighbours how far they have delivered some streams. If an answer reaches
    * its mark's {@code needed}, the logs of all linked members are then read to their ends and

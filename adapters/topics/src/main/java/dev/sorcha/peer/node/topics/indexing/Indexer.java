@@ -2,7 +2,9 @@ package dev.sorcha.peer.node.topics.indexing;
 
 import dev.sorcha.peer.core.health.OriginFacts;
 import dev.sorcha.peer.node.lifecycle.Errors;
+import dev.sorcha.peer.node.loop.IdleThrottle;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.IndexInvariant;
 import dev.sorcha.peer.node.topics.index.IndexScrub;
@@ -54,6 +56,7 @@ public final class Indexer implements Worker {
   private final IndexRun.Shared shared;
   private final IndexLimits limits;
   private final LongSupplier nanos;
+  private final IdleThrottle throttle;
   private final BlockingQueue<Request<?>> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
   private final CompletableFuture<Void> opened = new CompletableFuture<>();
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
@@ -84,6 +87,20 @@ public final class Indexer implements Worker {
     this.nanos = shared.context().nanos();
     this.tickedAt = nanos.getAsLong();
     this.scrubAt = tickedAt;
+    TransactionStore store = shared.context().store();
+    this.throttle =
+        new IdleThrottle(
+            this::isIdle, () -> store.subscribers().editCount() + store.firstSequence(), nanos);
+  }
+
+  /** Whether a tick would find nothing to judge, save or scrub. */
+  private boolean isIdle() {
+    return shared.context().neighbours().isIdle()
+        && status.waiting() == 0
+        && !status.isRebuilding()
+        && failedAt.isEmpty()
+        && !shared.file().hasChanges()
+        && tickedAt - scrubAt < 0;
   }
 
   @Override
@@ -116,10 +133,11 @@ public final class Indexer implements Worker {
 
   private boolean work(IndexRun current) throws StoreException {
     long now = nanos.getAsLong();
-    boolean isTick = now - tickedAt >= TICK.toNanos();
+    long elapsed = now - tickedAt;
+    boolean isDue = elapsed >= TICK.toNanos();
+    tickedAt = isDue ? now : tickedAt;
+    boolean isTick = isDue && throttle.admitRound();
     if (isTick) {
-      long elapsed = now - tickedAt;
-      tickedAt = now;
       current.onTick(TimeUnit.NANOSECONDS.toMillis(elapsed));
     }
     // A request stays in the queue until it is served, so that a failure reaches it.
