@@ -67,6 +67,7 @@ import dev.sorcha.peer.core.wiring.dialling.OwnAddressing;
 import dev.sorcha.peer.core.wiring.dialling.SummaryPeers;
 import dev.sorcha.peer.core.wiring.relaying.CopyConfirmations;
 import dev.sorcha.peer.core.wiring.relaying.Relaying;
+import dev.sorcha.peer.core.wiring.transactions.HintedBodies;
 import dev.sorcha.peer.core.wiring.transactions.IncomingTransactions;
 import dev.sorcha.peer.core.wiring.transactions.LeafSubmissions;
 import dev.sorcha.peer.core.wiring.transactions.PolledBacklogs;
@@ -123,6 +124,7 @@ public final class PeerCore {
   private final Senders senders;
   private final IncomingTransactions incoming;
   private final LeafSubmissions fromLeaves;
+  private final HintedBodies hinted;
   private final UnaryTransactions unaryTransactions;
   private final StoreResults stored;
   private final Imports imports;
@@ -157,6 +159,7 @@ public final class PeerCore {
             config.self().id(),
             new LeafLinks(isLeaf, members::isLeaf, maxLeaves),
             random);
+    links.streams().setOffersHints(config.sendsHints());
     this.liveness =
         new Liveness(config.link(), config.membership().isOutboundOnly(), links, random);
     this.gossip = new Gossip(config.gossip(), directory::known, random);
@@ -268,6 +271,7 @@ public final class PeerCore {
             gossip,
             incoming,
             senders);
+    this.hinted = new HintedBodies(catchUp.hints(), incoming, fromLeaves, senders);
     this.unaryTransactions =
         new UnaryTransactions(gossip, large, outbox, refills, submissions, incoming, senders);
     this.stored =
@@ -420,8 +424,7 @@ public final class PeerCore {
 
       case Input.StoredChecked(var ids) -> gossip.storeChecks().onChecked(ids, now, out);
       case Input.BacklogAnswered response -> submissions.onBacklogAnswered(response, now, out);
-      case Input.BodiesLoaded(var ids, var bodies) ->
-          submissions.onBodiesLoaded(ids, bodies, now, out);
+      case Input.BodiesLoaded loaded -> stored.onBodiesLoaded(loaded, now, out);
       case Input.Staged(var id, var chunkIndex) -> {
         large.onStaged(id, chunkIndex, catchUp.reader().firstSeen(id), now, out);
         imports.onStaged(id, out);
@@ -578,7 +581,7 @@ public final class PeerCore {
       // The link is closing. No response could leave, and the next link would wait for it.
       return;
     }
-    if (catchUp.onLeafRead(from, frame, now, out)) {
+    if (hinted.onFrame(from, frame, now, out) || catchUp.onLeafRead(from, frame, now, out)) {
       return;
     }
     switch (frame) {

@@ -32,6 +32,7 @@
  *       calls but no transactions.
  *   <li>{@code refill} and {@code trace}: requests to linked peers, for pruned bodies and for the
  *       route of a transaction. They follow no published design.
+ *   <li>{@code hints}: long polling, for the envelopes of priority topics.
  *   <li>{@code summary} spreads what members report about themselves, {@code leaves} checks what
  *       leaves submit, and {@code fallback} serves peers that have no log.
  * </ul>

@@ -35,6 +35,7 @@ public record ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> da
           new Input.LogListed(reader, ask, Optional.of(new LogListing(this, now).page(ask)));
       case Effect.OfLeafIndex request -> request.refusal();
       case Effect.FindOrigins request -> request.refusal();
+      case Effect.ListHints request -> request.refusal();
       case Effect.LoadLogBodies(var reader, var ids) ->
           new Input.LogBodiesLoaded(
               reader, ids, ids.stream().flatMap(id -> find(id).stream()).toList());

@@ -175,7 +175,8 @@ final class RandomWorld {
                           var servesLog,
                           var answersStreams,
                           var waits,
-                          var compares)
+                          var compares,
+                          _)
                   ? new Frame.Hello(
                       claim(number), agent, alone, servesLog, answersStreams, waits, compares)
                   : frame;

@@ -153,6 +153,28 @@ public sealed interface Effect {
     }
   }
 
+  /**
+   * Lists envelopes of priority topics after a position of the topic index. Ends in {@link
+   * Input.HintsListed}.
+   *
+   * @param isForLeaf whether the peer is a leaf, which has its cursor in the index
+   * @param read the peer's cursor and limits; without them, only own envelopes are listed
+   * @param firstPending the lowest sequence in the outbox
+   */
+  record ListHints(
+      PeerId peer,
+      boolean isForLeaf,
+      long after,
+      Optional<Frame.History.Ask> read,
+      long firstPending)
+      implements OfHistory {
+
+    /** The result if the index cannot answer. */
+    public Input.HintsListed refusal() {
+      return new Input.HintsListed(this, Optional.empty());
+    }
+  }
+
   /** Asks the topic index who published these transactions. Ends in {@link Input.OriginsFound}. */
   record FindOrigins(List<TxId> ids) implements OfHistory {
     public FindOrigins {

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A message on a link, in either direction. Most frames carry lists, so that the cost per
@@ -59,6 +61,7 @@ public sealed interface Frame {
    * @param waitsForBacklog whether the sender understands {@link DeclineReason#BEHIND} and {@link
    *     Condition}
    * @param comparesStreams whether the sender understands {@link History.Compare} and its answer
+   * @param sendsHints whether the sender has priority topics, and answers {@link History.AskHints}
    */
   record Hello(
       PeerInfo self,
@@ -67,8 +70,21 @@ public sealed interface Frame {
       boolean servesLog,
       boolean answersStreams,
       boolean waitsForBacklog,
-      boolean comparesStreams)
+      boolean comparesStreams,
+      boolean sendsHints)
       implements Frame {
+    /** A hello from a node without priority topics. */
+    public Hello(
+        PeerInfo self,
+        String agent,
+        boolean alone,
+        boolean servesLog,
+        boolean answersStreams,
+        boolean waitsForBacklog,
+        boolean comparesStreams) {
+      this(self, agent, alone, servesLog, answersStreams, waitsForBacklog, comparesStreams, false);
+    }
+
     /** A hello from a node that does not compare a leaf's streams. */
     public Hello(
         PeerInfo self,
@@ -436,6 +452,38 @@ public sealed interface Frame {
 
     /** Answers the {@link Compare} with this number. */
     record Compared(long number, Comparison.Answer answer) implements History {}
+
+    /**
+     * Asks for the next envelopes in the receiver's priority topics, as soon as there are any.
+     *
+     * @param after the end of the last {@link Hints} on this link; 0 at first
+     * @param read how far the sender has read the receiver's log; empty if the receiver is a leaf
+     */
+    record AskHints(long after, Optional<Ask> read) implements History {}
+
+    /**
+     * Answers an {@link AskHints}. A {@link Frame.Get} for these envelopes is served with priority.
+     *
+     * @param forCustody further ones, which wait in the sender's outbox for a {@link Stored}
+     */
+    record Hints(long after, long next, List<Announcement> entries, List<Announcement> forCustody)
+        implements History {
+
+      /** The limit for the envelopes in both lists together. */
+      public static final int MAX = 128;
+
+      /** The limit for their bytes, which take four seconds at 64 kbit/s. */
+      public static final int MAX_BYTES = 2 * PriorityTopics.MAX_ENVELOPE_BYTES;
+
+      public Hints {
+        entries = List.copyOf(entries);
+        forCustody = List.copyOf(forCustody);
+      }
+
+      public List<Announcement> all() {
+        return Stream.concat(entries.stream(), forCustody.stream()).toList();
+      }
+    }
   }
 
   /** Finds out when a transaction reached other peers (see {@code core.trace}). */

@@ -645,6 +645,16 @@ public sealed interface Input {
   /** The index has something new for a leaf. It says so once after each last page. */
   record IndexedForLeaf(PeerId leaf) implements OfLeafIndex {}
 
+  /** The result of {@link Effect.ListHints}; empty if the index is not ready. */
+  record HintsListed(Effect.ListHints request, Optional<HintPage> page) implements OfHistory {}
+
+  /** The index has new envelopes in these priority topics. */
+  record PriorityIndexed(List<String> topics) implements OfHistory {
+    public PriorityIndexed {
+      topics = List.copyOf(topics);
+    }
+  }
+
   /** The result of {@link Effect.CompareStreams}; empty if the index is not ready. */
   record StreamsCompared(PeerId peer, Optional<Comparison.Result> result) implements OfHistory {}
 

@@ -117,4 +117,9 @@ public record NodeConfig(
         HistoryConfig.DEFAULT,
         true);
   }
+
+  /** Whether this node has priority topics, and may send their envelopes. */
+  public boolean sendsHints() {
+    return !priority.isEmpty() && roles.distributes();
+  }
 }

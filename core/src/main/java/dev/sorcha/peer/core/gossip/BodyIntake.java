@@ -215,6 +215,11 @@ public final class BodyIntake {
     return BodyVerdict.UNASKED;
   }
 
+  /** Takes a new body of a priority topic. It is relayed even while its origin sends a backlog. */
+  public void onHinted(PeerId from, Transaction transaction, Instant now, Effects out) {
+    learn(from, transaction, Optional.empty(), BodyPath.PULLED, false, now, out);
+  }
+
   /** A peer pushed a body within its credit. */
   public BodyVerdict onPushed(
       PeerId from, Pushed pushed, boolean wantsCustody, Instant now, Effects out) {

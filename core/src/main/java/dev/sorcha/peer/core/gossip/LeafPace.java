@@ -25,6 +25,9 @@ final class LeafPace {
 
     /** When the bytes so far would have arrived at the permitted rate. */
     Instant paidAt = Instant.MIN;
+
+    /** The same for hinted bodies alone, at their share of both limits. */
+    Instant hintsPaidAt = Instant.MIN;
   }
 
   /** Counts a request. A rate of zero is no limit. */
@@ -36,6 +39,24 @@ final class LeafPace {
     }
     use.asked++;
     charge(leaf, Math.max(MIN_BYTES, announcedBytes), bytesPerSecond, now);
+  }
+
+  /**
+   * Counts the request for a hinted body, unless those have used up half of either limit. It does
+   * not wait for other bodies to be paid for, but delays the next ones.
+   */
+  boolean takeForHint(PeerId leaf, long bytes, long bytesPerSecond, Instant now) {
+    Use use = useOf(leaf);
+    if (use.hintsPaidAt.isAfter(now)) {
+      return false;
+    }
+    long nanos =
+        bytesPerSecond == 0 ? 0 : Math.max(MIN_BYTES, bytes) * 1_000_000_000L / bytesPerSecond;
+    use.hintsPaidAt =
+        later(use.hintsPaidAt, now.minusSeconds(1))
+            .plusNanos(2 * Math.max(nanos, 1_000_000_000L / MAX_PER_SECOND));
+    onAsked(leaf, bytes, bytesPerSecond, now);
+    return true;
   }
 
   /** Counts bytes. An idle leaf saves up those of one second. */

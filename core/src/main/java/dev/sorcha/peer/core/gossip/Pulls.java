@@ -394,6 +394,11 @@ public final class Pulls {
         leaf, Math.max(0, sizeBytes - entry(id).sizeBytes), config.leafBytesPerSecond(), now);
   }
 
+  /** Counts a request for a hinted body against a leaf's rate. Returns false if it must wait. */
+  public boolean takeRateForHint(PeerId leaf, long sizeBytes, Instant now) {
+    return leafPace.takeForHint(leaf, sizeBytes, config.leafBytesPerSecond(), now);
+  }
+
   private long nextBytes(PeerSide side) {
     return entry(side.waiting.iterator().next()).sizeBytes;
   }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -39,6 +40,12 @@ final class Backlogs {
     /** Whether the read has ended, so that nothing needs to wait for it. */
     boolean isPassed;
 
+    /**
+     * Whether hints have overtaken it. Every ID is then kept, because a hub does not date its
+     * pages.
+     */
+    boolean isHinted;
+
     Backlog(IdHolds.Backlog state) {
       after = state.after();
       since = state.since();
@@ -49,6 +56,7 @@ final class Backlogs {
 
   private final LinkedHashMap<PeerId, Backlog> backlogs = new LinkedHashMap<>();
   private final Runnable onChanged;
+  private Instant fetchedAheadAt = Instant.MIN;
 
   Backlogs(Runnable onChanged) {
     this.onChanged = onChanged;
@@ -67,7 +75,28 @@ final class Backlogs {
 
   /** A page may show a backlog long before it is complete, because a large body takes time. */
   void onOpenPage(PeerId log, ReadPage page, LogMemory memory) {
-    if (page.lackedOld() && !backlogs.containsKey(log) && backlogs.size() < Cursors.MAX_ROWS) {
+    if (page.lackedOld()) {
+      begin(log, page, memory);
+    }
+  }
+
+  void onFetchedAhead(Instant now) {
+    fetchedAheadAt = now;
+  }
+
+  /**
+   * A log that was last read to its end at this time has further pages. If a hint has brought a
+   * transaction since, they are a backlog that it has overtaken, however young they are.
+   */
+  void onBehind(PeerId log, Instant readUntil, ReadPage page, LogMemory memory) {
+    if (!fetchedAheadAt.isBefore(readUntil)) {
+      begin(log, page, memory);
+      Optional.ofNullable(backlogs.get(log)).ifPresent(it -> it.isHinted = true);
+    }
+  }
+
+  private void begin(PeerId log, ReadPage page, LogMemory memory) {
+    if (!backlogs.containsKey(log) && backlogs.size() < Cursors.MAX_ROWS) {
       backlogs.put(
           log,
           new Backlog(
@@ -90,7 +119,7 @@ final class Backlogs {
     backlog.recordsInWindow += page.records();
     if (backlog.recordsInWindow > memory.capacity() / WINDOW_PART) {
       backlog.since = backlog.oldestInWindow;
-      backlog.keptSince = backlog.since;
+      backlog.keptSince = backlog.isHinted ? backlog.keptSince : backlog.since;
       backlog.oldestInWindow = Instant.MAX;
       backlog.recordsInWindow = 0;
     }

@@ -243,6 +243,24 @@ public final class LogReader {
     return sources.values().stream().filter(LogSource::isLinkedLog).map(LogSource::peer).toList();
   }
 
+  /** Whether a peer's log was read to its end on its present link. */
+  public boolean hasRead(PeerId peer) {
+    LogSource source = sources.get(peer);
+    return source != null && source.isReadSince(Instant.MIN);
+  }
+
+  /** How far this node has read a linked log, with the limits of its next request. */
+  public Optional<Frame.History.Ask> positionIn(PeerId peer, Instant now) {
+    return Optional.ofNullable(sources.get(peer))
+        .filter(LogSource::isLinkedLog)
+        .map(it -> it.position(now));
+  }
+
+  /** A hint has brought a transaction that a log may list after a backlog of any length. */
+  public void onFetchedAhead(Instant now) {
+    cursors.kept().backlogs().onFetchedAhead(now);
+  }
+
   /** Whether any log is being read. */
   public boolean isReading() {
     return !reading.isEmpty();

@@ -285,6 +285,11 @@ final class LogSource {
     }
   }
 
+  Frame.History.Ask position(Instant now) {
+    return new Frame.History.Ask(
+        reached.position(), Optional.of(query(false, now).of(reached.run(), 1)));
+  }
+
   private LogQuery query(boolean wantsCursors, Instant now) {
     var limits = new ReadLimits(peer, reached, hasBacklog, config, cursors, furthest);
     return new LogQuery(
@@ -358,6 +363,10 @@ final class LogSource {
     reached = page.next();
     savePause = Duration.ZERO;
     furthest.onComplete(peer, page, cursors.memory());
+    if (page.lackedSome() && page.details().filter(it -> !it.isLast()).isPresent()) {
+      Instant readUntil = cursors.of(peer).map(CatchUpState.Cursor::asOf).orElse(Instant.EPOCH);
+      cursors.kept().backlogs().onBehind(peer, readUntil, page, cursors.memory());
+    }
     cursors.kept().backlogs().onPage(peer, page, cursors.memory());
     hasBacklog |= wasUpToDate && page.lackedOld();
     page.details().ifPresent(details -> noteDetails(page, details, now));

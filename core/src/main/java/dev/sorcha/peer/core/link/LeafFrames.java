@@ -88,6 +88,11 @@ public final class LeafFrames {
           Sender.HUB;
       case Frame.History.AskStreams _, Frame.History.StreamsPassed _ -> Sender.BOTH;
 
+      // Hints follow the same two ways: a leaf offers its outbox, and reads its topics.
+      case Frame.History.AskHints ask -> ask.read().isPresent() ? Sender.LEAF : Sender.HUB;
+      case Frame.History.Hints hints ->
+          hints.forCustody().isEmpty() ? Sender.HUB : leafIf(hints.entries().isEmpty());
+
       // These would name or carry transactions regardless of their topics.
       case Frame.Credit _,
           Frame.Push _,

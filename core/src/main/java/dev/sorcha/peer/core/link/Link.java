@@ -39,6 +39,8 @@ final class Link {
   /** Whether the peer takes part in comparing a leaf's streams, by its hello. */
   boolean comparesStreams;
 
+  boolean sendsHints;
+
   /** The last condition that each end has reported here. */
   Optional<NodeCondition> conditionHeard = Optional.empty();
 

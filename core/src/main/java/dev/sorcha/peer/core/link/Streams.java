@@ -54,6 +54,7 @@ public final class Streams {
   private static final Route NONE = new Route.None();
 
   private LinkConfig config;
+  private boolean offersHints;
   private final PeerId self;
   private final LeafLinks leaves;
   private final LinkedHashMap<LinkId, Link> links = new LinkedHashMap<>();
@@ -90,7 +91,7 @@ public final class Streams {
     out.sendOn(
         link.id,
         Dialect.OURS,
-        new Frame.Hello(selfInfo, config.agent(), alone, true, true, true, true));
+        new Frame.Hello(selfInfo, config.agent(), alone, true, true, true, true, offersHints));
     out.schedule(config.helloTimeout(), new Timer.HelloExpired(link.id));
   }
 
@@ -256,7 +257,7 @@ public final class Streams {
       out.sendOn(
           id,
           Dialect.OURS,
-          new Frame.Hello(selfInfo, config.agent(), false, true, true, true, true));
+          new Frame.Hello(selfInfo, config.agent(), false, true, true, true, true, offersHints));
     }
   }
 
@@ -417,6 +418,7 @@ public final class Streams {
       link.answersStreams = hello.answersStreams();
       link.waitsForBacklog = hello.waitsForBacklog();
       link.comparesStreams = hello.comparesStreams();
+      link.sendsHints = hello.sendsHints();
     }
   }
 
@@ -436,6 +438,17 @@ public final class Streams {
   public boolean comparesStreams(PeerId peer) {
     Link link = primary.get(peer);
     return link != null && link.comparesStreams;
+  }
+
+  /** Sets whether this node's hellos say that it sends hints. */
+  public void setOffersHints(boolean offers) {
+    offersHints = offers;
+  }
+
+  /** Whether the peer of a primary link sends hints of its priority topics. */
+  public boolean sendsHints(PeerId peer) {
+    Link link = primary.get(peer);
+    return link != null && link.sendsHints;
   }
 
   /**

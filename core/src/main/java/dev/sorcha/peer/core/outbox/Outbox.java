@@ -63,6 +63,7 @@ public final class Outbox {
   private final Lanes lanes;
   private final Paging paging;
   private final SoleHubOverflow overflow;
+  private final EarlyEntries early;
 
   /** Receives the response to a query, in this step or a later one. */
   public interface Reply<T> {
@@ -115,12 +116,18 @@ public final class Outbox {
             backlog,
             peers,
             id -> intake.isSaving(id) || callers.isAwaited(id));
+    this.early = new EarlyEntries(entries, backlog, intake::isSaving);
     this.overflow = new SoleHubOverflow(room, entries, queue, paging);
   }
 
   /** Returns the part that tracks each entry until peers have taken custody. */
   public CustodyQueue custody() {
     return queue;
+  }
+
+  /** Returns the part that finds entries ahead of their turn. */
+  public EarlyEntries early() {
+    return early;
   }
 
   /** Returns the part that holds the applications that wait for copies. */

@@ -101,7 +101,10 @@ public final class PeerObservations {
   public void stepped(Input input, List<Effect> effects) {
     if (input
         instanceof
-        Input.FrameArrived(var link, Frame.Hello(var self, var agent, _, _, _, _, _), var ours)) {
+        Input.FrameArrived(
+            var link,
+            Frame.Hello(var self, var agent, _, _, _, _, _, _),
+            var ours)) {
       onHello(link, agent);
       acceptedBy(self.id());
     } else if (input instanceof Input.LinkDown(var link, var reason)) {

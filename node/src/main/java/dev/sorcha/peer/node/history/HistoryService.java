@@ -63,6 +63,7 @@ public final class HistoryService {
       case Effect.LoadLogBodies request -> store.pages().load(request, leaves::onLoaded);
       case Effect.FindMissing request -> store.pages().findMissing(request, file.isArchive(), sink);
       case Effect.OfLeafIndex request -> leaves.handle(request);
+      case Effect.ListHints request -> leaves.listHints(request);
       case Effect.FindOrigins request -> leaves.findOrigins(request);
       case Effect.SaveCatchUp request -> {
         leaves.setCursors(request.state().leaves());

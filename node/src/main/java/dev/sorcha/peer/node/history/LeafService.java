@@ -2,16 +2,21 @@ package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.topics.Topics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Passes the core's work for leaves to the topics, which open after the core. Thread-safe. */
+/**
+ * Passes the core's work for leaves and hints to the topics, which open after the core.
+ * Thread-safe.
+ */
 public final class LeafService {
 
   private final HistoryFile file;
@@ -33,6 +38,7 @@ public final class LeafService {
    */
   public synchronized void connect(Topics opened, Function<PeerId, Optional<LeafRights>> rights) {
     opened.leaves().connect(rights, leaf -> sink.accept(new Input.IndexedForLeaf(leaf)));
+    opened.watchPriority(grown -> sink.accept(new Input.PriorityIndexed(grown)));
     opened.leaves().setCursors(cursors);
     opened.leaves().evidence().connect(file.leafProgress(), file::saveLeafProgress);
     topics = Optional.of(opened);
@@ -49,6 +55,20 @@ public final class LeafService {
         topics
             .map(it -> it.withCopies(loaded))
             .orElseGet(() -> CompletableFuture.completedFuture(loaded))
+            .thenAccept(sink);
+  }
+
+  void listHints(Effect.ListHints request) {
+    OptionalLong cursor =
+        request
+            .read()
+            .flatMap(read ->
+                read.query().map(it -> file.resolve(new LogPosition(it.run(), read.after()))))
+            .orElse(OptionalLong.empty());
+    var _ =
+        topics
+            .map(it -> it.listHints(request, cursor))
+            .orElseGet(() -> CompletableFuture.completedFuture(request.refusal()))
             .thenAccept(sink);
   }
 

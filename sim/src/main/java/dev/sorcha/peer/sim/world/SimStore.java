@@ -237,6 +237,7 @@ final class SimStore {
                       reader, ask, Optional.of(new LogListing(log, agenda.now()).page(ask)));
               case Effect.OfLeafIndex request -> request.refusal();
               case Effect.FindOrigins request -> request.refusal();
+              case Effect.ListHints request -> request.refusal();
               case Effect.LoadLogBodies(var reader, var ids) -> loadFor(reader, ids);
               case Effect.FindMissing(var peer, var through, var ids) ->
                   new Input.MissingFound(

@@ -67,7 +67,8 @@ public final class WireSize {
                   var servesLog,
                   var answersStreams,
                   var waits,
-                  var compares) ->
+                  var compares,
+                  _) ->
               peer(self)
                   + agent.length()
                   + 2
@@ -103,6 +104,9 @@ public final class WireSize {
                   + page.details().map(WireSize::of).orElse(0);
           case Frame.History.Unavailable(var missing, var deferred) ->
               (missing.size() + deferred.size()) * ID;
+          case Frame.History.AskHints(_, var read) ->
+              NUMBER + read.map(it -> of(it, true)).orElse(0);
+          case Frame.History.Hints hints -> 2 * NUMBER + 2 * LISTS + ENTRY * hints.all().size();
           case Frame.History.Ack ack -> 2 * NUMBER;
           case Frame.History.Cursors(_, _, var cursors, var vouched) ->
               2 * NUMBER + (cursors.size() + vouched.size()) * (ID + 3 * NUMBER);

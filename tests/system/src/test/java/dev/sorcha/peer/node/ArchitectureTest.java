@@ -73,6 +73,7 @@ final class ArchitectureTest {
           "reconcile",
           "transfer",
           "refill",
+          "hints",
           "tunnel",
           "history",
           "leaves",

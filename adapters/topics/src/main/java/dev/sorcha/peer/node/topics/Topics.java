@@ -48,7 +48,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** The topics of one node. Any thread may use it. */
 public final class Topics implements AutoCloseable {
@@ -66,6 +68,7 @@ public final class Topics implements AutoCloseable {
   private final LeafReaders leaves = new LeafReaders();
   private final Turns indexing = new Turns();
   private final Turns publishing = new Turns();
+  private volatile Consumer<List<String>> onPriorityIndexed = _ -> {};
 
   /** The store's commits must reach {@link #onCommitted} before {@link #start} is called. */
   public Topics(TopicContext context, EnvelopeOutbox outbox) {
@@ -82,7 +85,16 @@ public final class Topics implements AutoCloseable {
     var lease = new PositionLease(context.store().subscribers(), indexing::wake);
     var shared =
         new IndexRun.Shared(
-            context, file, index, scanner, check, lease, counter, leaves, indexing::wake);
+            context,
+            file,
+            index,
+            scanner,
+            check,
+            lease,
+            counter,
+            leaves,
+            topics -> onPriorityIndexed.accept(topics),
+            indexing::wake);
     this.indexer = new Indexer(shared, limits);
     this.publisher =
         new Publisher(context, outbox, indexer.caughtUp(), indexer::ownHead, publishing, counter);
@@ -176,6 +188,26 @@ public final class Topics implements AutoCloseable {
   public CompletableFuture<Input> answer(Effect.OfLeafIndex request) {
     return indexer
         .request(run -> run.servesLeaves() ? run.leaves.answer(request) : request.refusal())
+        .exceptionally(_ -> request.refusal());
+  }
+
+  /** Sets who is told, on the indexer's thread, of the priority topics that have new envelopes. */
+  public void watchPriority(Consumer<List<String>> listener) {
+    onPriorityIndexed = listener;
+  }
+
+  /**
+   * Lists envelopes of priority topics. Does not block, and never fails.
+   *
+   * @param logCursor how far the peer has read this node's log, if that is known
+   */
+  public CompletableFuture<Input.HintsListed> listHints(
+      Effect.ListHints request, OptionalLong logCursor) {
+    return indexer
+        .request(run ->
+            run.servesLeaves()
+                ? new Input.HintsListed(request, run.hints.list(request, logCursor))
+                : request.refusal())
         .exceptionally(_ -> request.refusal());
   }
 

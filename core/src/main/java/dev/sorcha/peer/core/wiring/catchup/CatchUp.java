@@ -77,6 +77,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
     boolean waitsForBacklog(PeerId peer);
 
+    boolean sendsHints(PeerId peer);
+
     /** What a linked peer has last reported; empty for a hub of an earlier release. */
     Optional<NodeCondition> conditionOf(PeerId peer);
 
@@ -112,6 +114,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   private final Inquiries inquiries;
   private final StreamQuestions questions;
   private final LeafRecovery recovery;
+  private final PriorityHints hints;
   private final Reconcile reconcile;
 
   /** Since when each member with a hold has been up to date elsewhere. */
@@ -167,6 +170,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     this.inquiries =
         new Inquiries(config.history(), reader, line, peers::answersStreams, peers::linkedLeafOf);
     this.recovery = new LeafRecovery(config, peers, gossip, inquiries);
+    this.hints =
+        new PriorityHints(config, peers, gossip, outbox, reader, cursors, held::isOffered, line);
     this.questions = new StreamQuestions(peers::isMember, peers::mayReceive);
     this.reconcile = new Reconcile(config.reconcile(), config.self().id(), held, this, random);
   }
@@ -183,6 +188,10 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     return recovery;
   }
 
+  public PriorityHints hints() {
+    return hints;
+  }
+
   public LogServer server() {
     return server;
   }
@@ -197,6 +206,9 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   /** A hello showed that the peer understands our frames. May be called repeatedly. */
   public void onOurs(PeerId peer, boolean servesLog, Instant now, Effects out) {
+    if (peers.sendsHints(peer)) {
+      hints.reader().onPeerUp(peer);
+    }
     if (peers.isLeaf(peer)) {
       recovery.onLeafUp(peer);
       reconcile.onPeerDown(peer);
@@ -233,6 +245,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   /** One of a peer's links has ended. Nothing reports a frame that was sent to it since. */
   public void onLinkGone(PeerId peer, Effects out) {
     server.onLinkGone(peer, out);
+    hints.reader().onLinkGone(peer);
     leaves.bodies().onLeft(peer, out);
   }
 
@@ -243,6 +256,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     inquiries.onPeerDown(peer);
     questions.onPeerDown(peer);
     recovery.onPeerDown(peer);
+    hints.reader().onPeerDown(peer);
+    hints.server().onPeerDown(peer);
     reader.onPeerDown(peer, now, out);
   }
 
@@ -276,6 +291,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       case Frame.History.StreamsPassed answer -> inquiries.onAnswer(from, answer);
       case Frame.History.Compare question -> recovery.onQuestion(from, question, out);
       case Frame.History.Compared answer -> recovery.comparisons().onAnswer(from, answer, now, out);
+      case Frame.History.AskHints ask -> hints.onAsk(from, ask);
+      case Frame.History.Hints listed -> hints.onHints(from, listed, now);
       case Frame.History.More() -> reader.plan(from, now);
       case Frame.History.Refused() -> reader.onRefused(from, now, out);
     }
@@ -297,7 +314,11 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       }
       case Input.MissingFound found when claimLookups.awaits(found) ->
           gossip.onReconciled(found.peer(), claimLookups.onChecked(found), now, out);
+      case Input.MissingFound found when hints.reader().awaits(found) ->
+          hints.reader().onChecked(found);
       case Input.MissingFound found -> reader.onChecked(found, now, out);
+      case Input.HintsListed listed -> hints.server().onListed(listed, out);
+      case Input.PriorityIndexed(var topics) -> hints.server().onIndexed(topics);
       case Input.StreamsCompared compared -> recovery.onCompared(compared, now, out);
       case Input.StreamQuestionAwaited(var replyTo) -> questions.onAwaited(replyTo, out);
       case Input.StreamQuestionAnswered(var peer, var passed) ->
@@ -331,6 +352,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   public void onBatchEnded(Instant now, Effects out) {
     held.onTime(now);
     countStored(now);
+    hints.server().onBatchEnded(out);
+    hints.reader().onBatchEnded(now, out);
     // An inquiry requests reads, and ends with them.
     inquiries.advance(now, out);
     reader.onBatchEnded(now, out);
@@ -363,6 +386,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     }
     reader.onTick(now, out);
     inquiries.onTick(now);
+    hints.server().onTick();
     questions.onTick(now, out);
     recovery.onTick(now, out);
     if (!peers.reachable().isEmpty() && !peers.isPartitionSuspected()) {
@@ -461,6 +485,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   public boolean isArriving(PeerId from, Announcement what) {
     return gossip.holdings().isSaving(what.id())
         || gossip.pulls().isPendingAtNonLeaf(what.id())
+        || hints.reader().isArriving(what.id())
         || (what.sizeBytes() > Frame.MAX_WHOLE && large.isExpected(from, what.id()));
   }
 

@@ -83,6 +83,11 @@ public record CatchUpPeers(
   }
 
   @Override
+  public boolean sendsHints(PeerId peer) {
+    return links.streams().sendsHints(peer);
+  }
+
+  @Override
   public boolean comparesStreams(PeerId peer) {
     return links.streams().comparesStreams(peer);
   }

@@ -116,4 +116,16 @@ public final class LeafSubmissions {
         .offence()
         .ifPresent(it -> senders.onOffence(leaf, it, "an invalid envelope for " + id, now, out));
   }
+
+  /** Applies the same checks to a body that was requested after a hint. */
+  boolean takesHinted(PeerId leaf, Frame.Body body, Instant now, Effects out) {
+    TxId id = body.claimed();
+    Optional<LeafIntake.Refusal> refusal =
+        intake.refusalOf(
+            leaf, members.rightsOf(leaf).orElse(LeafRights.NONE), id, body.transaction());
+    refusal
+        .flatMap(LeafIntake.Refusal::offence)
+        .ifPresent(it -> senders.onOffence(leaf, it, "an invalid envelope for " + id, now, out));
+    return refusal.isEmpty();
+  }
 }

@@ -140,6 +140,12 @@ public final class StoreResults {
     }
   }
 
+  public void onBodiesLoaded(Input.BodiesLoaded loaded, Instant now, Effects out) {
+    if (!catchUp.hints().server().onLoaded(loaded, now, out)) {
+      submissions.onBodiesLoaded(loaded.ids(), loaded.bodies(), now, out);
+    }
+  }
+
   public void onContentsLoaded(Input.ContentsLoaded loaded, Instant now, Effects out) {
     large.onContentsLoaded(loaded.id(), loaded.manifest(), loaded.reader(), out);
     if (loaded.manifest().isEmpty()) {

@@ -9,7 +9,8 @@ import java.util.Map;
 
 /**
  * Checks D5: what a node has accepted while it had no link leaves it in the order of acceptance,
- * whichever submissions wait for copies. Only small transactions may overtake those above 64 KiB.
+ * whichever submissions wait for copies. Only small transactions may overtake those above 64 KiB,
+ * and only priority topics may overtake the rest.
  */
 final class BacklogCheck {
 
@@ -52,6 +53,7 @@ final class BacklogCheck {
     if (next == null
         || next.origin().node != from.node
         || next.tracked().submissions > 1
+        || world.priorities.wasHinted(id)
         || next.tracked().transaction.size() > Frame.MAX_PUSHED_BYTES
         || from.node.history.destroyedAt.containsKey(id)) {
       return;

@@ -161,6 +161,7 @@ final class Leaves {
               Stream.concat(page.old().stream(), page.recent().stream()).map(Announcement::id),
               page.details().stream().flatMap(it -> it.pruned().stream()));
       case Frame.History.Bodies(var bodies) -> bodies.stream().map(Transaction::id);
+      case Frame.History.Hints hints -> hints.all().stream().map(Announcement::id);
       case Frame.Announce announce -> announce.entries().stream().map(Announcement::id);
       case Frame.Push push -> push.entries().stream().map(Pushed::claimed);
       case Frame.Body(var id, _) -> Stream.of(id);

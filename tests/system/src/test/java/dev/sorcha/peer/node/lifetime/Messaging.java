@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -232,7 +231,7 @@ final class Messaging {
             TopicSettings.DEFAULT.maxWait(),
             TopicSettings.DEFAULT.retryWindow(),
             AdmittedOrigins.UNKNOWN,
-            PriorityTopics.NONE);
+            world.priorities.of(run.node));
     return new Topics(
         context,
         (envelope, _, isUrgent, hasPriority) ->

@@ -426,6 +426,8 @@ final class Network {
         stored.ids().forEach(id -> world.ledger.acknowledged(run.node, end.peer.node, id));
       } else if (frame instanceof Frame.History.Page page) {
         world.ledger.listed(run.node, end.peer.node, page);
+      } else if (frame instanceof Frame.History.Hints hints) {
+        world.priorities.onSent(run.node, hints);
       }
       onSent.accept(run.node, frame);
       world.backlogCheck.onSent(run, frame);

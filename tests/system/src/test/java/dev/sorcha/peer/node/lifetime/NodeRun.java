@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.api.service.Backend;
 import dev.sorcha.peer.node.api.service.Submitter;
 import dev.sorcha.peer.node.api.service.Waiter;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.store.Delivery;
@@ -86,7 +87,15 @@ final class NodeRun implements SimulatedStore.Hardware {
     this.startedAt = world.simulation.nanos();
     this.world = world;
     Scenario scenario = world.scenario;
-    NodeSettings settings = scenario.settings(node, world.bootstrapOf(node));
+    NodeSettings settings =
+        scenario
+            .settings(node, world.bootstrapOf(node))
+            .with(it ->
+                it.topics =
+                    new TopicSettings(
+                        it.topics.maxWait(),
+                        it.topics.retryWindow(),
+                        world.priorities.onStarting(node)));
     StoreConfig limits = scenario.scale(SteppedNode.storeConfig(settings), node);
     directory = DataDirectory.open(node.disk.folder);
     try {

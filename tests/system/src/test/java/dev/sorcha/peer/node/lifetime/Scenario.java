@@ -97,12 +97,16 @@ record Scenario(
 
   /** A network without random faults, in which nodes remember 240 IDs and keep 120 bodies. */
   static Scenario small(boolean isPrivate, int hubs) {
+    return small(isPrivate, hubs, 240);
+  }
+
+  static Scenario small(boolean isPrivate, int hubs, int ids) {
     return new Scenario(
         0,
         0,
         isPrivate,
         hubs,
-        240,
+        ids,
         8_000,
         Duration.ofMinutes(10),
         Duration.ofMinutes(10),

@@ -36,6 +36,8 @@ enum Situation {
   OFFLINE_BACKLOG_WITH_A_WAIT_FOR_COPIES,
   /** After a power cut, the node started with a wrong clock that was corrected while it ran. */
   DELIVERY_AFTER_A_NIGHT_AND_A_CORRECTED_CLOCK,
+  HINT_FROM_THE_INDEX,
+  HINT_FROM_THE_OUTBOX,
   FULL_OUTBOX,
   READER_BEYOND_THE_RETENTION,
   LOSS_REPORTED

@@ -38,6 +38,7 @@ final class World {
   final CursorCheck cursorCheck = new CursorCheck(this);
 
   final BacklogCheck backlogCheck = new BacklogCheck(this);
+  final Priorities priorities = new Priorities(this);
   final Leaves leaves = new Leaves(this);
   final LeafChecks leafChecks = new LeafChecks(this);
   final RecoveryCheck recoveryCheck = new RecoveryCheck(this);

@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.FrontServer;
 import dev.sorcha.peer.node.released.Program.Node;
 import dev.sorcha.peer.ports.Ports;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
@@ -117,6 +118,46 @@ final class MixedVersionsIT {
       await()
           .atMost(NodeApi.TIMEOUT)
           .until(() -> api.get(returned, "/queue").required("waiting").asInt() == 0);
+    }
+  }
+
+  @ParameterizedTest(name = "the hub is released: {0}")
+  @ValueSource(booleans = {true, false})
+  void releasedPeerGetsAPriorityTopicInTheOrderOfPublication(boolean hubIsReleased)
+      throws Exception {
+    try (Program released = Program.released("c70fece", folder);
+        Program current = Program.cached(folder)) {
+      Program ofHub = hubIsReleased ? released : current;
+      Program ofLeaf = hubIsReleased ? current : released;
+      String priority = "topics: {priority: [alarms]}\n";
+      int port = Ports.unused();
+      ofHub.output("network create acme --data-dir hub");
+      Node hub = ofHub.startNodeWith(hubIsReleased ? "" : priority, "hub", port, "").awaitReady(1);
+      String terms =
+          """
+          {"name":"ship","role":"leaf","receive":["*"],"publish":["*"]}\
+          """;
+      String line = api.post(hub, "/network/invitations", terms).required("invitation").asString();
+      Node leaf =
+          ofLeaf
+              .startNodeWith(hubIsReleased ? priority : "", "ship", 0, "--join " + line)
+              .awaitReady(1);
+      Node sender = hubIsReleased ? leaf : hub;
+      (hubIsReleased ? hub : leaf).stop();
+      // This is more than a leaf announces at once, and more than a page for it lists.
+      List<String> texts = new ArrayList<>();
+      for (int i = 0; i < 150; i++) {
+        texts.add("message " + i);
+        api.post(
+            sender,
+            i % 50 == 49 ? "/topics/alarms/messages" : "/topics/data/messages",
+            texts.getLast());
+      }
+
+      Node receiver =
+          hubIsReleased ? released.startNode("hub", port, "") : released.startNode("ship", "");
+
+      awaitMessages(receiver.awaitReady(1), "*&limit=200", texts.toArray(String[]::new));
     }
   }
 

@@ -26,11 +26,9 @@ final class HistoryCodec {
 
   static void encode(History frame, LinkFrame.Builder out) {
     switch (frame) {
-      case History.Ask(var after, var query) -> {
-        AskHistory.Builder ask = AskHistory.newBuilder().setAfter(after);
-        query.map(LogCodec::encode).ifPresent(ask::setQuery);
-        out.setAskHistory(ask);
-      }
+      case History.Ask ask -> out.setAskHistory(encode(ask));
+      case History.AskHints ask -> out.setAskHints(HintCodec.encode(ask));
+      case History.Hints hints -> out.setHints(HintCodec.encode(hints));
       case History.Page(var after, var old, var recent, var next, var end, var details) -> {
         HistoryPage.Builder page =
             HistoryPage.newBuilder()
@@ -69,6 +67,12 @@ final class HistoryCodec {
     }
   }
 
+  static AskHistory encode(History.Ask frame) {
+    AskHistory.Builder ask = AskHistory.newBuilder().setAfter(frame.after());
+    frame.query().map(LogCodec::encode).ifPresent(ask::setQuery);
+    return ask.build();
+  }
+
   static ByteString hashes(List<Announcement> entries) {
     return LinkCodec.digests(entries.stream().map(Announcement::id).toList());
   }
@@ -79,12 +83,9 @@ final class HistoryCodec {
 
   static History decode(LinkFrame message) throws MalformedMessageException {
     return switch (message.getFrameCase()) {
-      case ASK_HISTORY -> {
-        AskHistory ask = message.getAskHistory();
-        yield new History.Ask(
-            sequence("after", ask.getAfter()),
-            ask.hasQuery() ? Optional.of(LogCodec.decode(ask.getQuery())) : Optional.empty());
-      }
+      case ASK_HISTORY -> decode(message.getAskHistory());
+      case ASK_HINTS -> HintCodec.decode(message.getAskHints());
+      case HINTS -> HintCodec.decode(message.getHints());
       case HISTORY_UNAVAILABLE ->
           new History.Unavailable(
               LinkCodec.digests(
@@ -111,6 +112,12 @@ final class HistoryCodec {
       case HISTORY_REFUSED -> new History.Refused();
       default -> throw new IllegalArgumentException("not of the history: " + message);
     };
+  }
+
+  static History.Ask decode(AskHistory ask) throws MalformedMessageException {
+    return new History.Ask(
+        sequence("after", ask.getAfter()),
+        ask.hasQuery() ? Optional.of(LogCodec.decode(ask.getQuery())) : Optional.empty());
   }
 
   private static History page(HistoryPage message) throws MalformedMessageException {

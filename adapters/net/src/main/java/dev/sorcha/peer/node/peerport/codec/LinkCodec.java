@@ -134,7 +134,8 @@ public final class LinkCodec {
               var servesLog,
               var answersStreams,
               var waits,
-              var compares) ->
+              var compares,
+              var sendsHints) ->
           out.setHello(
               Hello.newBuilder()
                   .setSelf(original.info(self))
@@ -144,6 +145,7 @@ public final class LinkCodec {
                   .setAnswersStreams(answersStreams)
                   .setWaitsForBacklog(waits)
                   .setComparesStreams(compares)
+                  .setSendsHints(sendsHints)
                   .setArchive(self.capabilities().archive()));
       case Frame.Announce(var entries, var wantsCustody, var urgent) -> {
         Announce.Builder announce =
@@ -428,7 +430,8 @@ public final class LinkCodec {
                 message.getHello().getServesLog(),
                 message.getHello().getAnswersStreams(),
                 message.getHello().getWaitsForBacklog(),
-                message.getHello().getComparesStreams()));
+                message.getHello().getComparesStreams(),
+                message.getHello().getSendsHints()));
       }
       case ANNOUNCE -> Optional.of(announce(message.getAnnounce()));
       case GET ->
@@ -502,9 +505,10 @@ public final class LinkCodec {
           STREAMS_PASSED,
           COMPARE_STREAMS,
           STREAMS_COMPARED,
+          ASK_HINTS,
+          HINTS,
           HISTORY_CURSORS ->
           Optional.of(HistoryCodec.decode(message));
-      case ASK_HINTS, HINTS -> Optional.empty();
       case CONDITION -> {
         var said = message.getCondition();
         yield Optional.of(

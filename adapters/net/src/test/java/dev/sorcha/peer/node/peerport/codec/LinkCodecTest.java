@@ -83,6 +83,9 @@ final class LinkCodecTest {
                   6)),
           new Frame.History.Compared(
               1, new Comparison.Ends(List.of(new Comparison.End("sales", -2, 9, 1, 4)), "sales")),
+          new Frame.History.AskHints(3, Optional.empty()),
+          new Frame.History.Hints(
+              3, 9, List.of(new Announcement(ID, 3)), List.of(new Announcement(ID, 4))),
           new Frame.History.Compared(2, new Comparison.Offer(List.of(new Announcement(ID, 3)), 7)),
           new Frame.Announce(List.of(new Announcement(ID, 3)), true),
           new Frame.Get(List.of(ID)),

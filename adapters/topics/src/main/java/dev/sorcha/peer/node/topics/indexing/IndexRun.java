@@ -11,6 +11,7 @@ import dev.sorcha.peer.node.topics.context.MessageCounter;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
+import dev.sorcha.peer.node.topics.index.HintRows;
 import dev.sorcha.peer.node.topics.index.IndexFile;
 import dev.sorcha.peer.node.topics.index.IndexProgress;
 import dev.sorcha.peer.node.topics.index.IndexTables;
@@ -21,6 +22,7 @@ import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.StreamTable;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
+import dev.sorcha.peer.node.topics.leaves.HintListing;
 import dev.sorcha.peer.node.topics.leaves.LeafAnswers;
 import dev.sorcha.peer.node.topics.leaves.LeafReaders;
 import dev.sorcha.peer.node.topics.leaves.StreamComparison;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * The work on an open index, from one start until an error or the node's stop.
@@ -60,6 +63,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
       PositionLease lease,
       MessageCounter counter,
       LeafReaders leaves,
+      Consumer<List<String>> onPriorityIndexed,
       Runnable wake) {}
 
   final IndexTables tables;
@@ -67,6 +71,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   public final HoleJudge judge;
   public final LeafRows leafRows;
   public final LeafAnswers leaves;
+  public final HintListing hints;
 
   private final Shared shared;
   private final TopicContext context;
@@ -120,6 +125,14 @@ public final class IndexRun implements EnvelopeScanner.Listener {
             context, tables.streams(), leafRows, shared.leaves(), progress.knownSince());
     leaves =
         new LeafAnswers(context, shared.index(), tables, leafRows, shared.leaves(), comparison);
+    hints =
+        new HintListing(
+            context,
+            shared.index(),
+            new HintRows(file, context.priority()),
+            leafRows,
+            leaves,
+            shared.leaves());
     notices = new GapNotices(store, progress);
     if (start.mayLackMessages() && start.isNewHistory()) {
       notices.add(Gap.Cause.PRUNED);
@@ -171,6 +184,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
       hasMore |= bookmarks.isDue();
     }
     shared.leaves().wake(shared.index(), leafRows);
+    hints.reportNews(shared.onPriorityIndexed());
     if (isTick) {
       pruner.reviewSubscribers(Math.min(saver.savedThrough(), reviewLeaves()));
     }

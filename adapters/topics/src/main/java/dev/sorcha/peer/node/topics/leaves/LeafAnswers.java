@@ -55,6 +55,10 @@ public final class LeafAnswers {
     this.listing = new LeafListing(context, index, rows, readers);
   }
 
+  LeafListing listing() {
+    return listing;
+  }
+
   public Input answer(Effect.OfLeafIndex request) throws StoreException {
     Optional<LeafRights> rights = readers.rightsOf(request.leaf());
     if (rights.isEmpty()) {

@@ -107,7 +107,7 @@ final class LeafListing {
   }
 
   /** A machine that was rolled back with its memory keeps its run, but not its last positions. */
-  private OptionalLong resolve(LogPosition cursor) throws StoreException {
+  OptionalLong resolve(LogPosition cursor) throws StoreException {
     return rows.resolve(cursor).stream().filter(position -> position <= index.last()).findFirst();
   }
 
@@ -115,8 +115,7 @@ final class LeafListing {
     return query.leaf().map(LeafQuery::marks).orElse(List.of());
   }
 
-  private LeafInterest interestOf(Effect.ListForLeaf request, List<String> patterns)
-      throws StoreException {
+  LeafInterest interestOf(Effect.ListForLeaf request, List<String> patterns) throws StoreException {
     List<LeafQuery.Mark> marks = new ArrayList<>();
     for (LeafQuery.Mark mark : marksOf(request.query())) {
       resolve(mark.position())
