@@ -110,7 +110,7 @@ function Topics({ rights }: { rights: Rights }) {
 /** On a phone, the state moves below the name, which leaves room for both directions. */
 const LEAVES: Column<KnownNode>[] = [
   { ...NAME, cell: (node) => <div class="leaf-name">{NAME.cell(node)}<div class="below muted cut">{STATES[stateOfNode(node)].word}</div></div> },
-  { ...STATE, wide: true },
+  { ...STATE, wide: true, by: (node) => (stateOfNode(node) === 'away' ? (node.status?.heardAgeMillis ?? undefined) : rank(node)) },
   { ...LACKS, width: 'var(--leaf-lag-width)' },
   { id: 'outbox', title: 'Its outbox', width: 'var(--outbox-width)', end: true, by: ({ status }) => status?.summary?.outbox, cell: ({ status }) => <Outbox status={status} /> },
   { id: 'traffic', title: 'Sent / received', width: '184px', end: true, roomy: true, by: ({ status }) => totalBytes(status), cell: ({ status }) => <SiteTraffic status={status} /> },

@@ -58,5 +58,14 @@ final class LeafStatusIT {
         .doesNotContain("member-2", "no summary");
     assertThat(run(open, "netcheck")).contains("is a leaf").doesNotContain("metered");
     await(hub, "health", "only hub");
+
+    assertThat(run(hub, "network invite --replace --name member-2")).isNotBlank();
+    hub.publish("prices", "4");
+    await(hub, "members --traffic", "member-2 +[34] msg ");
+    // The next figure needs another health check, which has seen that the key is retired.
+    hub.publish("prices", "5");
+    hub.publish("prices", "6");
+    await(hub, "members --traffic", "member-2 +[56] msg ");
+    assertThat(run(hub, "members")).containsPattern("member-2 +\\w+ +(left|silent) +0 ");
   }
 }

@@ -21,8 +21,8 @@ final class Editions {
   private static final Duration FIGURES_INTERVAL_PER_MEMBER = Duration.ofMillis(200);
   private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
 
-  /** The outbox of a busy site changes all the time, and each edition costs about 200 bytes. */
-  private static final Duration METERED_OUTBOX_INTERVAL = Duration.ofSeconds(30);
+  /** The backlogs of a busy site change all the time, and each edition costs about 200 bytes. */
+  private static final Duration METERED_BACKLOG_INTERVAL = Duration.ofSeconds(30);
 
   /** Other programs write to the disk all the time, so a change below this fraction is ignored. */
   private static final int DISK_TOLERANCE = 20;
@@ -56,10 +56,11 @@ final class Editions {
         && age.compareTo(Durations.times(LINKS_INTERVAL_PER_MEMBER, members)) >= 0) {
       return true;
     }
-    boolean isOutboxDue =
-        last.summary().figures().outbox() != now.figures().outbox()
-            && (!isMetered || age.compareTo(METERED_OUTBOX_INTERVAL) >= 0);
-    return (isOutboxDue || !hasSameFigures(last.summary(), now) || hasGrownLag(last.summary(), now))
+    NodeSummary.Figures before = last.summary().figures();
+    boolean isBacklogDue =
+        (before.outbox() != now.figures().outbox() || before.behind() != now.figures().behind())
+            && (!isMetered || age.compareTo(METERED_BACKLOG_INTERVAL) >= 0);
+    return (isBacklogDue || !hasSameFigures(last.summary(), now) || hasGrownLag(last.summary(), now))
         && age.compareTo(FIGURES_INTERVAL) >= 0
         && age.compareTo(Durations.times(FIGURES_INTERVAL_PER_MEMBER, members)) >= 0;
   }
@@ -89,12 +90,12 @@ final class Editions {
         });
   }
 
-  /** Leaves out the outbox, and the traffic, which every edition would itself change. */
+  /** Leaves out the lengths of backlogs, and the traffic, which every edition would itself change. */
   private static boolean hasSameFigures(NodeSummary last, NodeSummary now) {
     NodeSummary.Figures one = last.figures();
     NodeSummary.Figures other = now.figures();
     return one.deadLetters() == other.deadLetters()
-        && one.behind() == other.behind()
+        && (one.behind() == 0) == (other.behind() == 0)
         && one.historyRemaining() == other.historyRemaining()
         && Math.abs(one.diskFreeBytes() - other.diskFreeBytes())
             <= one.diskFreeBytes() / DISK_TOLERANCE;
