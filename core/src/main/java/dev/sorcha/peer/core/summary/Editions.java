@@ -60,7 +60,9 @@ final class Editions {
     boolean isBacklogDue =
         (before.outbox() != now.figures().outbox() || before.behind() != now.figures().behind())
             && (!isMetered || age.compareTo(METERED_BACKLOG_INTERVAL) >= 0);
-    return (isBacklogDue || !hasSameFigures(last.summary(), now) || hasGrownLag(last.summary(), now))
+    return (isBacklogDue
+            || !hasSameFigures(last.summary(), now)
+            || hasGrownLag(last.summary(), now))
         && age.compareTo(FIGURES_INTERVAL) >= 0
         && age.compareTo(Durations.times(FIGURES_INTERVAL_PER_MEMBER, members)) >= 0;
   }
@@ -90,7 +92,9 @@ final class Editions {
         });
   }
 
-  /** Leaves out the lengths of backlogs, and the traffic, which every edition would itself change. */
+  /**
+   * Leaves out the lengths of backlogs, and the traffic, which every edition would itself change.
+   */
   private static boolean hasSameFigures(NodeSummary last, NodeSummary now) {
     NodeSummary.Figures one = last.figures();
     NodeSummary.Figures other = now.figures();

@@ -133,10 +133,13 @@ public final class Summaries {
   }
 
   private void discardUnlinked(Predicate<PeerId> isUnwanted) {
-    table.removeIf(id -> !id.equals(self) && isUnwanted.test(id) && !peers.isIn(audience, id) && !isListedLeaf(id));
+    table.removeIf(id ->
+        !id.equals(self) && isUnwanted.test(id) && !peers.isIn(audience, id) && !isListedLeaf(id));
   }
 
-  /** A leaf that awaits its replacement has a retired key, but only its summary says when it left. */
+  /**
+   * A leaf that awaits its replacement has a retired key, but only its summary says when it left.
+   */
   private boolean isListedLeaf(PeerId id) {
     return peers.isLeaf(id) && admitted.contains(id);
   }

@@ -144,7 +144,7 @@ final class ManyPeersIT {
     Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
 
     assertThat(page.locator("tbody tr:has-text('site-1') td").nth(2)).hasText("unknown");
-    assertThat(page.locator("tbody span[title^=Unknown]")).hasCount(1);
+    assertThat(page.locator("tbody span:text-is('unknown')")).hasCount(1);
     assertThat(page.locator(".tiles")).containsText("no figure for site-1");
     page.locator("tbody a").first().click();
     assertThat(page.locator(".facts")).containsText("never expires");
