@@ -109,7 +109,7 @@ public record BacklogRange(
     Sql.update(on, "DELETE FROM backlog");
     Sql.updateEach(
         on,
-        "INSERT INTO backlog VALUES (?, ?, ?, ?, ?, ?)",
+        "INSERT INTO backlog VALUES (?, ?, ?, ?, ?, ?, ?)",
         List.copyOf(ranges),
         it ->
             List.of(
@@ -118,7 +118,7 @@ public record BacklogRange(
                 it.count,
                 it.bytes,
                 it.since,
-                it.holdersAsText() + lines.getOrDefault(it.first, "")));
+                it.holdersAsText(), lines.getOrDefault(it.first, "")));
   }
 
   private String holdersAsText() {

@@ -20,24 +20,23 @@ import java.util.regex.Pattern;
  * What each account has in each group of the backlog. The sums are saved with the ranges, so that a
  * start need not read a record for each entry.
  *
- * <p>They are further lines in the column {@code holders} of a group's first range. Version 0.3.0
- * ignores those lines and drops them when it changes the backlog, so they never become stale.
+ * <p>The row of a group's first range has the sums of the whole group.
  */
 final class BacklogUsage {
 
   private static final Pattern LINE =
-      Pattern.compile("^account ([0-9a-f]{1,16}) ([0-9]{1,15}) ([0-9]{1,15})$", Pattern.MULTILINE);
+      Pattern.compile("^([0-9a-f]{1,16}) ([0-9]{1,15}) ([0-9]{1,15})$", Pattern.MULTILINE);
 
   private final Map<Set<PeerId>, Map<OutboxAccount, OutboxUsage>> byHolders = new HashMap<>();
 
   BacklogUsage(Connection on) throws SQLException {
-    Sql.each(on, "SELECT holders FROM backlog", row -> parse(row.getString(1)));
+    Sql.each(on, "SELECT holders, accounts FROM backlog", row -> parse(BacklogRange.parseHolders(row.getString(1)), row.getString(2)));
   }
 
-  private void parse(String column) {
+  private void parse(List<Holder> holders, String column) {
     for (Matcher line = LINE.matcher(column); line.find(); ) {
       add(
-          BacklogRange.parseHolders(column),
+          holders,
           new OutboxAccount(Long.parseUnsignedLong(line.group(1), 16)),
           new OutboxUsage(Long.parseLong(line.group(2)), Long.parseLong(line.group(3))));
     }
@@ -69,12 +68,12 @@ final class BacklogUsage {
   private static String format(Map<OutboxAccount, OutboxUsage> usage) {
     StringBuilder text = new StringBuilder();
     usage.forEach((account, used) ->
-        text.append("\naccount ")
+        text
             .append(Long.toHexString(account.number()))
             .append(' ')
             .append(used.entries())
             .append(' ')
-            .append(used.bytes()));
+            .append(used.bytes()).append('\n'));
     return text.toString();
   }
 

@@ -257,6 +257,8 @@ public record Schema(String content, int applicationId, int before, List<String>
                 checksum INTEGER NOT NULL,
                 content BLOB NOT NULL
               ) STRICT, WITHOUT ROWID;
+              -- A line for each account: its number, entries and bytes; see BacklogUsage.
+              ALTER TABLE backlog ADD COLUMN accounts TEXT NOT NULL DEFAULT '';
               -- Where a subscriber of topics continues if the index is rebuilt; see Bookmark.
               ALTER TABLE subscribers ADD COLUMN bookmark_sequence INTEGER;
               ALTER TABLE subscribers ADD COLUMN bookmark_position INTEGER;
