@@ -31,7 +31,7 @@ public record BacklogGroup(
   /** A group whose applications are unknown. */
   public BacklogGroup(
       List<Holder> holders, int count, long bytes, long firstSequence, Instant oldest) {
-    this(holders, count, bytes, firstSequence, oldest, Map.of());
+    this(holders, count, bytes, firstSequence, oldest, Collections.emptySortedMap());
   }
 
   /** Returns the group of a single entry. */

@@ -118,7 +118,8 @@ public record BacklogRange(
                 it.count,
                 it.bytes,
                 it.since,
-                it.holdersAsText(), lines.getOrDefault(it.first, "")));
+                it.holdersAsText(),
+                lines.getOrDefault(it.first, "")));
   }
 
   private String holdersAsText() {

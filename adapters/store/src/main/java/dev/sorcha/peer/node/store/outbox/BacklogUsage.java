@@ -30,7 +30,10 @@ final class BacklogUsage {
   private final Map<Set<PeerId>, Map<OutboxAccount, OutboxUsage>> byHolders = new HashMap<>();
 
   BacklogUsage(Connection on) throws SQLException {
-    Sql.each(on, "SELECT holders, accounts FROM backlog", row -> parse(BacklogRange.parseHolders(row.getString(1)), row.getString(2)));
+    Sql.each(
+        on,
+        "SELECT holders, accounts FROM backlog",
+        row -> parse(BacklogRange.parseHolders(row.getString(1)), row.getString(2)));
   }
 
   private void parse(List<Holder> holders, String column) {
@@ -68,12 +71,12 @@ final class BacklogUsage {
   private static String format(Map<OutboxAccount, OutboxUsage> usage) {
     StringBuilder text = new StringBuilder();
     usage.forEach((account, used) ->
-        text
-            .append(Long.toHexString(account.number()))
+        text.append(Long.toHexString(account.number()))
             .append(' ')
             .append(used.entries())
             .append(' ')
-            .append(used.bytes()).append('\n'));
+            .append(used.bytes())
+            .append('\n'));
     return text.toString();
   }
 
