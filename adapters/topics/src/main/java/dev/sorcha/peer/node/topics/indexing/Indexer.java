@@ -100,6 +100,8 @@ public final class Indexer implements Worker {
         && !status.isRebuilding()
         && failedAt.isEmpty()
         && !shared.file().hasChanges()
+        && run != null
+        && run.isSavedThrough(shared.context().store().lastSequence())
         && tickedAt - scrubAt < 0;
   }
 
