@@ -27,6 +27,7 @@ import dev.sorcha.peer.core.guard.Budgets;
 import dev.sorcha.peer.core.guard.Guard;
 import dev.sorcha.peer.core.leaves.Envelopes;
 import dev.sorcha.peer.core.leaves.HubChoice;
+import dev.sorcha.peer.core.leaves.IdleMode;
 import dev.sorcha.peer.core.leaves.LeafIntake;
 import dev.sorcha.peer.core.link.LeafLinks;
 import dev.sorcha.peer.core.link.Links;

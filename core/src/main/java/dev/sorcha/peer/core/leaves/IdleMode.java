@@ -1,4 +1,4 @@
-package dev.sorcha.peer.core;
+package dev.sorcha.peer.core.leaves;
 
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -16,10 +16,10 @@ import java.util.List;
  *
  * <p>Invariant: timers are deferred only while the leaf is idle, and none is dropped.
  */
-final class IdleMode {
+public final class IdleMode {
 
   /** The time in which the consequences of an input have normally played out. A guess. */
-  static final Duration DELAY = Duration.ofSeconds(20);
+  private static final Duration DELAY = Duration.ofSeconds(20);
 
   private final boolean isLeaf;
 
@@ -29,16 +29,16 @@ final class IdleMode {
   private Instant activeAt = Instant.MAX;
   private boolean isIdle;
 
-  IdleMode(boolean isLeaf) {
+  public IdleMode(boolean isLeaf) {
     this.isLeaf = isLeaf;
   }
 
-  boolean isIdle() {
+  public boolean isIdle() {
     return isIdle;
   }
 
   /** Must follow every step. */
-  void onStepped(Input input, Instant now, Effects out) {
+  public void onStepped(Input input, Instant now, Effects out) {
     if (isLeaf && !isRoutine(input)) {
       activeAt = now;
       isIdle = false;
@@ -50,7 +50,7 @@ final class IdleMode {
   }
 
   /** Returns the timers that run together with this check of the links. */
-  List<Timer> onLinksDue(Instant now) {
+  public List<Timer> onLinksDue(Instant now) {
     isIdle = activeAt.isBefore(now.minus(DELAY));
     List<Timer> due = List.copyOf(deferred);
     deferred.clear();
