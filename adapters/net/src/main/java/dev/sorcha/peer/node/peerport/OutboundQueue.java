@@ -11,7 +11,6 @@ import dev.sorcha.peer.wire.link.Interrupted;
 import dev.sorcha.peer.wire.link.Receipt;
 import io.grpc.stub.CallStreamObserver;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -45,7 +44,6 @@ final class OutboundQueue {
   private final CallStreamObserver<PeerMessage> out;
   private final WireBytes wireBytes;
   private final LongSupplier nanos;
-  private final long openedAtNanos;
   private final SendOrder<Outgoing> waiting = new SendOrder<>();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicInteger work = new AtomicInteger();
@@ -54,9 +52,6 @@ final class OutboundQueue {
   private final AtomicInteger receiptsOwed = new AtomicInteger();
 
   private final AtomicLong receiptsHeard = new AtomicLong();
-
-  /** The peer's time in its last receipt. */
-  private volatile long receiptAtMillis;
 
   /** Null unless the peer takes fragments. Only the writing thread uses it. */
   private volatile @Nullable Fragmenter fragmenter;
@@ -87,7 +82,6 @@ final class OutboundQueue {
 
   OutboundQueue(CallStreamObserver<PeerMessage> out, WireBytes wireBytes, LongSupplier nanos) {
     this.nanos = nanos;
-    this.openedAtNanos = nanos.getAsLong();
     this.out = out;
     this.wireBytes = wireBytes;
   }
@@ -155,7 +149,6 @@ final class OutboundQueue {
 
   /** The peer confirms fragments, which makes room on the line. */
   void onReceipt(Receipt receipt) {
-    receiptAtMillis = receipt.getAtMillis();
     receiptsHeard.addAndGet(Math.max(0, receipt.getCount()));
     drain();
   }
@@ -244,7 +237,7 @@ final class OutboundQueue {
     long last = unsent;
     Fragmenter cutter = fragmenter;
     if (cutter != null && receiptsHeard.get() > 0) {
-      cutter.onReceipts(receiptsHeard.getAndSet(0), receiptAtMillis, nanos.getAsLong());
+      cutter.onReceipts(receiptsHeard.getAndSet(0), nanos.getAsLong());
       confirmedBytes = cutter.confirmedBytes();
       isLineFast = cutter.isLineFast();
     }
@@ -274,9 +267,7 @@ final class OutboundQueue {
   /** Writes and returns the next message or fragment, unless all must wait. */
   private @Nullable PeerMessage writeNext(@Nullable Fragmenter cutter) {
     if (receiptsOwed.get() > 0) {
-      long atMillis =
-          isPaced ? 1 + TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - openedAtNanos) : 0;
-      PeerMessage receipt = FragmentFrames.receipt(receiptsOwed.getAndSet(0), atMillis);
+      PeerMessage receipt = FragmentFrames.receipt(receiptsOwed.getAndSet(0));
       transmit(receipt, false);
       return receipt;
     }
@@ -291,7 +282,7 @@ final class OutboundQueue {
       return whole;
     }
     // A peer that is closing the link sends no more receipts.
-    if (!cutter.hasRoom() && !finishing) {
+    if (!cutter.hasRoom(next.lane()) && !finishing) {
       return null;
     }
     long now = nanos.getAsLong();

@@ -63,12 +63,17 @@ final class PacedLine {
     final List<Arrival> delivered = new ArrayList<>();
     long lineBytes;
 
+    /** Messages that are written together arrive together, up to this size, as with TLS. */
+    int recordBytes;
+
     int bytesPerSecond;
 
     private final OutboundQueue queue =
         new OutboundQueue(this, new WireBytes(), () -> (long) (now * 1e9));
     private final Reassembly reassembly = new Reassembly();
     private final List<Sent> sent = new ArrayList<>();
+    private final List<PeerMessage> unsealed = new ArrayList<>();
+    private int unsealedBytes;
     private double freeAt;
 
     void send(Lane lane, int count, int bytes) {
@@ -101,7 +106,19 @@ final class PacedLine {
       int bytes = message.getSerializedSize() + OutboundQueue.FRAMING_BYTES;
       lineBytes += bytes;
       freeAt = Math.max(freeAt, now) + (double) bytes / bytesPerSecond;
-      at(freeAt + roundTrip / 2, () -> arrive(message));
+      unsealed.add(message);
+      unsealedBytes += bytes;
+      if (unsealedBytes >= recordBytes) {
+        seal();
+      } else {
+        at(now, this::seal);
+      }
+    }
+
+    private void seal() {
+      unsealed.forEach(message -> at(freeAt + roundTrip / 2, () -> arrive(message)));
+      unsealed.clear();
+      unsealedBytes = 0;
     }
 
     private void arrive(PeerMessage message) {

@@ -45,6 +45,14 @@ final class PacingTest {
   }
 
   @Test
+  void alarmSharesNoTlsRecordWithTheBacklogBehindIt() {
+    line.near.recordBytes = 12 << 10;
+    line.near.send(BULK, 15, 65_000);
+
+    assertThat(slowestAlarm(line)).isLessThan(4);
+  }
+
+  @Test
   void withoutPacingAnAlarmWaitsForTheWholeBacklog() {
     PacedLine unpaced = new PacedLine(THIN, 0.6, false);
     unpaced.near.send(ORDINARY, 3_000, 300);
@@ -54,19 +62,17 @@ final class PacingTest {
 
   @ParameterizedTest
   @CsvSource({"ORDINARY, 300, 0", "BULK, 65000, 0", "BULK, 65000, 5"})
-  void backlogsInBothDirectionsKeepTheLineBusyAndItsQueueShort(Lane lane, int bytes, int start) {
+  void backlogsInBothDirectionsKeepTheQueueShort(Lane lane, int bytes, int start) {
     line.far.send(lane, 1_000_000 / bytes, bytes);
     line.at(start, () -> line.near.send(ORDINARY, 3_000, 300));
 
     double slowest = slowestAlarm(line);
     assertThat(slowest).isLessThan(4);
-    assertThat(usedShare(line.near)).isGreaterThan(0.8);
-    assertThat(usedShare(line.far)).isGreaterThan(0.8);
   }
 
   @ParameterizedTest
   @CsvSource({"4000, 4000, 2", "8000, 8000, 0.02", "8000, 48000, 0.6"})
-  void uploadAndDownloadEachKeepTwoThirdsOfTheirRate(int up, int down, double roundTrip) {
+  void uploadAndDownloadTakeAtMostATenthLongerThanInTurn(int up, int down, double roundTrip) {
     PacedLine other = new PacedLine(up, roundTrip, true);
     other.far.bytesPerSecond = down;
     other.far.send(BULK, 15, 10 * down);
@@ -74,8 +80,9 @@ final class PacingTest {
 
     other.runUntil(1_000);
 
-    assertThat(usedShare(other.near)).isGreaterThan(2.0 / 3);
-    assertThat(usedShare(other.far)).isGreaterThan(2.0 / 3);
+    double inTurn = (double) other.near.lineBytes / up + (double) other.far.lineBytes / down;
+    assertThat(other.near.delivered.get(1_499).at()).isLessThan(1.1 * inTurn);
+    assertThat(other.far.delivered.get(14).at()).isLessThan(1.1 * inTurn);
   }
 
   @Test

@@ -29,13 +29,8 @@ public final class FragmentFrames {
         .build();
   }
 
-  /**
-   * Confirms fragments.
-   *
-   * @param atMillis the age of the link, or 0 to leave it out
-   */
-  public static PeerMessage receipt(int count, long atMillis) {
-    Receipt receipt = Receipt.newBuilder().setCount(count).setAtMillis(atMillis).build();
+  public static PeerMessage receipt(int count) {
+    Receipt receipt = Receipt.newBuilder().setCount(count).build();
     return message(LinkFrame.newBuilder().setReceipt(receipt).build().toByteString());
   }
 

@@ -43,9 +43,13 @@ public final class Fragmenter {
         .forEach(frame -> heldByPeer.put(frame.getKey(), frame.getBytes()));
   }
 
-  /** Whether the line has room for another fragment. */
-  public boolean hasRoom() {
-    return window.isOpen();
+  /**
+   * Whether the line has room for more of a lane. Priority may overdraw the window. If it waited
+   * for a receipt, it would share a TLS record with the next 16 KiB, and be unreadable until their
+   * end.
+   */
+  public boolean hasRoom(Lane lane) {
+    return window.holdsLessThan(lane == Lane.PRIORITY ? 2 : 1);
   }
 
   /** Whether the first frame of a lane may go as a plain message, which costs no receipt. */
@@ -126,14 +130,10 @@ public final class Fragmenter {
     return (long) fragment.getOffset() + fragment.getData().size() == fragment.getSize();
   }
 
-  /**
-   * The peer confirms so many fragments. Receipts for none are ignored.
-   *
-   * @param peerMillis the time in the receipt; 0 if it has none
-   */
-  public void onReceipts(long count, long peerMillis, long nowNanos) {
+  /** The peer confirms so many fragments. Receipts for none are ignored. */
+  public void onReceipts(long count, long nowNanos) {
     for (long i = 0; i < count && !window.isEmpty(); i++) {
-      window.onReceipt(peerMillis, nowNanos);
+      window.onReceipt(nowNanos);
     }
   }
 }

@@ -61,7 +61,6 @@ final class SendWindow {
   }
 
   private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
-  private final ArrivalRate arrivals = new ArrivalRate();
   private long size = FIRST_BYTES;
   private long inFlight;
   private long delivered;
@@ -74,9 +73,11 @@ final class SendWindow {
 
   private long plainSinceNanos;
 
-  boolean isOpen() {
+  /** Whether less than so many windows are on their way. */
+  boolean holdsLessThan(int windows) {
     // Without a fragment on its way, no receipt would open the window again.
-    return isEmpty() || (inFlight + plainBytes < size && unconfirmed.size() < MAX_FRAGMENTS);
+    return isEmpty()
+        || (inFlight + plainBytes < windows * size && unconfirmed.size() < MAX_FRAGMENTS);
   }
 
   /** All bytes that the peer has confirmed. */
@@ -137,12 +138,8 @@ final class SendWindow {
     inFlight += bytes - last.fragmentBytes();
   }
 
-  /**
-   * The oldest fragment on its way has arrived.
-   *
-   * @param peerMillis the time in the receipt; 0 if it has none
-   */
-  void onReceipt(long peerMillis, long nowNanos) {
+  /** The oldest fragment on its way has arrived. */
+  void onReceipt(long nowNanos) {
     Sent sent = unconfirmed.remove();
     inFlight -= sent.bytes();
     delivered += sent.bytes();
@@ -160,11 +157,6 @@ final class SendWindow {
     long span = growth < 1 ? took : took + sent.leadNanos();
     long fitting =
         (long) ((delivered - sent.deliveredBefore()) * Math.min(MAX_GROWTH, target / span));
-    if (peerMillis != 0) {
-      arrivals.onArrived(sent.bytes(), sent.atNanos(), peerMillis);
-      // Receipts that wait behind the peer's own backlog must not throttle this direction.
-      fitting = Math.max(fitting, Math.min(MAX_GROWTH * size, arrivals.bytesIn(target)));
-    }
     // A prompt receipt may show only that there was little to send.
     size = Math.clamp(growth < 1 ? fitting : Math.max(size, fitting), MIN_BYTES, MAX_BYTES);
   }
