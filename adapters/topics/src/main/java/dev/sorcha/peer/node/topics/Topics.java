@@ -11,7 +11,9 @@ import dev.sorcha.peer.node.facts.MessageCounts;
 import dev.sorcha.peer.node.facts.Resource;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
 import dev.sorcha.peer.node.topics.context.MessageCounter;
 import dev.sorcha.peer.node.topics.context.TopicContext;
@@ -306,6 +308,24 @@ public final class Topics implements AutoCloseable {
   /** See {@link TopicIndex#countAt}. Does not block. */
   public CompletableFuture<EnvelopeCount> countAt(Collection<Long> sequences) {
     return indexer.request(_ -> index.countAt(sequences));
+  }
+
+  /**
+   * Completes when a subscriber's cursor may be stored at a position, together with the result.
+   * That is its bookmark, by which a start finds the place again, or nothing if the index is saved.
+   */
+  public CompletableFuture<Map<Subscriber, Bookmark>> secureCursor(String subscriber, long asked) {
+    long position = Math.min(asked, index.last());
+    if (index.isSaved(position) || !index.isSaved(index.last() - ReplayLimit.COUNT)) {
+      return index.saved(position).thenApply(_ -> Map.of());
+    }
+    return indexer
+        .request(run -> run.bookmarkAt(subscriber, position))
+        .thenCompose(exact ->
+            exact.isEmpty()
+                ? index.saved(position).thenApply(_ -> exact)
+                : context.store().flushLog().thenApply(_ -> exact))
+        .exceptionallyCompose(_ -> index.saved(position).thenApply(_ -> Map.of()));
   }
 
   /** What this node has published since its start. */

@@ -53,11 +53,14 @@ final class IndexRecord {
     /** The cause of a notice that a rebuild has written. */
     Optional<Gap.Cause> restates = Optional.empty();
 
-    /** When a reader first got this position or a later one. */
+    /** When a reader without a name first got this position or a later one. */
     long handedOutAt = Long.MAX_VALUE;
 
     /** Whether a crash took the slot while it waited for the {@link ReplayLimit}. */
     boolean isReplayed;
+
+    /** The count of lost indexes when the subscriber acknowledged the envelope; otherwise -1. */
+    int acknowledgedIn = -1;
 
     private Slot(long last, Optional<SignedEnvelope> envelope, long indexedAt) {
       this.first = last + 1 - envelope.map(it -> it.messages.size()).orElse(1);
@@ -168,6 +171,16 @@ final class IndexRecord {
     unsaved.stream()
         .filter(it -> it.first <= position)
         .forEach(it -> it.handedOutAt = Math.min(it.handedOutAt, now()));
+  }
+
+  void onAcknowledged(long first, long last) {
+    slots.subMap(first, true, last, true).values().forEach(it -> it.acknowledgedIn = losses);
+  }
+
+  /** Whether only a crash has given this position to an envelope that was acknowledged. */
+  boolean repeatsAcknowledged(long position) {
+    Map.Entry<Long, Slot> slot = slots.ceilingEntry(position);
+    return slot != null && !mayBeDamaged && slot.getValue().acknowledgedIn == losses;
   }
 
   /** A few envelopes of the last minute may get new positions, if no reader relies on the old. */
@@ -335,6 +348,7 @@ final class IndexRecord {
       }
     }
     if (earlier.isPresent()) {
+      slot.acknowledgedIn = isStoredAgain ? -1 : earlier.get().acknowledgedIn;
       slot.repeatedBy =
           earlier
               .get()

@@ -38,7 +38,6 @@ final class QuietLeafTest {
 
       assertThat(writes.remove("tx_queue.db-wal")).isEqualTo(2 * STEPS_PER_MINUTE);
       assertThat(writes).containsKeys("topics.db-wal", "history.json", "cursors.mark");
-      writes.remove("topics.db-wal");
       assertThat(writes).allSatisfy((file, count) -> assertThat(count).as(file).isLessThan(4));
     });
   }
@@ -46,8 +45,9 @@ final class QuietLeafTest {
   @Test
   void idleLeafAndSalesThatALowDiskRefusesWriteNothing() {
     live(till -> {
+      // The keys expire first. The next save of the ages follows 15 minutes after that.
       till.pass(Duration.ofMinutes(12));
-      assertThat(till.countWrites(1, () -> till.pass(Duration.ofMinutes(10)))).isEmpty();
+      assertThat(till.countWrites(1, () -> till.pass(Duration.ofMinutes(7)))).isEmpty();
 
       till.shop.disk.isLow = true;
       till.pass(Duration.ofMinutes(2));

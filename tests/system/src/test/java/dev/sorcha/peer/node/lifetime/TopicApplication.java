@@ -119,12 +119,21 @@ final class TopicApplication {
         MessageOpener opener = reader.opener()) {
       List<Delivered> rows = feed.next(Duration.ofNanos(1));
       for (Delivered row : rows) {
+        if (isNamed && messaging.indexOf(node).repeatsAcknowledged(row.sequence())) {
+          world.transcript.violated(
+              Promise.CURSOR_CONTINUES,
+              "%s gets an acknowledged message again at %d",
+              this,
+              row.sequence());
+        }
         OpenedMessage message = opener.next(feed, row).orElseThrow();
         if (!messaging.sabotage.withholds(message)) {
           check(message);
         }
         cursor = row.sequence();
-        messaging.indexOf(node).onHandedOut(cursor);
+        if (!isNamed) {
+          messaging.indexOf(node).onHandedOut(cursor);
+        }
       }
       feed.pendingGap().ifPresent(record::onGap);
       if (isNamed) {
@@ -133,6 +142,7 @@ final class TopicApplication {
       if (!rows.isEmpty()) {
         if (isNamed) {
           acknowledgements.acknowledge(NAME, cursor);
+          messaging.indexOf(node).onAcknowledged(rows.getFirst().sequence(), cursor);
         }
         record.onConfirmed(cursor);
       }

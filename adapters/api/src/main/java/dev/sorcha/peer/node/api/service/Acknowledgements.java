@@ -1,8 +1,10 @@
 package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.node.facts.Subscriber;
+import dev.sorcha.peer.node.store.delivery.Bookmark;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -135,9 +137,10 @@ public final class Acknowledgements {
     requireNotShared(name);
     live.retriesOf(name).acknowledge(List.of(sequence));
     Optional<LiveSubscribers.Live> before = live.find(name);
-    awaitSaved(name, sequence);
+    Map<Subscriber, Bookmark> bookmark =
+        live.readsTopics(name) ? stored.secureCursor(name, sequence) : Map.of();
     Optional<CompletableFuture<OptionalLong>> moving =
-        before.flatMap(of -> live.advance(name, of, sequence, rewoundAt));
+        before.flatMap(of -> live.advance(name, of, sequence, rewoundAt, bookmark));
     if (moving.isEmpty()) {
       long kept =
           stored.find(name).orElseThrow(() -> StoredSubscribers.noSuch(name)).acknowledged();

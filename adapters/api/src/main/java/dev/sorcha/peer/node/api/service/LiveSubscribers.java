@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.node.facts.Subscriber;
+import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -243,14 +244,18 @@ public final class LiveSubscribers {
    * Empty if the sequence was not sent, or an operator has moved the subscriber meanwhile.
    */
   Optional<CompletableFuture<OptionalLong>> advance(
-      String name, Live of, long sequence, OptionalLong rewoundAt) {
+      String name,
+      Live of,
+      long sequence,
+      OptionalLong rewoundAt,
+      Map<Subscriber, Bookmark> bookmark) {
     lock.lock();
     try {
       return !of.equals(live.get(name))
               || sequence > of.sentThrough
               || of.rewind.outdates(sequence, rewoundAt)
           ? Optional.empty()
-          : Optional.of(Backend.write(store.subscribers().acknowledge(name, sequence)));
+          : Optional.of(Backend.write(store.subscribers().acknowledge(name, sequence, bookmark)));
     } finally {
       lock.unlock();
     }

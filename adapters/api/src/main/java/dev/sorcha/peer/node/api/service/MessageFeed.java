@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -33,7 +33,7 @@ final class MessageFeed implements CursorFeed {
   private final DeliveryReader reader;
   private final TopicIndex index;
   private final MessageSelection selection;
-  private final Supplier<OptionalLong> resumePoint;
+  private final Optional<Subscriber> subscriber;
   private final String remedy;
   private final UnaryOperator<ApiException> onGap;
 
@@ -57,7 +57,7 @@ final class MessageFeed implements CursorFeed {
       DeliveryReader reader,
       TopicIndex index,
       MessageSelection selection,
-      Supplier<OptionalLong> resumePoint,
+      Optional<Subscriber> subscriber,
       long cursor,
       DeliveryFeed.Pruned rule,
       String remedy,
@@ -65,14 +65,14 @@ final class MessageFeed implements CursorFeed {
     this.reader = reader;
     this.index = index;
     this.selection = selection;
-    this.resumePoint = resumePoint;
+    this.subscriber = subscriber;
     this.remedy = remedy;
     this.onGap = onGap;
     this.scanned = cursor;
     this.previous = cursor;
     this.acceptedGap = rule.accepted();
     this.isSkipping = rule.isSkipped();
-    if (cursor > Math.max(index.last(), resumePoint.get().orElse(cursor))) {
+    if (cursor > Math.max(index.last(), resumePoint().orElse(cursor))) {
       throw new ApiException(
           ErrorCode.CURSOR_AHEAD,
           "cursor: %d (expected: <= %d); it belongs to another data folder, %safter=0"
@@ -100,7 +100,7 @@ final class MessageFeed implements CursorFeed {
     long end = index.last();
     List<Delivered> rows = new ArrayList<>();
     while (rows.isEmpty()) {
-      if (resumePoint.get().isEmpty()) {
+      if (resumePoint().isEmpty()) {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
           break;
@@ -120,7 +120,9 @@ final class MessageFeed implements CursorFeed {
         break;
       }
     }
-    index.onHandedOut(previous);
+    if (subscriber.isEmpty()) {
+      index.onHandedOut(previous);
+    }
     pendingGap = entries.isEmpty() ? withNotices(passed, scanned + 1) : Optional.empty();
     return rows;
   }
@@ -130,10 +132,14 @@ final class MessageFeed implements CursorFeed {
     return pendingGap;
   }
 
+  private OptionalLong resumePoint() {
+    return subscriber.map(index.resumePoints()::of).orElse(OptionalLong.of(0));
+  }
+
   private void readPage() {
     TopicIndex.Page page = Backend.read(() -> index.read(selection, scanned));
     // Asked afterwards, because the page may already be one of a rebuilt index.
-    OptionalLong resumesAfter = resumePoint.get();
+    OptionalLong resumesAfter = resumePoint();
     if (resumesAfter.isEmpty()) {
       return;
     }

@@ -4,8 +4,7 @@ import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
-import java.util.OptionalLong;
-import java.util.function.Supplier;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The messages of some topics, as a source for subscribers and for readers with a cursor. */
@@ -14,18 +13,18 @@ final class MessageRows extends RowSource {
   private final DeliveryReader reader;
   private final TopicIndex index;
   private final MessageSelection selection;
-  private final Supplier<OptionalLong> resumePoint;
+  private final Optional<Subscriber> subscriber;
 
   MessageRows(DeliveryReader reader, TopicIndex index, MessageSelection selection) {
-    this(reader, index, selection, () -> OptionalLong.of(0));
+    this(reader, index, selection, Optional.empty());
   }
 
   private MessageRows(
       DeliveryReader reader,
       TopicIndex index,
       MessageSelection selection,
-      Supplier<OptionalLong> resumePoint) {
-    this.resumePoint = resumePoint;
+      Optional<Subscriber> subscriber) {
+    this.subscriber = subscriber;
     this.reader = reader;
     this.index = index;
     this.selection = selection;
@@ -33,7 +32,7 @@ final class MessageRows extends RowSource {
 
   @Override
   RowSource readBy(Subscriber kept) {
-    return new MessageRows(reader, index, selection, () -> index.resumePoints().of(kept));
+    return new MessageRows(reader, index, selection, Optional.of(kept));
   }
 
   @Override
@@ -94,6 +93,6 @@ final class MessageRows extends RowSource {
   @Override
   CursorFeed feed(
       long cursor, DeliveryFeed.Pruned rule, String remedy, UnaryOperator<ApiException> onGap) {
-    return new MessageFeed(reader, index, selection, resumePoint, cursor, rule, remedy, onGap);
+    return new MessageFeed(reader, index, selection, subscriber, cursor, rule, remedy, onGap);
   }
 }

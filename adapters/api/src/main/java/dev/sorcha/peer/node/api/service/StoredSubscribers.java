@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
@@ -236,6 +237,13 @@ public final class StoredSubscribers {
   void awaitSaved(long position) {
     TopicIndex index = index();
     backend.await(Backend.write(index.saved(Math.min(position, index.last()))));
+  }
+
+  /**
+   * Waits until an acknowledgement may be stored, and returns the bookmark that must go with it.
+   */
+  Map<Subscriber, Bookmark> secureCursor(String name, long position) {
+    return backend.await(Backend.write(topics.secureCursor(name, position)));
   }
 
   private TopicIndex index() {

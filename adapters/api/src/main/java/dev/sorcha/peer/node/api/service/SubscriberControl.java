@@ -279,6 +279,8 @@ public final class SubscriberControl {
         sourceOf(kept).prunedThrough()
             > Math.max(kept.acknowledged(), StoredSubscribers.ruleOf(kept).accepted());
     long pruned = hasMissed ? 0 : source.prunedThrough();
+    // The change deletes the bookmark on which an unsaved cursor relies.
+    stored.awaitSaved(source.newest());
     actions.accept("subscribers topics", name + " " + String.join(",", selection.terms()));
     live.restart(
         name, () -> backend.store().subscribers().changeTopics(name, source.topics(), pruned));

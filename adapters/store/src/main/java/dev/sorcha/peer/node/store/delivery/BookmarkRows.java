@@ -25,7 +25,8 @@ public final class BookmarkRows {
   }
 
   /**
-   * Writes the bookmarks of the subscribers that no operator has changed since they were read.
+   * Writes the bookmarks of the subscribers that no operator has changed since they were read. An
+   * acknowledgement may have saved a later one meanwhile, which stays.
    *
    * @param movesCursors whether their cursors move forward to the bookmarks' positions
    * @return the number of those subscribers
@@ -43,7 +44,7 @@ public final class BookmarkRows {
               UPDATE subscribers
               SET bookmark_sequence = ?, bookmark_position = ?, acknowledged = max(acknowledged, ?)
               WHERE name = ? AND created_at = ? AND rewound_at = ? AND topics = ?
-                AND acknowledged >= ?
+                AND acknowledged >= ? AND (? OR coalesce(bookmark_sequence, 0) <= ?)
               """,
               bookmark.sequence(),
               bookmark.position(),
@@ -52,7 +53,9 @@ public final class BookmarkRows {
               subscriber.createdAt(),
               subscriber.rewind().at(),
               subscriber.topics(),
-              subscriber.acknowledged());
+              subscriber.acknowledged(),
+              movesCursors,
+              bookmark.sequence());
     }
     return written;
   }

@@ -111,6 +111,15 @@ public final class SubscriberStore {
     return writer.edit(on -> SubscriberRows.acknowledge(on, name, sequence));
   }
 
+  /** The same, with bookmarks that stand in for positions which the topic index has not saved. */
+  public CompletableFuture<OptionalLong> acknowledge(
+      String name, long position, Map<Subscriber, Bookmark> bookmarks) {
+    return writer.edit(on -> {
+      var _ = BookmarkRows.write(on, bookmarks, false);
+      return SubscriberRows.acknowledge(on, name, position);
+    });
+  }
+
   /** Moves the cursor of a shared subscriber, and replaces its individual acknowledgements. */
   public CompletableFuture<OptionalLong> acknowledge(
       String name, long sequence, Subscriber.Handled handled) {

@@ -42,10 +42,14 @@ public final class BookmarkSearch {
    * @param indexedThrough the sequence up to which the index has every envelope and gap
    */
   public static Result next(
-      IndexFile file, TopicIndex index, Subscriber reader, Bookmark previous, long indexedThrough)
+      IndexFile file,
+      TopicIndex index,
+      Subscriber reader,
+      long cursor,
+      Bookmark previous,
+      long indexedThrough)
       throws StoreException {
     MessageSelection selection = index.resolved(MessageSelection.parse(reader.topics()));
-    long cursor = reader.acknowledged();
     return file.query(on -> {
       SelectedRows rows = new SelectedRows(on, selection);
       if (rows.first(SelectedRows.Table.PRUNED, cursor, Long.MAX_VALUE) > 0) {

@@ -15,6 +15,9 @@ final class BookmarkSaver {
   /** A rebuild after a crash repeats what was acknowledged within this time. */
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
+  /** The most sequences that an acknowledgement searches. A crash skips up to 1,000. */
+  private static final int MAX_SHORT_SEARCH = 2_048;
+
   private final IndexRun.Shared shared;
   private final TransactionStore store;
 
@@ -58,7 +61,13 @@ final class BookmarkSaver {
     Map.Entry<Subscriber, Bookmark> next = due.pollFirstEntry();
     Bookmark previous = next.getValue();
     BookmarkSearch.Result result =
-        BookmarkSearch.next(shared.file(), shared.index(), next.getKey(), previous, indexedThrough);
+        BookmarkSearch.next(
+            shared.file(),
+            shared.index(),
+            next.getKey(),
+            next.getKey().acknowledged(),
+            previous,
+            indexedThrough);
     Bookmark bookmark = result.bookmark();
     if (result.hasMore()) {
       due.put(next.getKey(), bookmark);
@@ -83,6 +92,23 @@ final class BookmarkSaver {
       step(indexedThrough);
     }
     save();
+  }
+
+  /** Returns a subscriber's bookmark exactly at a new cursor, if a short search finds one. */
+  Map<Subscriber, Bookmark> exactlyAt(String name, long cursor, long indexedThrough)
+      throws StoreException {
+    for (Map.Entry<Subscriber, Bookmark> each : store.subscribers().bookmarks().entrySet()) {
+      Subscriber reader = each.getKey();
+      if (reader.name().equals(name)
+          && indexedThrough - each.getValue().sequence() <= MAX_SHORT_SEARCH) {
+        Bookmark bookmark =
+            BookmarkSearch.next(
+                    shared.file(), shared.index(), reader, cursor, each.getValue(), indexedThrough)
+                .bookmark();
+        return bookmark.position() == cursor ? Map.of(reader, bookmark) : Map.of();
+      }
+    }
+    return Map.of();
   }
 
   /** If this fails, the next round begins at the older bookmarks. */

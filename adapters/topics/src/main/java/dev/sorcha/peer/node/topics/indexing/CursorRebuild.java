@@ -20,9 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Gives subscribers their cursors in a rebuilt index. The scan pauses at each {@link Bookmark} and
- * delivers what waits in that subscriber's topics, as the lost index had done by then. The
- * subscriber has then acknowledged everything that has a position, so its cursor moves to the end.
+ * Gives subscribers their cursors in an index that is rebuilt, or has lost its unsaved end. The
+ * scan pauses at each {@link Bookmark} and delivers what waits in that subscriber's topics, as the
+ * lost index had done by then. The subscriber has then acknowledged everything that has a position,
+ * so its cursor moves to the end.
  */
 final class CursorRebuild {
   private static final int MAX_STEPS_PER_TURN = 1_024;
@@ -55,18 +56,17 @@ final class CursorRebuild {
     this.order = order;
     this.judge = judge;
     this.entries = entries;
-    if (progress.rebuiltThrough() > 0) {
-      long newest = shared.index().newestEnvelope().map(Map.Entry::getValue).orElse(0L);
-      store
-          .subscribers()
-          .bookmarks()
-          .forEach((reader, bookmark) -> {
-            long sequence = Math.min(bookmark.sequence(), progress.rebuiltThrough());
-            if (sequence > progress.indexedThrough() && sequence >= newest) {
-              pending.computeIfAbsent(sequence, _ -> new ArrayList<>()).add(reader);
-            }
-          });
-    }
+    long end = progress.rebuiltThrough() > 0 ? progress.rebuiltThrough() : store.lastSequence();
+    long newest = shared.index().newestEnvelope().map(Map.Entry::getValue).orElse(0L);
+    store
+        .subscribers()
+        .bookmarks()
+        .forEach((reader, bookmark) -> {
+          long sequence = Math.min(bookmark.sequence(), end);
+          if (sequence > progress.indexedThrough() && sequence >= newest) {
+            pending.computeIfAbsent(sequence, _ -> new ArrayList<>()).add(reader);
+          }
+        });
     points.await(pending.values().stream().flatMap(List::stream).toList());
   }
 

@@ -4,8 +4,10 @@ import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.context.MessageCounter;
 import dev.sorcha.peer.node.topics.context.TopicContext;
@@ -195,6 +197,13 @@ public final class IndexRun implements EnvelopeScanner.Listener {
           .review(tables.streams(), scanner.cursor(), context.nanos().getAsLong());
     }
     return hasMore || isPruning;
+  }
+
+  /** Returns the bookmark that spares a save before a cursor is stored, if there is one. */
+  public Map<Subscriber, Bookmark> bookmarkAt(String name, long position) throws StoreException {
+    return servesLeaves() && !cursors.isPending() && !saver.isDue(progress())
+        ? bookmarks.exactlyAt(name, position, completeThrough())
+        : Map.of();
   }
 
   private long completeThrough() {
