@@ -44,14 +44,29 @@ public sealed interface Report {
    * @param awaitsArchive whether it expects the history from an archive, and has not read it since
    *     its start
    * @param answering the linked members that serve their logs and answer questions about streams
-   * @param unanswering all others
+   * @param unanswering all others, apart from leaves
+   * @param leaves the linked leaves, which send only their own messages
    */
   record Neighbours(
-      boolean isUpToDate, boolean awaitsArchive, List<PeerId> answering, List<PeerId> unanswering)
+      boolean isUpToDate,
+      boolean awaitsArchive,
+      List<PeerId> answering,
+      List<PeerId> unanswering,
+      List<PeerId> leaves)
       implements Report {
     public Neighbours {
       answering = List.copyOf(answering);
       unanswering = List.copyOf(unanswering);
+      leaves = List.copyOf(leaves);
+    }
+
+    /** Describes a node without leaves. */
+    public Neighbours(
+        boolean isUpToDate,
+        boolean awaitsArchive,
+        List<PeerId> answering,
+        List<PeerId> unanswering) {
+      this(isUpToDate, awaitsArchive, answering, unanswering, List.of());
     }
   }
 

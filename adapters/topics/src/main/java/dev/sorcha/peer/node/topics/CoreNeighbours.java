@@ -76,7 +76,8 @@ public final class CoreNeighbours implements Neighbours {
         isAnswered && known.isUpToDate(),
         known.awaitsArchive(),
         Set.copyOf(known.answering()),
-        Set.copyOf(known.unanswering()));
+        Set.copyOf(known.unanswering()),
+        Set.copyOf(known.leaves()));
   }
 
   @Override

@@ -104,6 +104,21 @@ final class HoleJudgeTest {
   }
 
   @Test
+  void importDoesNotEndTheWaitForALinkedLeaf() throws Exception {
+    node.around =
+        new Neighbourhood(true, false, false, false, Set.of(), Set.of(), Set.of(MILL.id()));
+    node.arrive("1:3");
+    node.topics.onImported();
+    node.pass(5);
+    assertThat(node.delivered()).isEmpty();
+
+    node.around = new Neighbourhood(true, false, false, false, Set.of(), Set.of(), Set.of(HUB));
+    node.topics.onImported();
+    node.work();
+    assertThat(node.delivered()).containsExactly(GIVEN_UP);
+  }
+
+  @Test
   void longestWaitIsCountedAcrossRestarts() throws Exception {
     node.around = IndexedNode.OFFLINE;
     node.arrive("1:3");
@@ -131,7 +146,7 @@ final class HoleJudgeTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void timerRemainsWhereNobodyCanBeAskedAndProgressRestartsIt(boolean isPrivate) throws Exception {
-    node.around = new Neighbourhood(isPrivate, true, true, false, Set.of(), Set.of(HUB));
+    node.around = new Neighbourhood(isPrivate, true, true, false, Set.of(), Set.of(HUB), Set.of());
     node.arrive("1:4");
     node.pass(20);
     node.arrive("1:2");
@@ -143,7 +158,8 @@ final class HoleJudgeTest {
 
   @Test
   void earlierReleaseAmongTheNeighboursStartsNoTimerWhileTheOriginAnswers() throws Exception {
-    node.around = new Neighbourhood(true, true, true, false, Set.of(MILL.id()), Set.of(HUB));
+    node.around =
+        new Neighbourhood(true, true, true, false, Set.of(MILL.id()), Set.of(HUB), Set.of());
     node.arrive("1:3");
     node.pass(40);
     assertThat(node.delivered()).isEmpty();
@@ -152,7 +168,7 @@ final class HoleJudgeTest {
   @Test
   void beginningOfAStreamIsAwaitedFromAnArchive() throws Exception {
     node.hubHasPassed = Long.MAX_VALUE;
-    node.around = new Neighbourhood(true, true, true, true, Set.of(HUB), Set.of());
+    node.around = new Neighbourhood(true, true, true, true, Set.of(HUB), Set.of(), Set.of());
     node.arrive(MILL, new EnvelopeHeader("old", 5, 2, 0, 0, node.born - 1, node.born - 2));
     node.pass(61);
     assertThat(node.topics.status().stalled().getFirst().awaitsArchive()).isTrue();

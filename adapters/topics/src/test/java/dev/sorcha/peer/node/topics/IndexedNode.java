@@ -63,9 +63,9 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
   static final Neighbourhood LINKED =
-      new Neighbourhood(true, true, true, false, Set.of(HUB), Set.of());
+      new Neighbourhood(true, true, true, false, Set.of(HUB), Set.of(), Set.of());
   static final Neighbourhood OFFLINE =
-      new Neighbourhood(true, false, false, false, Set.of(), Set.of());
+      new Neighbourhood(true, false, false, false, Set.of(), Set.of(), Set.of());
 
   /** When the node first started. */
   final long born = System.currentTimeMillis() - Duration.ofHours(1).toMillis();

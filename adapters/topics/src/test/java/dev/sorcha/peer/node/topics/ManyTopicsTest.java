@@ -71,7 +71,8 @@ final class ManyTopicsTest {
   @Test
   @Tag("system")
   void manyWaitsAreNotAllReviewedEverySecondAndStillEndOnTime() throws Exception {
-    node.around = new Neighbourhood(false, true, true, false, Set.of(IndexedNode.HUB), Set.of());
+    node.around =
+        new Neighbourhood(false, true, true, false, Set.of(IndexedNode.HUB), Set.of(), Set.of());
     // The search for damage ends while the index is empty.
     node.pass(5);
     storeInEach(1_000, "1:2");

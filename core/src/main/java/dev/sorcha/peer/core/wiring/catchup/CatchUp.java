@@ -85,6 +85,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     /** The reachable peers other than leaves, which have nothing to catch up from. */
     List<PeerId> reachable();
 
+    List<PeerId> linkedLeaves();
+
     boolean isStandalone();
 
     boolean knowsArchive();
@@ -440,7 +442,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
         answering,
         peers.reachable().stream()
             .filter(it -> !answering.contains(it) && !peers.isReadOnly(it))
-            .toList());
+            .toList(),
+        peers.linkedLeaves());
   }
 
   /**

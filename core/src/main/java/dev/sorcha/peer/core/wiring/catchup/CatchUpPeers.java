@@ -98,6 +98,11 @@ public record CatchUpPeers(
   }
 
   @Override
+  public List<PeerId> linkedLeaves() {
+    return links.reachableAndLeaves().stream().filter(this::isLeaf).toList();
+  }
+
+  @Override
   public List<PeerId> reachable() {
     return links.reachable();
   }

@@ -60,10 +60,13 @@ final class HoleCauses {
   }
 
   void onImported() {
-    if (world.nodes.stream()
-        .noneMatch(it -> world.network.areLinked(node, it, Duration.ofSeconds(2)))) {
+    if (world.nodes.stream().noneMatch(it -> !it.isLeaf && isLinkedTo(it))) {
       importedOfflineAt = world.simulation.nanos();
     }
+  }
+
+  private boolean isLinkedTo(Node other) {
+    return world.network.areLinked(node, other, Duration.ofSeconds(2));
   }
 
   /** How this node has lost a copy of an envelope, if it has. */
@@ -125,7 +128,8 @@ final class HoleCauses {
     if (beganEarlier && overtakenAt <= indexLostAt) {
       return Optional.of(MessageExcuse.BEFORE_A_NEW_INDEX);
     }
-    if (overtakenAt <= importedOfflineAt) {
+    if (overtakenAt <= importedOfflineAt
+        && !(lacking.origin().isLeaf && isLinkedTo(lacking.origin()))) {
       return Optional.of(MessageExcuse.IMPORTED_WITHOUT_A_LINK);
     }
     if (!world.scenario.isPrivate()) {

@@ -250,7 +250,8 @@ final class Messaging {
             real.isUpToDate(),
             real.awaitsArchive(),
             real.answering(),
-            real.unanswering());
+            real.unanswering(),
+            real.leaves());
       }
 
       @Override

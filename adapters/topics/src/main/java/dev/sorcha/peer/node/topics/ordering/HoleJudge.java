@@ -50,7 +50,8 @@ public final class HoleJudge {
   private final WaitingRoom room;
   private final ArrayDeque<HoleInquiry.Evidence> evidence = new ArrayDeque<>();
 
-  private Neighbourhood around = new Neighbourhood(false, false, false, false, Set.of(), Set.of());
+  private Neighbourhood around =
+      new Neighbourhood(false, false, false, false, Set.of(), Set.of(), Set.of());
 
   /** For each linked member, whether it answers questions. */
   private final Map<PeerId, Boolean> answers = new HashMap<>();
@@ -190,7 +191,10 @@ public final class HoleJudge {
     note(facts, Fact.LOGS_READ, shown.filter(it -> first.sequence() <= it.askedAt()).isPresent());
     note(facts, Fact.NO_ORIGIN, inquiry.hasNoOrigin(wait.stream()));
     note(facts, Fact.AWAITS_ARCHIVE, awaitsArchive(first));
-    note(facts, Fact.IMPORTED_OFFLINE, first.sequence() <= importedThrough);
+    note(
+        facts,
+        Fact.IMPORTED_OFFLINE,
+        first.sequence() <= importedThrough && !isLinkedLeaf(wait.stream().origin()));
     facts.addAll(given);
     note(facts, Fact.RELEASED_BY_OPERATOR, first.sequence() <= wait.releasedThrough());
     note(facts, Fact.MAX_WAIT_OVER, waitLeft <= 0);
@@ -221,6 +225,11 @@ public final class HoleJudge {
     if (holds) {
       facts.add(fact);
     }
+  }
+
+  private boolean isLinkedLeaf(PeerId origin) {
+    return around.leaves().stream()
+        .anyMatch(key -> context.origins().apply(key).id().equals(origin));
   }
 
   private boolean awaitsArchive(VerifiedEnvelope first) {
