@@ -79,7 +79,10 @@ final class Lifetime {
             random -> Scenario.draw(random, chosen).withLeavesIf(seed % 4 == 0, random),
             bug,
             Optional.of(topicBug)),
-        lifetime -> lifetime.live(seed));
+        lifetime -> {
+          lifetime.world.priorities.draw(seed);
+          lifetime.live(seed);
+        });
   }
 
   /** What operators do to a private network of four members. */

@@ -26,12 +26,12 @@ final class Priorities {
   }
 
   /**
-   * Gives half of the lives priority topics, which one start in five changes. The random source is
-   * separate, so that the seed draws the same scenario with and without them.
+   * Gives half of the private networks priority topics, which one start in five changes. The random
+   * source is separate, so that the seed draws the same scenario with and without them.
    */
   void draw(long seed) {
     var random = new SplittableRandom(~seed);
-    if (random.nextBoolean()) {
+    if (world.scenario.isPrivate() && random.nextBoolean()) {
       List<String> usual = CHOICES.get(random.nextInt(CHOICES.size()));
       next =
           () ->

@@ -104,6 +104,8 @@ public final class LinkMessages implements FuzzTarget {
     frames.add(new Frame.History.Unavailable(List.of(id), List.of(id)));
     frames.add(new Frame.History.Ack(new LogPosition(1, 2)));
     frames.add(new Frame.History.More());
+    frames.add(new Frame.History.AskHints(1, Optional.empty()));
+    frames.add(new Frame.History.Hints(1, 2, List.of(new Announcement(id, 3)), List.of()));
     frames.add(
         new Frame.History.AskStreams(1, List.of(new StreamMark(source, "orders", -2, 1, 3, 4))));
     frames.add(new Frame.History.StreamsPassed(1, List.of(0L, Long.MAX_VALUE)));

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.topics.index;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.node.store.StoreException;
+import java.sql.SQLException;
 import java.util.List;
 
 /** Finds the envelopes of priority topics. It reads no row of another topic. */
@@ -30,6 +31,12 @@ public final class HintRows {
 
   /** The first entries of a range, up to a position, that are small enough to have priority. */
   public List<IndexEntry> first(Range range, long through, int max) throws StoreException {
+    return file.query(on -> select(on, priority, range, through, max));
+  }
+
+  static List<IndexEntry> select(
+      IndexConnection on, PriorityTopics priority, Range range, long through, int max)
+      throws SQLException {
     String clauses =
         "INDEXED BY entries_by_listing WHERE listing IN (SELECT listing FROM listings WHERE last >"
             + " ?1 AND "
@@ -38,16 +45,15 @@ public final class HintRows {
             + SelectedRows.conditionOf(LeafRows.selectionOf(range.patterns()))
             + ") AND last > ?1 AND last <= ?2 AND sequence >= ?3 AND received_at >= ?4"
             + " AND origin <> unhex(?5) AND size <= ?6 ORDER BY last LIMIT ?7";
-    return file.query(on ->
-        IndexRows.select(
-            on,
-            clauses,
-            range.after(),
-            through,
-            range.firstSequence(),
-            range.since(),
-            range.receiver().hex(),
-            PriorityTopics.MAX_ENVELOPE_BYTES,
-            max));
+    return IndexRows.select(
+        on,
+        clauses,
+        range.after(),
+        through,
+        range.firstSequence(),
+        range.since(),
+        range.receiver().hex(),
+        PriorityTopics.MAX_ENVELOPE_BYTES,
+        max);
   }
 }
