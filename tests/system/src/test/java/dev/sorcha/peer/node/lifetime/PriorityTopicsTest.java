@@ -213,14 +213,15 @@ final class PriorityTopicsTest {
         fleet -> {
           fleet.script.pass(Script.EVICTION);
           List<Tracked> backlog = new ArrayList<>();
-          for (int i = 0; i < 15; i++) {
+          for (int i = 0; i < 30; i++) {
             backlog.addAll(fleet.publish(READINGS, 30, 1_000));
             fleet.script.pass(Duration.ofSeconds(2));
           }
           Tracked command = fleet.alarm();
           fleet.link();
           fleet.expectPromptly(command);
-          fleet.script.pass(Duration.ofSeconds(20));
+          // A new link lists the rest again, after the backlog has displaced the command's ID.
+          fleet.script.awaitAll(fleet.ship, List.of(backlog.get(600)));
           fleet.unlink();
           fleet.link();
           fleet.script.awaitAll(fleet.ship, List.of(backlog.getLast()));
