@@ -96,13 +96,18 @@ class Lab:
         return done.stdout
 
     def spawn(
-        self, host: str, name: str, *command: str, env: Mapping[str, str] | None = None
+        self,
+        host: str,
+        name: str,
+        *command: str,
+        env: Mapping[str, str] | None = None,
+        stdin: int = subprocess.DEVNULL,
     ) -> subprocess.Popen[bytes]:
         with self.log(name).open("w") as log:
             child = subprocess.Popen(
                 [*self._inside(host), *command],
                 env={**self._env, **(env or {})},
-                stdin=subprocess.DEVNULL,
+                stdin=stdin,
                 stdout=log,
                 stderr=subprocess.STDOUT,
             )
@@ -154,12 +159,14 @@ class Lab:
         self.run(f"{site}-gw", "nft", "delete table inet cut")
 
     def wire_bytes(self, site: str) -> int:
-        """The IP bytes on the site's line so far, in both directions."""
+        return self.traffic(site)[0]
+
+    def traffic(self, site: str) -> tuple[int, int]:
+        """The IP bytes and the packets on the site's line so far, in both directions."""
         shown = self.run("bb", "ip", "-s", "-j", "link", "show", f"l-{site}")
         counts = json.loads(shown)[0]["stats64"]
-        return sum(
-            counts[way]["bytes"] - ETHERNET_HEADER * counts[way]["packets"] for way in ("rx", "tx")
-        )
+        size, packets = (counts["rx"][unit] + counts["tx"][unit] for unit in ("bytes", "packets"))
+        return size - ETHERNET_HEADER * packets, packets
 
     def tcp_seconds(self, source: str, target: str, size: int) -> float:
         """The time for so many bytes on a connection that is open already."""

@@ -24,6 +24,7 @@ class Result:
     node: str
     tcp: str = ""
     nats: str = ""
+    mosquitto: str = ""
 
 
 def seconds(value: float | None) -> str:
