@@ -72,6 +72,7 @@ final class LeafComparisonTest {
 
   private boolean canStore = true;
   private boolean isIndexStuck;
+  private List<Comparison.Range> delivered = List.of();
 
   /** How a leaf answers a question, if it does. */
   private interface Behaviour extends Function<Comparison.Question, Optional<Comparison.Answer>> {}
@@ -100,6 +101,20 @@ final class LeafComparisonTest {
 
     assertThat(sent(SHOP, Frame.Get.class)).hasSize(1);
     assertThat(kept.contains(body)).isEqualTo(!verifies);
+  }
+
+  @Test
+  void backlogThatArrivesInBurstsIsLeftToTheOutbox() {
+    link(2, offering("sales", Samples.has(envelope(SHOP, "sales", true)), 0));
+    pass(2);
+    for (int number = 1; number < 9; number++) {
+      delivered = List.of(new Comparison.Range(1, 1, number));
+      pass(6);
+    }
+    assertThat(sent(SHOP, Frame.Get.class)).isEmpty();
+
+    pass(10);
+    assertThat(sent(SHOP, Frame.Get.class)).hasSize(1);
   }
 
   @Test
@@ -442,11 +457,11 @@ final class LeafComparisonTest {
     }
   }
 
-  private static Comparison.Result resultOf(Comparison.Task task, PeerId leaf) {
+  private Comparison.Result resultOf(Comparison.Task task, PeerId leaf) {
     return task instanceof Comparison.FindLacks(var targets, _)
         ? new Comparison.Lacks(
             leaf,
-            targets.stream().map(it -> new Comparison.Lack(it.end(), List.of(), true, 0)).toList())
+            targets.stream().map(it -> new Comparison.Lack(it.end(), delivered, true, 0)).toList())
         : new Comparison.AskEnds("", 0);
   }
 

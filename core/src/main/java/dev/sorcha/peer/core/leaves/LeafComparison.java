@@ -31,6 +31,9 @@ final class LeafComparison {
   /** The largest answer takes 3 s on the slowest line, but the leaf's index may be busy. */
   static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
 
+  /** On a thin line, the bursts of a backlog arrive several seconds apart. */
+  private static final Duration MAX_BURST_PAUSE = Duration.ofSeconds(10);
+
   enum Step {
     SUMMARISE,
     CHECK,
@@ -53,6 +56,7 @@ final class LeafComparison {
   private String nextPageAfter = "";
   private List<Comparison.Target> targets = List.of();
   private Optional<Comparison.Lacks> lacks = Optional.empty();
+  private Instant arrivingUntil = Instant.MIN;
   private boolean hasReadLogs;
   private final ArrayDeque<Comparison.AskOffer> unasked = new ArrayDeque<>();
 
@@ -117,10 +121,13 @@ final class LeafComparison {
   private void onLacks(Comparison.Lacks found, Instant now) {
     // What the leaf's outbox or a member is still delivering needs no offer.
     boolean isUnchanged = lacks.equals(Optional.of(found));
+    if (lacks.isPresent() && !isUnchanged && step == Step.CHECK) {
+      arrivingUntil = now.plus(MAX_BURST_PAUSE);
+    }
     lacks = Optional.of(found);
     if (found.lacks().isEmpty() || step == Step.REPORT) {
       endPage();
-    } else if (isUnchanged && !hub.awaitsBodiesOf(leaf, now)) {
+    } else if (isUnchanged && !now.isBefore(arrivingUntil) && !hub.awaitsBodiesOf(leaf, now)) {
       step = hasReadLogs ? Step.FETCH : Step.READ_LOGS;
       unasked.clear();
       found.lacks().stream()
