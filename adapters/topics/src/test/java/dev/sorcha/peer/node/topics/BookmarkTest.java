@@ -96,11 +96,12 @@ final class BookmarkTest {
     }
   }
 
-  @Test
-  void prunedBeginningsCauseNeitherRepeatsNorAGap() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"2", "6"})
+  void prunedBeginningsCauseNeitherRepeatsNorAGap(int pruned) throws Exception {
     arrive("a1 b1 a2 b2 a3 b3 a4");
     acknowledge(6);
-    node.pruneThrough(2);
+    node.pruneThrough(pruned);
     rebuild();
     assertThat(unread()).isEqualTo("a4");
   }

@@ -97,6 +97,11 @@ final class GapNotices {
     due = due.filter(Gap.Cause::isCertain).or(() -> Optional.of(cause));
   }
 
+  /** Whether the due notice stands only for what was pruned before a rebuild. */
+  boolean isDueForRebuild() {
+    return isDue() && rebuildListener.isPresent();
+  }
+
   boolean isDue() {
     return due.isPresent();
   }

@@ -168,10 +168,10 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   boolean work(boolean isTick) throws StoreException {
     boolean hasMore = scanner.scan(this);
     notices.onScanned(scanner.cursor());
-    hasMore |= cursors.work(this::hasPositions);
-    if (notices.isDue() && cursors.admitsNotice() && hasPositions()) {
+    if ((notices.isDueForRebuild() || (notices.isDue() && cursors.admitsNotice())) && !cursors.isSaving() && hasPositions()) {
       notices.writeTo(tables.entries(), context.wallClock());
     }
+    hasMore |= cursors.work(this::hasPositions);
     hasMore |= judge.prepare();
     hasMore |= !cursors.isSaving() && releaseWaiting();
     isPruning = isPruning && pruner.prune();
