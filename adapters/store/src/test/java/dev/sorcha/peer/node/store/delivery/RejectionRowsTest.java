@@ -187,7 +187,7 @@ final class RejectionRowsTest {
   @Test
   void upgradeTellsTheRejectionsOfVerdictsFromSkippedItems() throws Exception {
     TxId id = new TxId(1, 2, 3, 4);
-    List<String> steps = Schema.QUEUE.steps();
+    List<String> steps = Schema.QUEUE.steps().subList(0, 15 - Schema.QUEUE.before());
     try (Connection on = DriverManager.getConnection("jdbc:sqlite::memory:");
         var script = on.createStatement()) {
       script.executeUpdate(String.join("", steps.subList(0, steps.size() - 1)));

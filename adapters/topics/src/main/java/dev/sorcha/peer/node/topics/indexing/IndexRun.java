@@ -168,7 +168,9 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   boolean work(boolean isTick) throws StoreException {
     boolean hasMore = scanner.scan(this);
     notices.onScanned(scanner.cursor());
-    if ((notices.isDueForRebuild() || (notices.isDue() && cursors.admitsNotice())) && !cursors.isSaving() && hasPositions()) {
+    if ((notices.isDueForRebuild() || (notices.isDue() && cursors.admitsNotice()))
+        && !cursors.isSaving()
+        && hasPositions()) {
       notices.writeTo(tables.entries(), context.wallClock());
     }
     hasMore |= cursors.work(this::hasPositions);
