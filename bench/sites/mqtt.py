@@ -8,7 +8,7 @@ from contextlib import suppress
 from lab import Lab, background, now, require
 from systems import Endpoint, digest
 
-CONNECT, PUBLISH, PUBACK, SUBSCRIBE, SUBACK = 0x10, 0x30, 0x40, 0x82, 0x90
+CONNECT, PUBLISH, SUBSCRIBE, SUBACK = 0x10, 0x30, 0x82, 0x90
 QOS_1 = 0x02
 Message = tuple[str, bytes]
 
@@ -31,7 +31,7 @@ class Broker(Endpoint):
     def __init__(self, lab: Lab, host: str, settings: str) -> None:
         super().__init__()
         self.bridges: dict[bytes, bool] = {}
-        self._acks = threading.Semaphore(0)
+        self._subscribed = threading.Event()
         common = "user root\nallow_anonymous true\nmax_queued_messages 0\nlistener 1883 127.0.0.1\n"
         config = lab.write(f"{host}.conf", common + settings)
         lab.spawn(host, f"mosquitto-{host}", "mosquitto", "-c", config)
@@ -40,7 +40,8 @@ class Broker(Endpoint):
         background(self._follow)
         # Protocol level 4, a clean session and no keep-alive.
         hello = packet(CONNECT, with_length("MQTT") + bytes([4, 2, 0, 0]) + with_length("app"))
-        self._ask([hello + packet(SUBSCRIBE, b"\0\1" + with_length("#") + b"\0")])
+        self._socket.sendall(hello + packet(SUBSCRIBE, b"\0\1" + with_length("#") + b"\0"))
+        require(self._subscribed.is_set, 60, "Mosquitto's subscription")
 
     def is_linked(self) -> bool:
         """Whether the connection for alarms and commands is up."""
@@ -50,16 +51,12 @@ class Broker(Endpoint):
         self.publish([("data.ship.all", body) for body in bodies])
 
     def publish(self, messages: Sequence[Message]) -> None:
+        """Does not wait for acknowledgements, which the broker delays by about 40 ms."""
         packets = []
         for number, (topic, payload) in enumerate(messages, 1):
             header = with_length(topic.replace(".", "/")) + struct.pack(">H", number)
             packets.append(packet(PUBLISH | QOS_1, header + payload))
-        self._ask(packets)
-
-    def _ask(self, packets: Sequence[bytes]) -> None:
         self._socket.sendall(b"".join(packets))
-        if not all(self._acks.acquire(timeout=60) for _ in packets):
-            raise TimeoutError("Mosquitto's acknowledgement: not within 60 s")
 
     def _follow(self) -> None:
         stream = self._socket.makefile("rb")
@@ -69,8 +66,8 @@ class Broker(Endpoint):
                 while digits[-1] > 127:
                     digits.append(stream.read(1)[0])
                 body = stream.read(sum((one & 127) << 7 * at for at, one in enumerate(digits)))
-                if kind in (PUBACK, SUBACK):
-                    self._acks.release()
+                if kind == SUBACK:
+                    self._subscribed.set()
                 elif kind == PUBLISH:
                     end = 2 + int.from_bytes(body[:2], "big")
                     if body.startswith(b"state/", 2):
