@@ -99,15 +99,15 @@ class Till(MeasuredNode):
         self.trace = self.lab.log(f"{host}-fsyncs")
         self.trace.write_text("")
         self.launcher = [str(checkout.resolve() / "sorcha-peer")]
-        if row != "rest":  # Tracing would add to the CPU time.
-            strace = "strace -D -f --seccomp-bpf -qq -tt -y -e signal=none -e trace=fsync,fdatasync"
-            self.launcher[:0] = [*strace.split(), "-o", str(self.trace)]
 
     def open(self) -> None:
         receive, publish = [f"price.{self.host}"], [f"sale.{self.host}"]
         self.join(self.hub, role="leaf", receive=receive, publish=publish)
         self.step()
         self.await_messages()
+        if self.row != "rest":  # Tracing would add to the CPU time.
+            strace = f"strace -f -qq -tt -y -e trace=fsync,fdatasync -p {self.process.pid} -o"
+            self.lab.spawn(self.host, f"{self.host}-strace", *strace.split(), str(self.trace))
 
     def step(self) -> None:
         if self.row != "rest":
