@@ -54,7 +54,12 @@ final class SummarySize {
         + laterNumber(figures.behind())
         + laterNumber(figures.historyRemaining())
         + laterNumber(summary.sizeLimit())
+        + figures.traffic().map(traffic -> LONG_TAG + bytes(of(traffic))).orElse(0)
         + summary.lags().stream().mapToInt(lag -> LONG_TAG + bytes(of(lag))).sum();
+  }
+
+  private static int of(NodeSummary.Traffic traffic) {
+    return number(traffic.uptimeSeconds()) + number(traffic.sentBytes()) + number(traffic.receivedBytes()) + number(traffic.outboxBytes()) + number(traffic.outboxWaitSeconds());
   }
 
   private static int of(NodeSummary.Lag lag) {
