@@ -483,9 +483,10 @@ public final class Cursors {
    */
   Optional<Loss> passedOverSince(Instant leafJoinedAt) {
     Instant until = passedOverUntil();
+    // A wrong clock can date the leaf before 1970, which stands for nothing passed over.
     boolean mayLack =
         until.isAfter(leafJoinedAt)
-            && (completeSince.isAfter(leafJoinedAt)
+            && (completeSince.isAfter(Ages.later(Instant.EPOCH, leafJoinedAt))
                 || Stream.concat(cursors.values().stream(), vouched.values().stream())
                     .anyMatch(it -> it.passedOver() > 0));
     return mayLack

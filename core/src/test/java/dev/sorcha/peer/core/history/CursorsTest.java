@@ -174,4 +174,14 @@ final class CursorsTest {
   private static CatchUpState.Cursor cursor(LogPosition position, Instant asOf) {
     return new CatchUpState.Cursor(position, 0, 0, 0, asOf, true);
   }
+
+  @Test
+  void hubThatHasPassedOverNothingGivesNoGapToALeafWithAWrongClock() {
+    Instant joinedAt = Instant.EPOCH.minusSeconds(60);
+    cursors.onStarted(StoredState.History.NONE, NOW);
+    assertThat(cursors.passedOverSince(joinedAt)).isEmpty();
+
+    cursors.onPassedOver(NOW);
+    assertThat(cursors.passedOverSince(joinedAt)).isPresent();
+  }
 }

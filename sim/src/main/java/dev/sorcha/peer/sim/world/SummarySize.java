@@ -59,7 +59,11 @@ final class SummarySize {
   }
 
   private static int of(NodeSummary.Traffic traffic) {
-    return number(traffic.uptimeSeconds()) + number(traffic.sentBytes()) + number(traffic.receivedBytes()) + number(traffic.outboxBytes()) + number(traffic.outboxWaitSeconds());
+    return number(traffic.uptimeSeconds())
+        + number(traffic.sentBytes())
+        + number(traffic.receivedBytes())
+        + number(traffic.outboxBytes())
+        + number(traffic.outboxWaitSeconds());
   }
 
   private static int of(NodeSummary.Lag lag) {
