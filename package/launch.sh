@@ -47,13 +47,6 @@ find_small_machine() {
   [ "$kilobytes" -ge 500000 ] || limit=$((kilobytes / 1024))
 }
 
-# Prints the heap for a memory limit, both in MB. It is half, but a heap above 128 MB leaves 192 MB for the rest of a busy node.
-#   heap_within LIMIT
-heap_within() {
-  room=$(($1 > 320 ? $1 - 192 : 128))
-  echo $(($1 / 2 < room ? $1 / 2 : room))
-}
-
 # Sets kept to the options that suit a command. A container or a unit sets its variables for the node, and commands beside
 # it inherit them. They must not take the node's initial heap, write its logs and recordings, or open its agents' ports.
 #   keep_command_options OPTIONS
@@ -117,7 +110,7 @@ launch() {
       kind=run cache=node
       find_memory_limit
       [ -n "$limit" ] || find_small_machine
-      [ -z "$limit" ] || heap=-Xmx$(heap_within "$limit")m
+      [ -z "$limit" ] || heap=-Xmx$((limit / 2))m
       # One arena of the C library: each thread then reuses the buffers that others have freed.
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
       # A buffer of half a megabyte or more goes back to the system at its release. The first setting alone would also

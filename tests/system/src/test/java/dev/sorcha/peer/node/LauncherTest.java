@@ -254,20 +254,6 @@ final class LauncherTest {
         .containsPattern("G1PeriodicGCInterval += 0 .*default");
   }
 
-  @ParameterizedTest
-  @CsvSource({"200, 100", "256, 128", "320, 128", "352, 160", "384, 192", "512, 256"})
-  void heapLeavesRoomWithinAMemoryLimit(int limit, int heap) throws Exception {
-    String script =
-        ". \"$0\"; find_memory_limit() { limit=%d; }; launch echo flags caches run"
-            .formatted(limit);
-    Process shell =
-        new ProcessBuilder("sh", "-c", script, Checkout.file("package/launch.sh").toString())
-            .start();
-
-    assertThat(shell.inputReader(StandardCharsets.UTF_8).readLine())
-        .contains(" -Xmx" + heap + "m ");
-  }
-
   /** Returns the standard output of a real JVM that has the flags of a command. */
   private String probeJvm(String command, String variable, String options) throws Exception {
     String script = ". package/launch.sh; launch \"$0\" package/jvm /nonexistent " + command;
