@@ -107,12 +107,14 @@ class Vessels:
             mosquitto=texts[1],
         )
 
-    def delay(self, situation: str, receivers: Sequence[End], hashes: Sequence[str]) -> Result:
-        """Measures from now, or from the moment at which each ship is linked again."""
+    def delay(
+        self, situation: str, receivers: Sequence[End], hashes: Sequence[str], start: float = 0
+    ) -> Result:
+        """Measures from the start, or else from the moment at which each ship is linked again."""
 
         def measure(ship: End, receiver: End) -> float | None:
             is_linked = until(ship.is_linked, 180)
-            return receiver.seconds_until(hashes, now(), 60) if is_linked else None
+            return receiver.seconds_until(hashes, start or now(), 60) if is_linked else None
 
         pairs = zip(self.ships, receivers, strict=True)
         ours, other = together(*(partial(measure, *pair) for pair in pairs))
@@ -183,8 +185,9 @@ def behind_backlog(lab: Lab, prefix: str, kind: str) -> Iterator[Result]:
     situation = f"{kind} behind {BACKLOG:,} envelopes"
     yield vessels.delay(f"{situation}, published offline", receivers, first)
     time.sleep(20)  # The backlog fills the line.
+    start = now()
     second = publish(senders, [(f"{kind}.ship-1", b"second")])
-    yield vessels.delay(f"{situation}, published while they travel", receivers, second)
+    yield vessels.delay(f"{situation}, published while they travel", receivers, second, start)
 
 
 def behind_file(lab: Lab) -> Iterator[Result]:
@@ -194,8 +197,9 @@ def behind_file(lab: Lab) -> Iterator[Result]:
     vessels.hub.api(f"/topics/{topic}/messages", content)
     vessels.far_broker.publish([(topic, content)])
     time.sleep(20)  # The file fills the line.
+    start = now()
     command = publish(vessels.shores, [("command.ship-1", b"stop")])
-    yield vessels.delay("command behind a file of 5 MB", vessels.ships, command)
+    yield vessels.delay("command behind a file of 5 MB", vessels.ships, command, start)
 
 
 ROWS: dict[str, Callable[[Lab], Iterator[Result]]] = {
