@@ -166,7 +166,7 @@ public final class PeerCore {
     this.gossip = new Gossip(config.gossip(), directory::known, random);
 
     this.large = new LargeBodies(config, gossip, directory, links, liveness);
-    this.leafRepairs = new LeafRepairs(links, members::keysOfLeaf);
+    this.leafRepairs = new LeafRepairs(links, liveness, members::keysOfLeaf);
     this.refills = new Refills(links, liveness, gossip.pulls()::isAsked, leafRepairs::onWanted);
 
     Relays relays = new Relays(config.self().id());
@@ -386,7 +386,10 @@ public final class PeerCore {
         liveness.onRead(peer, bytes, now);
         budgets.onRead(peer, bytes, now, out).ifPresent(pause -> out.stopReading(peer, pause));
       }
-      case Input.SendQueueAdvanced(var peer) -> liveness.onSendQueueAdvanced(peer, now);
+      case Input.SendQueueAdvanced(var peer) -> {
+        liveness.onSendQueueAdvanced(peer, now);
+        catchUp.onSendQueueAdvanced(peer);
+      }
       case Input.LineBusy(var peer) -> outbox.custody().onBusy(peer, now);
       case Input.LineMeasured(var peer, var isFast) -> gossip.onLineMeasured(peer, isFast);
 

@@ -121,6 +121,21 @@ final class LeafRepairsTest {
   }
 
   @Test
+  void answerThatWaitsBehindOtherFramesIsSaved() {
+    PeerId shop = leafUp(2);
+    storeWants(sale, publishedBy(shop));
+    for (int second = 0; second < 120; second++) {
+      hub.happens(new Input.BytesRead(shop, 4_000));
+      hub.passes(Duration.ofSeconds(1));
+      settle();
+    }
+
+    hub.serves(shop, sale);
+
+    assertThat(saved()).containsOnlyOnce(Change.Keep.repair(sale, shop));
+  }
+
+  @Test
   void leafThatLacksTheEnvelopeIsAskedOnceAnHour() {
     PeerId shop = leafUp(2);
     for (int minute = 0; minute < 90; minute++) {

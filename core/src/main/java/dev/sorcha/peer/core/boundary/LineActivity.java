@@ -13,6 +13,9 @@ public interface LineActivity {
   /** The slowest supported line has 32 kbit/s. This is half of it, which allows for losses. */
   int SLOWEST_BYTES_PER_SECOND = 2_000;
 
+  /** The least bytes that an {@link Input.SendQueueAdvanced} stands for. */
+  int PROGRESS_BYTES = 2 * SLOWEST_BYTES_PER_SECOND;
+
   /** The rate that timeouts allow for where the progress of a line is not measured (threat U2). */
   int ASSUMED_BYTES_PER_SECOND = 64 << 10;
 

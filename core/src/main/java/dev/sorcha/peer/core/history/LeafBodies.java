@@ -155,6 +155,14 @@ public final class LeafBodies {
     readers.putLast(leaf, reader);
   }
 
+  /** Other frames share a leaf's line, so their time does not count against its long frame. */
+  public void onSendQueueAdvanced(PeerId peer) {
+    Reader reader = readers.get(peer);
+    if (reader != null && !reader.deadline.equals(Instant.MAX)) {
+      reader.deadline = reader.deadline.plus(LineActivity.slowestTime(LineActivity.PROGRESS_BYTES));
+    }
+  }
+
   /** Returns the leaves that have kept others waiting for longer than the slowest line would. */
   public List<PeerId> findStalled(Instant now) {
     if (longBytes < MAX_LONG_BYTES || readers.values().stream().allMatch(it -> it.frameBytes > 0)) {

@@ -44,6 +44,9 @@ public final class LeafRepairs {
   /** The time for an answer, in addition to that of its bytes on the slowest line. A guess. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+  /** How long an overdue answer may wait behind the other frames of a busy line. A guess. */
+  private static final Duration MAX_DELAY = Duration.ofHours(2);
+
   private record Request(TxId id, Instant dueAt) {}
 
   /** What lasts as long as one link of a leaf. */
@@ -58,6 +61,7 @@ public final class LeafRepairs {
   }
 
   private final Router router;
+  private final LineActivity line;
   private final Function<PeerId, List<PeerId>> keysOfLeaf;
   private final Map<PeerId, Source> sources = new LinkedHashMap<>();
 
@@ -73,8 +77,9 @@ public final class LeafRepairs {
   /**
    * @param keysOfLeaf gives all keys of the leaf with an origin, and none for other origins
    */
-  public LeafRepairs(Router router, Function<PeerId, List<PeerId>> keysOfLeaf) {
+  public LeafRepairs(Router router, LineActivity line, Function<PeerId, List<PeerId>> keysOfLeaf) {
     this.router = router;
+    this.line = line;
     this.keysOfLeaf = keysOfLeaf;
   }
 
@@ -144,7 +149,7 @@ public final class LeafRepairs {
 
   /** Returns false if the request must wait for an earlier one. */
   private boolean ask(PeerId leaf, Source source, Announcement what, Instant now, Effects out) {
-    if (source.open.filter(it -> it.dueAt().isAfter(now)).isPresent()) {
+    if (source.open.filter(it -> isAwaited(leaf, it, now)).isPresent()) {
       return false;
     }
     if (!answered.containsKey(what.id())) {
@@ -153,6 +158,11 @@ public final class LeafRepairs {
       out.send(leaf, new Frame.Get(List.of(what.id())));
     }
     return true;
+  }
+
+  private boolean isAwaited(PeerId leaf, Request request, Instant now) {
+    boolean isBusy = line.isSendingSince(leaf, now.minus(LineActivity.LONG_PAUSE));
+    return request.dueAt().plus(isBusy ? MAX_DELAY : Duration.ZERO).isAfter(now);
   }
 
   /**

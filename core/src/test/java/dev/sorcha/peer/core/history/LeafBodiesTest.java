@@ -14,6 +14,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.model.Transaction;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,19 @@ final class LeafBodiesTest {
     request(0, PRICE);
 
     assertThat(sent()).containsExactly(frameOf(PRICE));
+  }
+
+  @Test
+  void leafWhoseLineCarriesAlarmsIsStalledOnlyOnceThatStops() {
+    requestForAll(SNAPSHOT);
+    assertThat(sent()).isNotEmpty();
+    Instant start = Instant.EPOCH;
+    assertThat(bodies.findStalled(start)).isEmpty();
+
+    IntStream.range(0, 1_000).forEach(_ -> bodies.onSendQueueAdvanced(peer(0)));
+
+    assertThat(bodies.findStalled(start.plusSeconds(1_000))).contains(peer(1)).doesNotContain(peer(0));
+    assertThat(bodies.findStalled(start.plusSeconds(3_000))).contains(peer(0));
   }
 
   private void requestForAll(Transaction body) {

@@ -268,6 +268,10 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     return peers.isLeaf(from) && leaves.onFrame(from, frame, now, out);
   }
 
+  public void onSendQueueAdvanced(PeerId peer) {
+    leaves.bodies().onSendQueueAdvanced(peer);
+  }
+
   public List<PeerId> findStalledLeaves(Instant now) {
     return leaves.bodies().findStalled(now);
   }
