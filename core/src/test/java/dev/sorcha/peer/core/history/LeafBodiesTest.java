@@ -68,7 +68,9 @@ final class LeafBodiesTest {
 
     IntStream.range(0, 1_000).forEach(_ -> bodies.onSendQueueAdvanced(peer(0)));
 
-    assertThat(bodies.findStalled(start.plusSeconds(1_000))).contains(peer(1)).doesNotContain(peer(0));
+    assertThat(bodies.findStalled(start.plusSeconds(1_000)))
+        .contains(peer(1))
+        .doesNotContain(peer(0));
     assertThat(bodies.findStalled(start.plusSeconds(3_000))).contains(peer(0));
   }
 

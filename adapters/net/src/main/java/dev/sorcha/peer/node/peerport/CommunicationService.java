@@ -79,6 +79,7 @@ final class CommunicationService extends PeerCommunicationGrpc.PeerCommunication
                 out.onError(
                     Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException()));
     CallerInterceptor.address().ifPresent(from -> link.onCallServed(() -> disconnect.accept(from)));
+    link.onSecured(CallerInterceptor.session());
     links.add(link);
     out.setOnReadyHandler(link::onReady);
     out.setOnCancelHandler(() -> closed(link, "connection lost"));

@@ -237,6 +237,7 @@ final class Dialler {
               memory,
               reason -> out.cancel(reason, null));
       if (state.compareAndSet(dialling, new State.Linked(link))) {
+        link.onSecured(connection.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
         links.add(link);
         carriers.onLinked(peer.get());
         refusals.onDialled(

@@ -31,6 +31,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One open link, dialled or accepted. Outgoing messages pass through a queue; incoming ones go to
@@ -57,9 +59,6 @@ final class LinkStream {
 
   /** Time between two reports of a busy line: a fraction of an attempt of the outbox. */
   private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-  /** Bytes between two reports of a moving backlog: two seconds of the slowest line. */
-  private static final int PROGRESS_BYTES = 2 * LineActivity.SLOWEST_BYTES_PER_SECOND;
 
   private static final String NO_MEMORY = "this node has no memory for messages to the peer";
 
@@ -186,6 +185,11 @@ final class LinkStream {
 
   PeerClock clock() {
     return clock;
+  }
+
+  /** Names the connection's TLS session, whose records a paced link keeps short. */
+  void onSecured(@Nullable SSLSession session) {
+    queue.limitRecordsWith(TlsRecords.limitOf(session));
   }
 
   /** Asks the peer that both ends pace all their frames. This must precede both hellos. */
@@ -367,7 +371,7 @@ final class LinkStream {
     }
     boolean hadBacklog = queue.hasBacklog();
     queue.onReceipt(receipt);
-    if (hadBacklog && queue.confirmedBytes() - reportedBytes >= PROGRESS_BYTES) {
+    if (hadBacklog && queue.confirmedBytes() - reportedBytes >= LineActivity.PROGRESS_BYTES) {
       reportedBytes = queue.confirmedBytes();
       inbox.put(new Input.SendQueueAdvanced(peer));
     }

@@ -11,8 +11,10 @@ import dev.sorcha.peer.wire.link.Interrupted;
 import dev.sorcha.peer.wire.link.Receipt;
 import io.grpc.stub.CallStreamObserver;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ final class OutboundQueue {
   private final CallStreamObserver<PeerMessage> out;
   private final WireBytes wireBytes;
   private final LongSupplier nanos;
+  private final long openedAtNanos;
   private final SendOrder<Outgoing> waiting = new SendOrder<>();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicInteger work = new AtomicInteger();
@@ -52,6 +55,11 @@ final class OutboundQueue {
   private final AtomicInteger receiptsOwed = new AtomicInteger();
 
   private final AtomicLong receiptsHeard = new AtomicLong();
+
+  /** The time in the peer's last receipt. */
+  private volatile long peerMillis;
+
+  private volatile IntConsumer recordLimit = _ -> {};
 
   /** Null unless the peer takes fragments. Only the writing thread uses it. */
   private volatile @Nullable Fragmenter fragmenter;
@@ -82,6 +90,7 @@ final class OutboundQueue {
 
   OutboundQueue(CallStreamObserver<PeerMessage> out, WireBytes wireBytes, LongSupplier nanos) {
     this.nanos = nanos;
+    this.openedAtNanos = nanos.getAsLong();
     this.out = out;
     this.wireBytes = wireBytes;
   }
@@ -137,6 +146,11 @@ final class OutboundQueue {
     }
   }
 
+  /** Names the setter for the size of the connection's TLS records. Only a paced link calls it. */
+  void limitRecordsWith(IntConsumer recordLimit) {
+    this.recordLimit = recordLimit;
+  }
+
   boolean isPaced() {
     return isPaced;
   }
@@ -149,6 +163,7 @@ final class OutboundQueue {
 
   /** The peer confirms fragments, which makes room on the line. */
   void onReceipt(Receipt receipt) {
+    peerMillis = receipt.getAtMillis();
     receiptsHeard.addAndGet(Math.max(0, receipt.getCount()));
     drain();
   }
@@ -237,7 +252,7 @@ final class OutboundQueue {
     long last = unsent;
     Fragmenter cutter = fragmenter;
     if (cutter != null && receiptsHeard.get() > 0) {
-      cutter.onReceipts(receiptsHeard.getAndSet(0), nanos.getAsLong());
+      cutter.onReceipts(receiptsHeard.getAndSet(0), peerMillis, nanos.getAsLong());
       confirmedBytes = cutter.confirmedBytes();
       isLineFast = cutter.isLineFast();
     }
@@ -267,7 +282,9 @@ final class OutboundQueue {
   /** Writes and returns the next message or fragment, unless all must wait. */
   private @Nullable PeerMessage writeNext(@Nullable Fragmenter cutter) {
     if (receiptsOwed.get() > 0) {
-      PeerMessage receipt = FragmentFrames.receipt(receiptsOwed.getAndSet(0));
+      long atMillis =
+          isPaced ? TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - openedAtNanos) : 0;
+      PeerMessage receipt = FragmentFrames.receipt(receiptsOwed.getAndSet(0), atMillis);
       transmit(receipt, false);
       return receipt;
     }
@@ -281,16 +298,19 @@ final class OutboundQueue {
       writePart(next, whole, true);
       return whole;
     }
+    long now = nanos.getAsLong();
     // A peer that is closing the link sends no more receipts.
-    if (!cutter.hasRoom(next.lane()) && !finishing) {
+    if (!cutter.hasRoom(next.lane(), now) && !finishing) {
       return null;
     }
-    long now = nanos.getAsLong();
     if (cutter.takesPlain(next.lane(), whole.getSerializedSize(), now)) {
       cutter.onPlainWritten(writePart(next, whole, true) + FRAMING_BYTES, now);
       return whole;
     }
     Fragment fragment = cutter.next(next.lane(), whole.getPayload(), now);
+    if (isPaced) {
+      recordLimit.accept(cutter.recordBytes());
+    }
     PeerMessage part = FragmentFrames.message(fragment);
     cutter.onWritten(writePart(next, part, Fragmenter.isLast(fragment)), nanos.getAsLong());
     return part;

@@ -131,6 +131,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
     ReceiveWindows windows = new ReceiveWindows(System::nanoTime);
     Consumer<ChannelPipeline> meters =
         pipeline -> {
+          TlsRecords.install(pipeline);
           readers.install(pipeline);
           windows.install(pipeline);
         };

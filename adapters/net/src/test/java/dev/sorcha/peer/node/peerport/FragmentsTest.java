@@ -54,7 +54,7 @@ final class FragmentsTest {
     double freeAt = 0;
     int left = frames;
     while (arrived.size() < frames && now < dropsAt) {
-      while (left > 0 && sender.hasRoom(Lane.BULK)) {
+      while (left > 0 && sender.hasRoom(Lane.BULK, 0)) {
         Fragment next = sender.next(Lane.BULK, FRAME, (long) (now * NANOS));
         left -= Fragmenter.isLast(next) ? 1 : 0;
         sentBytes += next.getData().size();
@@ -65,7 +65,7 @@ final class FragmentsTest {
       Travelling first = line.remove();
       now = first.confirmedAt();
       receiver.add(first.fragment()).ifPresent(arrived::add);
-      sender.onReceipts(1, (long) (now * NANOS));
+      sender.onReceipts(1, 0, (long) (now * NANOS));
     }
     return now;
   }
@@ -88,7 +88,7 @@ final class FragmentsTest {
     int roundTrips = 0;
     Fragment last = sender.next(Lane.BULK, FRAME, 0);
     while (last.getData().size() < FRAME.size() && roundTrips < 100) {
-      sender.onReceipts(sender.hasRoom(Lane.BULK) ? 0 : Integer.MAX_VALUE, 0);
+      sender.onReceipts(sender.hasRoom(Lane.BULK, 0) ? 0 : Integer.MAX_VALUE, 0, 0);
       roundTrips++;
       last = sender.next(Lane.BULK, FRAME, 0);
     }
@@ -100,7 +100,7 @@ final class FragmentsTest {
   void firstWindowCountsFragmentsAfterCompression(int wireBytes, int fragments) {
     Fragmenter sender = new Fragmenter(List.of());
     int sent = 0;
-    for (; sender.hasRoom(Lane.BULK); sent++) {
+    for (; sender.hasRoom(Lane.BULK, 0); sent++) {
       sender.next(Lane.BULK, FRAME, 0);
       sender.onWritten(wireBytes, 0);
     }

@@ -114,7 +114,7 @@ final class LinkStreamTest {
     IntStream.range(0, 50).forEach(_ -> link.send(Dialect.OURS, new Frame.NotFound(ids)));
 
     link.sendWithPriority(new Frame.AskPeers(1));
-    IntStream.range(0, 100).forEach(_ -> link.onMessage(FragmentFrames.receipt(1)));
+    IntStream.range(0, 100).forEach(_ -> link.onMessage(FragmentFrames.receipt(1, 0)));
 
     NoCore receiver = new NoCore();
     stream.written.forEach(linkOn(new Stream(), receiver)::onMessage);

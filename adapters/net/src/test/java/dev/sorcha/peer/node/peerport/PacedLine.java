@@ -18,6 +18,9 @@ import java.util.PriorityQueue;
 /** Two send queues at the ends of a line with unlimited buffers. Times are virtual seconds. */
 final class PacedLine {
 
+  /** What TLS 1.3 adds to a record. */
+  private static final int TLS_BYTES = 22;
+
   record Sent(int number, Lane lane, int bytes, double at) {}
 
   record Arrival(Sent frame, double at) {
@@ -30,10 +33,10 @@ final class PacedLine {
 
   private final PriorityQueue<Event> events =
       new PriorityQueue<>(Comparator.comparingDouble(Event::at).thenComparingLong(Event::number));
-  private final double roundTrip;
   private long eventCount;
   private double now;
 
+  double roundTrip;
   final End near = new End();
   final End far = new End();
 
@@ -63,18 +66,25 @@ final class PacedLine {
     final List<Arrival> delivered = new ArrayList<>();
     long lineBytes;
 
-    /** Messages that are written together arrive together, up to this size, as with TLS. */
-    int recordBytes;
+    /** What is written together is cut into TLS records, each unreadable until its end. */
+    int recordBytes = 16 << 10;
 
+    /** False if a tunnel packs the records into its own. */
+    boolean canLimitRecords = true;
+
+    double clockRate = 1;
     int bytesPerSecond;
 
     private final OutboundQueue queue =
-        new OutboundQueue(this, new WireBytes(), () -> (long) (now * 1e9));
+        new OutboundQueue(this, new WireBytes(), () -> (long) (now * clockRate * 1e9));
     private final Reassembly reassembly = new Reassembly();
     private final List<Sent> sent = new ArrayList<>();
     private final List<PeerMessage> unsealed = new ArrayList<>();
-    private int unsealedBytes;
     private double freeAt;
+
+    End() {
+      queue.limitRecordsWith(bytes -> recordBytes = canLimitRecords ? bytes : recordBytes);
+    }
 
     void send(Lane lane, int count, int bytes) {
       for (int i = 0; i < count; i++) {
@@ -90,6 +100,10 @@ final class PacedLine {
       return delivered.stream().filter(it -> it.frame().lane() == lane).toList();
     }
 
+    int undelivered() {
+      return sent.size() - delivered.size();
+    }
+
     double deliveredBytes(Lane lane) {
       return delivered(lane).stream().mapToDouble(it -> it.frame().bytes()).sum();
     }
@@ -103,22 +117,31 @@ final class PacedLine {
 
     @Override
     public void onNext(PeerMessage message) {
-      int bytes = message.getSerializedSize() + OutboundQueue.FRAMING_BYTES;
-      lineBytes += bytes;
-      freeAt = Math.max(freeAt, now) + (double) bytes / bytesPerSecond;
-      unsealed.add(message);
-      unsealedBytes += bytes;
-      if (unsealedBytes >= recordBytes) {
-        seal();
-      } else {
+      if (unsealed.isEmpty()) {
         at(now, this::seal);
       }
+      unsealed.add(message);
     }
 
     private void seal() {
-      unsealed.forEach(message -> at(freeAt + roundTrip / 2, () -> arrive(message)));
+      int total = unsealed.stream().mapToInt(End::sizeOf).sum();
+      int sealed = 0;
+      int end = 0;
+      for (PeerMessage message : unsealed) {
+        end += sizeOf(message);
+        while (sealed < end) {
+          int bytes = Math.min(recordBytes, total - sealed);
+          sealed += bytes;
+          lineBytes += bytes + TLS_BYTES;
+          freeAt = Math.max(freeAt, now) + (double) (bytes + TLS_BYTES) / bytesPerSecond;
+        }
+        at(freeAt + roundTrip / 2, () -> arrive(message));
+      }
       unsealed.clear();
-      unsealedBytes = 0;
+    }
+
+    private static int sizeOf(PeerMessage message) {
+      return message.getSerializedSize() + OutboundQueue.FRAMING_BYTES - TLS_BYTES;
     }
 
     private void arrive(PeerMessage message) {

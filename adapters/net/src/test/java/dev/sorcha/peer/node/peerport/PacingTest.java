@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.peerport.PacedLine.Arrival;
 import dev.sorcha.peer.node.peerport.fragments.Lane;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,8 +46,9 @@ final class PacingTest {
   }
 
   @Test
-  void alarmSharesNoTlsRecordWithTheBacklogBehindIt() {
+  void alarmOvertakesInATunnelWithLongTlsRecords() {
     line.near.recordBytes = 12 << 10;
+    line.near.canLimitRecords = false;
     line.near.send(BULK, 15, 65_000);
 
     assertThat(slowestAlarm(line)).isLessThan(4);
@@ -62,17 +64,19 @@ final class PacingTest {
 
   @ParameterizedTest
   @CsvSource({"ORDINARY, 300, 0", "BULK, 65000, 0", "BULK, 65000, 5"})
-  void backlogsInBothDirectionsKeepTheQueueShort(Lane lane, int bytes, int start) {
+  void backlogsInBothDirectionsKeepTheLineBusyAndItsQueueShort(Lane lane, int bytes, int start) {
     line.far.send(lane, 1_000_000 / bytes, bytes);
     line.at(start, () -> line.near.send(ORDINARY, 3_000, 300));
 
     double slowest = slowestAlarm(line);
-    assertThat(slowest).isLessThan(4);
+    assertThat(slowest).isLessThan(3.5);
+    assertThat(usedShare(line.near)).isGreaterThan(0.8);
+    assertThat(usedShare(line.far)).isGreaterThan(0.8);
   }
 
   @ParameterizedTest
   @CsvSource({"4000, 4000, 2", "8000, 8000, 0.02", "8000, 48000, 0.6"})
-  void uploadAndDownloadTakeAtMostATenthLongerThanInTurn(int up, int down, double roundTrip) {
+  void uploadAndDownloadEachKeepFourFifthsOfTheirRate(int up, int down, double roundTrip) {
     PacedLine other = new PacedLine(up, roundTrip, true);
     other.far.bytesPerSecond = down;
     other.far.send(BULK, 15, 10 * down);
@@ -80,9 +84,43 @@ final class PacingTest {
 
     other.runUntil(1_000);
 
-    double inTurn = (double) other.near.lineBytes / up + (double) other.far.lineBytes / down;
-    assertThat(other.near.delivered.get(1_499).at()).isLessThan(1.1 * inTurn);
-    assertThat(other.far.delivered.get(14).at()).isLessThan(1.1 * inTurn);
+    assertThat(usedShare(other.near)).isGreaterThan(0.8);
+    assertThat(usedShare(other.far)).isGreaterThan(0.8);
+  }
+
+  @Tag("system")
+  @ParameterizedTest
+  @CsvSource({"0.9999", "1.0001"})
+  void bothDirectionsStayBusyForHoursWhileTheClocksDrift(double clockRate) {
+    line.far.clockRate = clockRate;
+    for (int second = 0; second < 10_000; second += 20) {
+      line.near.send(PRIORITY, 1, 300);
+      for (PacedLine.End end : List.of(line.near, line.far)) {
+        end.send(ORDINARY, 30 - end.undelivered(), THIN);
+      }
+      line.runUntil(second + 20);
+    }
+
+    assertThat(usedShare(line.near)).isGreaterThan(0.8);
+    assertThat(usedShare(line.far)).isGreaterThan(0.8);
+    assertThat(
+            line.near.delivered(PRIORITY).stream().mapToDouble(Arrival::delay).max().orElseThrow())
+        .isLessThan(3.5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8000, 2", "64000, 0.6"})
+  void lineIsFullAgainAfterItHasBecomeLongerOrFaster(int rate, double roundTrip) {
+    line.near.send(ORDINARY, 100, rate);
+    line.runUntil(20);
+    line.near.bytesPerSecond = rate;
+    line.roundTrip = roundTrip;
+    line.runUntil(40);
+    long before = line.near.lineBytes;
+
+    line.runUntil(80);
+
+    assertThat((line.near.lineBytes - before) / 40.0).isGreaterThan(0.8 * rate);
   }
 
   @Test

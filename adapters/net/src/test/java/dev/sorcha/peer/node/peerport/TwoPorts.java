@@ -69,6 +69,11 @@ final class TwoPorts implements AutoCloseable {
   }
 
   TwoPorts(Path folder, CallTimeouts timeouts, FrontEnds frontEnds) throws IOException {
+    this(folder, timeouts, frontEnds, Wire.PLAIN, false);
+  }
+
+  TwoPorts(Path folder, CallTimeouts timeouts, FrontEnds frontEnds, Wire wire, boolean wantsPacing)
+      throws IOException {
     options =
         new PortOptions(
             1 << 20,
@@ -78,9 +83,9 @@ final class TwoPorts implements AutoCloseable {
             frontEnds,
             Duration.ofMillis(PortLimits.CONNECT_MILLIS),
             timeouts,
-            Wire.PLAIN,
+            wire,
             false,
-            false);
+            wantsPacing);
     NodeIdentity first = identity(folder.resolve("caller"));
     NodeIdentity second = identity(folder.resolve("called"));
     calledId = second.id();

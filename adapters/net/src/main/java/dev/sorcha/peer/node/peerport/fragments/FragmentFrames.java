@@ -29,8 +29,8 @@ public final class FragmentFrames {
         .build();
   }
 
-  public static PeerMessage receipt(int count) {
-    Receipt receipt = Receipt.newBuilder().setCount(count).build();
+  public static PeerMessage receipt(int count, long atMillis) {
+    Receipt receipt = Receipt.newBuilder().setCount(count).setAtMillis(atMillis).build();
     return message(LinkFrame.newBuilder().setReceipt(receipt).build().toByteString());
   }
 

@@ -43,13 +43,9 @@ public final class Fragmenter {
         .forEach(frame -> heldByPeer.put(frame.getKey(), frame.getBytes()));
   }
 
-  /**
-   * Whether the line has room for more of a lane. Priority may overdraw the window. If it waited
-   * for a receipt, it would share a TLS record with the next 16 KiB, and be unreadable until their
-   * end.
-   */
-  public boolean hasRoom(Lane lane) {
-    return window.holdsLessThan(lane == Lane.PRIORITY ? 2 : 1);
+  /** Whether the line has room for more of a lane. */
+  public boolean hasRoom(Lane lane, long nowNanos) {
+    return window.hasRoom(lane == Lane.PRIORITY, nowNanos);
   }
 
   /** Whether the first frame of a lane may go as a plain message, which costs no receipt. */
@@ -99,6 +95,11 @@ public final class Fragmenter {
     }
   }
 
+  /** The size of a TLS record that delays no fragment for long. */
+  public int recordBytes() {
+    return window.recordBytes();
+  }
+
   /** All bytes that the peer has confirmed. */
   public long confirmedBytes() {
     return window.delivered();
@@ -130,10 +131,14 @@ public final class Fragmenter {
     return (long) fragment.getOffset() + fragment.getData().size() == fragment.getSize();
   }
 
-  /** The peer confirms so many fragments. Receipts for none are ignored. */
-  public void onReceipts(long count, long nowNanos) {
+  /**
+   * The peer confirms so many fragments. Receipts for none are ignored.
+   *
+   * @param peerMillis the time in the last receipt; 0 if it has none
+   */
+  public void onReceipts(long count, long peerMillis, long nowNanos) {
     for (long i = 0; i < count && !window.isEmpty(); i++) {
-      window.onReceipt(nowNanos);
+      window.onReceipt(peerMillis, nowNanos);
     }
   }
 }

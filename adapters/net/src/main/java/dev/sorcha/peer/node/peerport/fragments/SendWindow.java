@@ -11,6 +11,10 @@ import java.util.ArrayDeque;
  *
  * <p>The rate is sampled as in BBR: the bytes delivered between sending a fragment and its receipt.
  *
+ * <p>Receipts wait behind the peer's own data, so a download would throttle an upload. A paced link
+ * therefore sends while its {@link ForwardQueue} is shorter than a second. Two windows limit the
+ * harm of a wrong estimate.
+ *
  * <p>Plain messages get no receipts. A link keeps its order, so the next fragment's receipt
  * confirms them too. They are forgotten once the slowest line would have delivered them, so a quiet
  * link needs no fragments.
@@ -25,6 +29,11 @@ final class SendWindow {
 
   /** More than HTTP/2 lets a link have on its way. */
   private static final int MAX_BYTES = 16 << 20;
+
+  /** TLS adds 2% to a record of this size. */
+  private static final int MIN_RECORD_BYTES = 1 << 10;
+
+  private static final int MAX_RECORD_BYTES = 16 << 10;
 
   /** Bounds the fragments that compression has made tiny. */
   private static final int MAX_FRAGMENTS = 1_024;
@@ -67,17 +76,27 @@ final class SendWindow {
   private long baseNanos = MAX_BASE_NANOS;
   private long confirmedAtNanos;
   private boolean isFast;
+  private ForwardQueue queue = new ForwardQueue();
 
   /** The plain messages since the last fragment. */
   private long plainBytes;
 
   private long plainSinceNanos;
 
-  /** Whether less than so many windows are on their way. */
-  boolean holdsLessThan(int windows) {
+  /** Whether more may be sent. Priority may overdraw, so that it does not wait for a receipt. */
+  boolean hasRoom(boolean hasPriority, long nowNanos) {
     // Without a fragment on its way, no receipt would open the window again.
-    return isEmpty()
-        || (inFlight + plainBytes < windows * size && unconfirmed.size() < MAX_FRAGMENTS);
+    if (isEmpty()) {
+      return true;
+    }
+    int windows = (queue.isKnown() ? 2 : 1) + (hasPriority ? 1 : 0);
+    return inFlight + plainBytes < windows * size
+        && unconfirmed.size() < MAX_FRAGMENTS
+        && (hasPriority || !queue.isBusyAt(seconds(nowNanos + QUEUE_NANOS)));
+  }
+
+  private static double seconds(long nanos) {
+    return nanos / 1e9;
   }
 
   /** All bytes that the peer has confirmed. */
@@ -100,8 +119,14 @@ final class SendWindow {
       size = FIRST_BYTES;
       baseNanos = MAX_BASE_NANOS;
       isFast = false;
+      queue = new ForwardQueue();
     }
     return (int) Math.max(MIN_BYTES / 2, size / 4);
+  }
+
+  /** An eighth of the window, because nothing in a TLS record can be read before its end. */
+  int recordBytes() {
+    return Math.clamp(size / 8, MIN_RECORD_BYTES, MAX_RECORD_BYTES);
   }
 
   /** Whether a message may go without asking for a receipt. */
@@ -113,6 +138,7 @@ final class SendWindow {
   void onPlainSent(long bytes, long nowNanos) {
     forgetPlain(nowNanos);
     plainBytes += bytes;
+    queue.add(bytes, seconds(nowNanos));
   }
 
   private void forgetPlain(long nowNanos) {
@@ -136,11 +162,22 @@ final class SendWindow {
     unconfirmed.add(
         new Sent(bytes, last.plainBytes(), last.leadNanos(), nowNanos, last.deliveredBefore()));
     inFlight += bytes - last.fragmentBytes();
+    queue.add(bytes, seconds(nowNanos));
   }
 
-  /** The oldest fragment on its way has arrived. */
-  void onReceipt(long nowNanos) {
+  /**
+   * The oldest fragment on its way has arrived.
+   *
+   * @param peerMillis the time in the receipt; 0 if it has none
+   */
+  void onReceipt(long peerMillis, long nowNanos) {
     Sent sent = unconfirmed.remove();
+    if (peerMillis != 0) {
+      boolean wasAlone = sent.deliveredBefore() == delivered;
+      queue.onArrived(sent.bytes(), seconds(sent.atNanos()), peerMillis / 1e3, wasAlone);
+      unconfirmed.forEach(later -> queue.add(later.bytes(), seconds(later.atNanos())));
+      queue.add(plainBytes, seconds(plainSinceNanos));
+    }
     inFlight -= sent.bytes();
     delivered += sent.bytes();
     confirmedAtNanos = nowNanos;

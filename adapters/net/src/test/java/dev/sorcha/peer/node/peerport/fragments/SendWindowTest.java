@@ -13,7 +13,7 @@ final class SendWindowTest {
   private void deliver(int bytes, long millis) {
     window.onSent(bytes, nanos);
     nanos += Duration.ofMillis(millis).toNanos();
-    window.onReceipt(nanos);
+    window.onReceipt(0, nanos);
   }
 
   @Test
