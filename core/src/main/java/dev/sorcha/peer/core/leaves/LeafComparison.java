@@ -1,9 +1,11 @@
 package dev.sorcha.peer.core.leaves;
 
+import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -17,7 +19,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * One pass of a hub over the streams of one leaf, page by page.
+ * One comparison of a hub with the streams of one leaf, page by page.
  *
  * <pre>
  *   SUMMARISE ─► CHECK ─► READ_LOGS ─► CHECK ─► FETCH ─► REPORT ─► the next page, or DONE
@@ -25,6 +27,9 @@ import java.util.stream.IntStream;
  *
  * <p>A page ends as soon as nothing of it is lacking. A step begins only at a tick, so no answer of
  * the leaf can cause more than one question and one task for the index in a second.
+ *
+ * <p>With priority topics, a first pass fetches only their small envelopes, even during a backlog.
+ * It reports nothing, because the ordinary pass then covers all streams.
  */
 final class LeafComparison {
 
@@ -50,6 +55,9 @@ final class LeafComparison {
   private final PeerId leaf;
   private final LeafComparisons.Hub hub;
   private final LongSupplier questionNumbers;
+  private final PriorityTopics priority;
+  private boolean isPriorityPass;
+  private boolean hasDifferences;
   private Step step = Step.SUMMARISE;
   private Optional<OpenQuestion> open = Optional.empty();
 
@@ -57,6 +65,7 @@ final class LeafComparison {
   private List<Comparison.Target> targets = List.of();
   private Optional<Comparison.Lacks> lacks = Optional.empty();
   private Instant arrivingUntil = Instant.MIN;
+  private Instant unchangedSince = Instant.MIN;
   private boolean hasReadLogs;
   private final ArrayDeque<Comparison.AskOffer> unasked = new ArrayDeque<>();
 
@@ -70,6 +79,8 @@ final class LeafComparison {
     this.leaf = leaf;
     this.hub = hub;
     this.questionNumbers = questionNumbers;
+    this.priority = hub.priorityOf(leaf);
+    this.isPriorityPass = !priority.isEmpty();
   }
 
   Step step() {
@@ -97,10 +108,12 @@ final class LeafComparison {
     known.stream().filter(id -> !hub.isFetching(id)).forEach(awaited::remove);
     if (!awaited.isEmpty()) {
       step = awaited.stream().anyMatch(hub::isFetching) ? step : Step.FAILED;
-    } else if (unasked.isEmpty()) {
-      step = Step.REPORT;
-    } else {
+    } else if (!unasked.isEmpty()) {
       ask(unasked.remove(), now, out);
+    } else if (isPriorityPass) {
+      endPage();
+    } else {
+      step = Step.REPORT;
     }
   }
 
@@ -124,10 +137,11 @@ final class LeafComparison {
     if (lacks.isPresent() && !isUnchanged && step == Step.CHECK) {
       arrivingUntil = now.plus(MAX_BURST_PAUSE);
     }
+    unchangedSince = isUnchanged ? unchangedSince : now;
     lacks = Optional.of(found);
     if (found.lacks().isEmpty() || step == Step.REPORT) {
       endPage();
-    } else if (isUnchanged && !now.isBefore(arrivingUntil) && !hub.awaitsBodiesOf(leaf, now)) {
+    } else if (isUnchanged && !now.isBefore(arrivingUntil) && !mayComeWithBacklog(now)) {
       step = hasReadLogs ? Step.FETCH : Step.READ_LOGS;
       unasked.clear();
       found.lacks().stream()
@@ -136,10 +150,20 @@ final class LeafComparison {
     }
   }
 
+  /** Hints bring the priority envelopes of an outbox early, so those that do not come are lost. */
+  private boolean mayComeWithBacklog(Instant now) {
+    return hub.awaitsBodiesOf(leaf, now)
+        && (!isPriorityPass || now.isBefore(unchangedSince.plus(MAX_BURST_PAUSE)));
+  }
+
   private void endPage() {
     lacks = Optional.empty();
     hasReadLogs = false;
     step = nextPageAfter.isEmpty() ? Step.DONE : Step.SUMMARISE;
+    if (step == Step.DONE && isPriorityPass && hasDifferences) {
+      isPriorityPass = false;
+      step = Step.SUMMARISE;
+    }
   }
 
   /** An answer counts only if it has the number and the kind of the open question. */
@@ -156,7 +180,11 @@ final class LeafComparison {
       if (offer.nextAfter() > 0) {
         unasked.addFirst(new Comparison.AskOffer(asked.lack(), offer.nextAfter()));
       }
-      awaited.addAll(hub.fetch(leaf, offer.envelopes(), now, out));
+      List<Announcement> wanted =
+          offer.envelopes().stream()
+              .filter(it -> !isPriorityPass || it.sizeBytes() <= PriorityTopics.MAX_ENVELOPE_BYTES)
+              .toList();
+      awaited.addAll(hub.fetch(leaf, wanted, now, out));
       known = awaited.stream().filter(hub::isStored).toList();
     } else {
       step = Step.FAILED;
@@ -165,7 +193,8 @@ final class LeafComparison {
 
   private void onEnds(Comparison.Ends page) {
     nextPageAfter = page.nextAfter();
-    targets = page.ends().stream().map(end -> new Comparison.Target(end, 0)).toList();
+    hasDifferences |= !page.ends().isEmpty();
+    targets = page.ends().stream().filter(end -> !isPriorityPass || priority.matches(end.topic())).map(end -> new Comparison.Target(end, 0)).toList();
     step = Step.CHECK;
     if (targets.isEmpty()) {
       endPage();

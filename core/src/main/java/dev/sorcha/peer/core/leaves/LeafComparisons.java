@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -34,6 +35,9 @@ public final class LeafComparisons {
   /** What a comparison needs from the rest of the hub. */
   public interface Hub {
     LeafRights rightsOf(PeerId leaf);
+
+    /** The topics that are recovered first. */
+    PriorityTopics priorityOf(PeerId leaf);
 
     /** Whether bodies that a leaf announced a while ago are still on their way. */
     boolean awaitsBodiesOf(PeerId leaf, Instant now);

@@ -77,8 +77,6 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
     boolean waitsForBacklog(PeerId peer);
 
-    boolean sendsHints(PeerId peer);
-
     /** What a linked peer has last reported; empty for a hub of an earlier release. */
     Optional<NodeCondition> conditionOf(PeerId peer);
 

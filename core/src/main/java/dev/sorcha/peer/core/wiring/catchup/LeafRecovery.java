@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.leaves.LeafComparisons;
 import dev.sorcha.peer.core.leaves.LeafIntake;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -32,6 +33,8 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   public interface Peers {
     /** Whether a peer's hello offers the comparison. */
     boolean comparesStreams(PeerId peer);
+
+    boolean sendsHints(PeerId peer);
 
     /** A leaf has no rights until its admission is known. */
     LeafRights rightsOf(PeerId leaf);
@@ -112,6 +115,12 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   @Override
   public LeafRights rightsOf(PeerId leaf) {
     return peers.rightsOf(leaf);
+  }
+
+  /** Without hints, the hub could not tell a lost envelope from one in the leaf's backlog. */
+  @Override
+  public PriorityTopics priorityOf(PeerId leaf) {
+    return peers.sendsHints(leaf) ? config.priority() : PriorityTopics.NONE;
   }
 
   @Override

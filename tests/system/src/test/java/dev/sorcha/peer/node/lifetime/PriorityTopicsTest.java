@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Alarms and readings between a hub and a ship on a thin line. The audit checks every message. */
 @Tag("system")
@@ -179,6 +180,38 @@ final class PriorityTopicsTest {
 
           assertThat(fleet.has(alarms.getFirst())).isTrue();
           assertThat(fleet.has(alarms.getLast())).isFalse();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 80})
+  void restoredHubRecoversAlarmsBeforeReadings(int readingsInOutbox) {
+    live(
+        THIN,
+        Way.FROM_A_LEAF,
+        true,
+        fleet -> {
+          List<Node> hubs = List.of(fleet.hub, fleet.otherHub);
+          hubs.forEach(fleet.script::takeSnapshot);
+          fleet.link();
+          List<Tracked> readings = fleet.publish(READINGS, 20, READING_BYTES);
+          Tracked lost = fleet.alarm();
+          fleet.script.pass(Script.EVICTION);
+          fleet.script.expectEmptyOutbox(fleet.ship);
+          fleet.unlink();
+          hubs.forEach(fleet.script.lifetime.faults::restore);
+          List<Tracked> backlog = fleet.publish(READINGS, readingsInOutbox, READING_BYTES);
+          fleet.alarm();
+          fleet.link();
+          assertThat(fleet.hub.holds(lost.id())).isFalse();
+
+          fleet.world.simulation.runUntil(() -> fleet.hub.holds(lost.id()), Duration.ofMinutes(2));
+
+          assertThat(fleet.hub.holds(lost.id())).isTrue();
+          assertThat(readings).noneMatch(it -> fleet.hub.holds(it.id()));
+          assertThat(backlog.reversed().stream().limit(10)).noneMatch(fleet::has);
+          fleet.script.pass(Duration.ofMinutes(2));
+          assertThat(readings).allMatch(it -> fleet.hub.holds(it.id()));
         });
   }
 
