@@ -127,6 +127,14 @@ final class MessageOrderTest {
   }
 
   @Test
+  void restoredOriginDoesNotOvertakeEarlierArrivalsThatAreReady() throws Exception {
+    node.arrive("1:1 1:3 1:4 1:6");
+    node.store("stock", "1:2");
+    node.arrive(MILL, node.header("stock", 2, 1, 1, 1));
+    assertThat(node.delivered()).startsWith("1:1", "1:2", "1:3", "1:4", "2:1");
+  }
+
+  @Test
   void olderBranchOfAForkIsLate() throws Exception {
     node.arrive("1:1");
     node.arrive(MILL, node.header("stock", 3, 1, 1, 1));

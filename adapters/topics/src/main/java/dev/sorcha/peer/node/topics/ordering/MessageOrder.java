@@ -69,7 +69,8 @@ public final class MessageOrder {
     if (!envelope.stream().isTrusted()) {
       streams.noteStranger(envelope);
     }
-    if (!isReady(envelope) && !(isLocal && wait.isEmpty())) {
+    if ((!isReady(envelope) && !(isLocal && wait.isEmpty()))
+ || (wait.isPresent() && wouldSupersedeReady(wait.get(), envelope))) {
       waiting.add(envelope);
       return;
     }
@@ -80,6 +81,17 @@ public final class MessageOrder {
         waiting.onArrived(wait.get(), envelope);
       }
     }
+  }
+
+  /**
+   * Whether a restored origin's first envelope would make earlier arrivals late that only await
+   * their turn. {@link #releaseReady} then delivers it after them.
+   */
+  private boolean wouldSupersedeReady(Wait wait, VerifiedEnvelope envelope) throws StoreException {
+    long followed = envelope.header().followsEpoch();
+    return envelope.header().firstNumber() == 1
+        && advances.contains(new Advance(envelope.stream(), followed))
+        && waiting.firstOf(wait, followed).isPresent();
   }
 
   boolean isReady(VerifiedEnvelope envelope) throws StoreException {
