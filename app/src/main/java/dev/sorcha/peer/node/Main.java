@@ -33,8 +33,7 @@ public final class Main {
       System.exit(code);
     }
     // An exit searches every jar for a logger, which takes a short command half of its CPU time.
-    // Only
-    // commands that run nodes have shutdown hooks.
+    // Only commands that run nodes still have shutdown hooks at their end.
     Runtime.getRuntime().halt(code);
   }
 }

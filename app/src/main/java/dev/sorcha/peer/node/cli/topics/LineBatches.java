@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,11 @@ final class LineBatches {
   /** A read whose outcome belongs to the next batch. Nothing else may use the reader meanwhile. */
   private @Nullable FutureTask<Optional<Line>> pending;
 
+  /** The latest read that had to wait for input. */
+  private @Nullable FutureTask<Optional<Line>> blocking;
+
+  private boolean isStopped;
+
   LineBatches(TransactionLines reader, Duration linger) {
     this.reader = reader;
     this.linger = linger;
@@ -37,12 +43,25 @@ final class LineBatches {
 
   /** Waits for the next batch, which is empty at the end of the input. */
   List<Line> next(int maxLines) throws IOException, InterruptedException {
-    Optional<Line> first = pending == null ? read() : outcomeOf(pending);
-    pending = null;
+    Optional<Line> first =
+        linger.isZero() ? read() : outcomeOf(pending == null ? beginRead() : pending);
     if (first.isEmpty()) {
       return List.of();
     }
+    pending = null;
     return linger.isZero() ? withBuffered(first.get(), maxLines) : gather(first.get(), maxLines);
+  }
+
+  /** Ends a lingering input after the lines that are in memory. Any thread may call this. */
+  synchronized void stop() {
+    isStopped = true;
+    if (blocking != null) {
+      blocking.cancel(false);
+    }
+  }
+
+  synchronized boolean isStopped() {
+    return isStopped;
   }
 
   private List<Line> withBuffered(Line first, int maxLines) throws IOException {
@@ -73,24 +92,33 @@ final class LineBatches {
 
   /** Begins a read, and returns its line if that comes in time. A failure waits for its turn. */
   private Optional<Line> peek(long deadlineNanos) throws InterruptedException {
+    try {
+      return beginRead().get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException | CancellationException _) {
+      return Optional.empty();
+    }
+  }
+
+  private synchronized FutureTask<Optional<Line>> beginRead() {
     FutureTask<Optional<Line>> read = new FutureTask<>(this::read);
     pending = read;
     if (reader.isNextBuffered()) {
       read.run();
+    } else if (isStopped) {
+      read.cancel(false);
     } else {
+      blocking = read;
       Thread.ofPlatform().daemon().name("lines").start(read);
     }
-    try {
-      return read.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException | ExecutionException _) {
-      return Optional.empty();
-    }
+    return read;
   }
 
   private static Optional<Line> outcomeOf(FutureTask<Optional<Line>> read)
       throws IOException, InterruptedException {
     try {
       return read.get();
+    } catch (CancellationException _) {
+      return Optional.empty();
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof IOException unreadable) {
         throw unreadable;

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.topics;
 
+import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
@@ -8,6 +9,8 @@ import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.topics.LineBatches.Line;
+import dev.sorcha.peer.node.topics.envelope.Envelope;
+import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import java.io.IOException;
 import java.util.List;
@@ -22,6 +25,10 @@ final class LinePublisher {
   /** Leaves room for a line number in an idempotency key. */
   static final int MAX_KEY_LENGTH = 100;
 
+  /** Leaves room in a priority envelope for the application's name and the idempotency key. */
+  private static final int MAX_PRIORITY_BYTES =
+      PriorityTopics.MAX_ENVELOPE_BYTES - Envelope.MAX_OVERHEAD_BYTES - 2 * TopicLimits.MAX_ID_LENGTH;
+
   /** Receives the responses in the order of the input. */
   interface Listener {
     void onPublished(Document<TopicJson.Published> response) throws CommandFailed, NodeUnreachable;
@@ -33,6 +40,11 @@ final class LinePublisher {
   private final @Nullable String key;
   private final Listener listener;
   private int maxLines;
+
+  /** Unknown until a batch is large enough for it to matter. */
+  private @Nullable Boolean hasPriority;
+
+  // The progress changes under this object's lock, because a shutdown hook may report it.
   private long published;
   private long known;
 
@@ -66,11 +78,14 @@ final class LinePublisher {
     }
   }
 
-  /** Halves a batch that is too large for the node, until it fits or the cause is one line. */
+  /** Halves a batch that is too large for the node or for priority, until it fits or is one line. */
   private void publish(List<Line> batch)
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
-    resumeLine = batch.getFirst().number();
-    lastSentLine = batch.getLast().number();
+    onSending(batch);
+    if (batch.size() > 1 && wouldLosePriority(batch)) {
+      publishHalves(batch);
+      return;
+    }
     List<byte[]> payloads = batch.stream().map(line -> line.bytes().toByteArray()).toList();
     String batchKey = key == null ? UUID.randomUUID().toString() : key + ":" + resumeLine;
     Document<TopicJson.Published> response;
@@ -82,33 +97,67 @@ final class LinePublisher {
       if (batch.size() == 1 || !refusal.code().equals("TOO_LARGE") || sender.isOutcomeUnknown()) {
         throw refusal;
       }
-      int half = batch.size() / 2;
-      maxLines = Math.min(maxLines, half);
-      publish(batch.subList(0, half));
-      publish(batch.subList(half, batch.size()));
+      maxLines = Math.min(maxLines, batch.size() / 2);
+      publishHalves(batch);
       return;
     }
-    resumeLine = lastSentLine + 1;
-    published += batch.size();
-    known += response.value().already() ? batch.size() : 0;
+    onAccepted(batch.size(), response.value().already());
     listener.onPublished(response);
   }
 
+  private void publishHalves(List<Line> batch)
+      throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
+    publish(batch.subList(0, batch.size() / 2));
+    publish(batch.subList(batch.size() / 2, batch.size()));
+  }
+
+  private boolean wouldLosePriority(List<Line> batch) throws CommandFailed {
+    long bytes =
+        batch.stream().mapToLong(it -> new MessageContent(it.bytes(), headers).sizeBytes()).sum();
+    if (bytes <= MAX_PRIORITY_BYTES) {
+      return false;
+    }
+    if (hasPriority == null) {
+      try {
+        hasPriority = new TopicClient(sender.client()).hasPriority(topic);
+      } catch (NodeUnreachable _) {
+        // Small batches suit any topic, and their requests wait for a node that is restarting.
+        return true;
+      }
+    }
+    return hasPriority;
+  }
+
+  private synchronized void onSending(List<Line> batch) {
+    resumeLine = batch.getFirst().number();
+    lastSentLine = batch.getLast().number();
+  }
+
+  private synchronized void onAccepted(int count, boolean wasKnown) {
+    resumeLine = lastSentLine + 1;
+    published += count;
+    known += wasKnown ? count : 0;
+  }
+
   /** Says how many lines are published. */
-  String summary() {
+  synchronized String summary() {
     return Formats.count(published, "message")
         + " published"
         + (known == 0 ? "" : ", " + known + " of them already before");
   }
 
-  /** Says where to resume after a failure; empty if no line was sent. */
-  Optional<String> remedy() {
+  /**
+   * Says what is published and where to resume; empty if no line was sent.
+   *
+   * @param isOutcomeUnknown whether the node may have published a request without a response
+   */
+  synchronized Optional<String> remedy(boolean isOutcomeUnknown) {
     if (resumeLine == 0) {
       return Optional.empty();
     }
     String resume =
-        "stopped at line %d; resume with --from-line %d".formatted(resumeLine, resumeLine);
-    if (!sender.isOutcomeUnknown()) {
+        "%s; stopped at line %d; resume with --from-line %d".formatted(summary(), resumeLine, resumeLine);
+    if (!isOutcomeUnknown || resumeLine > lastSentLine) {
       return Optional.of(resume);
     }
     return Optional.of(

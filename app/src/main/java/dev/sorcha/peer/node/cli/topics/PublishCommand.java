@@ -285,9 +285,17 @@ public final class PublishCommand extends NodeCommand {
             sender, topic, parsedHeaders, key, response -> onPublished(sender, response));
     PayloadInput input = input();
     boolean isComplete = false;
+    ExitDelay exit = new ExitDelay();
     try (InputStream in = input.open(console())) {
       TransactionLines reader = new TransactionLines(in, input.name(), fromLine);
-      linePublisher.publishAll(new LineBatches(reader, linger));
+      LineBatches batches = new LineBatches(reader, linger);
+      if (!linger.isZero()) {
+        exit.begin(batches::stop, () -> linePublisher.remedy(true).ifPresent(console()::say));
+      }
+      linePublisher.publishAll(batches);
+      if (batches.isStopped()) {
+        return;
+      }
       isComplete = true;
       reader.unseen().map(note -> note.replace("transaction", "message")).ifPresent(console()::say);
       console()
@@ -304,10 +312,9 @@ public final class PublishCommand extends NodeCommand {
       throw InputFiles.unreadable(input.name(), unreadable);
     } finally {
       if (!isComplete) {
-        linePublisher
-            .remedy()
-            .ifPresent(remedy -> console().say(linePublisher.summary() + "; " + remedy));
+        linePublisher.remedy(sender.isOutcomeUnknown()).ifPresent(console()::say);
       }
+      exit.end();
     }
   }
 

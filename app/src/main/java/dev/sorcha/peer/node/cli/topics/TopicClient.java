@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.topics;
 
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.LargeDocuments;
@@ -73,6 +74,18 @@ public final class TopicClient {
           .set("headers", common);
     }
     return CliJson.text(request).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Whether a topic has priority at the node; false if the token may not read its settings. */
+  boolean hasPriority(String topic) throws NodeUnreachable {
+    try {
+      return client.get("/api/v1/config").path("settings").valueStream()
+          .filter(setting -> setting.path("key").asString().equals("Topics.Priority"))
+          .map(setting -> List.of(setting.path("value").asString().split(", ")))
+          .anyMatch(patterns -> TopicPatterns.matches(patterns, topic));
+    } catch (ApiProblem _) {
+      return false;
+    }
   }
 
   Document<TopicJson.TopicList> topics() throws CommandFailed, NodeUnreachable, ApiProblem {
