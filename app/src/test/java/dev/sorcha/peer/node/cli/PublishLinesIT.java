@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.sorcha.peer.node.Main;
 import dev.sorcha.peer.node.cli.json.CliJson;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,13 +31,9 @@ final class PublishLinesIT {
       {"schema":"config/v1","settings":[
         {"key":"Topics.Priority","value":"command, alarm.*","origin":"peer.yaml:2","fallback":""}]}
       """;
-  private static final String PUBLISHED =
-      """
-      {"schema":"published/v1","topic":"t","envelope":"%s","epoch":"1","firstNumber":1,"count":%d,
-        "already":false}
-      """;
 
-  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final Path token;
   private final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
   private volatile int configStatus = 200;
@@ -121,7 +118,14 @@ final class PublishLinesIT {
     int size = CliJson.parse(exchange.getRequestBody().readAllBytes()).path("messages").size();
     batchSizes.add(size);
     if (batchSizes.size() <= answeredBatches) {
-      respond(exchange, 200, PUBLISHED.formatted("a".repeat(64), size));
+      respond(
+          exchange,
+          200,
+          """
+          {"schema":"published/v1","topic":"t","envelope":"%s","epoch":"1","firstNumber":1,"count":%d,
+            "already":false}
+          """
+              .formatted("a".repeat(64), size));
     }
   }
 

@@ -194,7 +194,11 @@ final class LeafComparison {
   private void onEnds(Comparison.Ends page) {
     nextPageAfter = page.nextAfter();
     hasDifferences |= !page.ends().isEmpty();
-    targets = page.ends().stream().filter(end -> !isPriorityPass || priority.matches(end.topic())).map(end -> new Comparison.Target(end, 0)).toList();
+    targets =
+        page.ends().stream()
+            .filter(end -> !isPriorityPass || priority.matches(end.topic()))
+            .map(end -> new Comparison.Target(end, 0))
+            .toList();
     step = Step.CHECK;
     if (targets.isEmpty()) {
       endPage();

@@ -207,7 +207,11 @@ final class GivenKeys {
   }
 
   private void wrongShape(Key<?> key, String spelt, ConfigTree value, String shown) {
-    String expected = key.list() ? "a list of " + key.type().expected() : key.type().expected();
+    String expected = key.type().expected();
+    if (key.list()) {
+      boolean hasArticle = expected.startsWith("a ") || expected.startsWith("an ");
+      expected = (hasArticle ? "a list in which each entry is " : "a list of ") + expected;
+    }
     problem(value.line(), spelt + ": " + shown + " (expected: " + expected + ")");
   }
 

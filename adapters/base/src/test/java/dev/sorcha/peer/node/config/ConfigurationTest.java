@@ -311,6 +311,7 @@ final class ConfigurationTest {
           peer-discovery: {failure-threshold: 0} | FailureThreshold: 0 (expected: 1..100)
           peer-discovery: {feeler-interval-seconds: often} | FeelerIntervalSeconds: often (expected: 100ms..1d
           peer-discovery: {bootstrap-retry-minutes: 2d} | BootstrapRetryMinutes: 2d (expected: 1s..1d, a number of minutes
+          topics: {priority: alarm} | priority: alarm (expected: a list in which each entry is a topic
           roles: Full | peer:1: roles: Full (expected: a list of ReadOnly or Full or Bootstrap)
           roles: [Leader] | peer:1: Roles: Leader (expected: ReadOnly or Full or Bootstrap)]
           roles: [] | peer:1: Roles: an empty list (expected: at least one of ReadOnly, Full and Bootstrap)

@@ -27,7 +27,9 @@ final class LinePublisher {
 
   /** Leaves room in a priority envelope for the application's name and the idempotency key. */
   private static final int MAX_PRIORITY_BYTES =
-      PriorityTopics.MAX_ENVELOPE_BYTES - Envelope.MAX_OVERHEAD_BYTES - 2 * TopicLimits.MAX_ID_LENGTH;
+      PriorityTopics.MAX_ENVELOPE_BYTES
+          - Envelope.MAX_OVERHEAD_BYTES
+          - 2 * TopicLimits.MAX_ID_LENGTH;
 
   /** Receives the responses in the order of the input. */
   interface Listener {
@@ -78,7 +80,9 @@ final class LinePublisher {
     }
   }
 
-  /** Halves a batch that is too large for the node or for priority, until it fits or is one line. */
+  /**
+   * Halves a batch that is too large for the node or for priority, until it fits or is one line.
+   */
   private void publish(List<Line> batch)
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     onSending(batch);
@@ -156,7 +160,8 @@ final class LinePublisher {
       return Optional.empty();
     }
     String resume =
-        "%s; stopped at line %d; resume with --from-line %d".formatted(summary(), resumeLine, resumeLine);
+        "%s; stopped at line %d; resume with --from-line %d"
+            .formatted(summary(), resumeLine, resumeLine);
     if (!isOutcomeUnknown || resumeLine > lastSentLine) {
       return Optional.of(resume);
     }

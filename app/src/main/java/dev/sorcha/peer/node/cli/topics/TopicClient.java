@@ -79,7 +79,10 @@ public final class TopicClient {
   /** Whether a topic has priority at the node; false if the token may not read its settings. */
   boolean hasPriority(String topic) throws NodeUnreachable {
     try {
-      return client.get("/api/v1/config").path("settings").valueStream()
+      return client
+          .get("/api/v1/config")
+          .path("settings")
+          .valueStream()
           .filter(setting -> setting.path("key").asString().equals("Topics.Priority"))
           .map(setting -> List.of(setting.path("value").asString().split(", ")))
           .anyMatch(patterns -> TopicPatterns.matches(patterns, topic));

@@ -70,7 +70,7 @@ public final class MessageOrder {
       streams.noteStranger(envelope);
     }
     if ((!isReady(envelope) && !(isLocal && wait.isEmpty()))
- || (wait.isPresent() && wouldSupersedeReady(wait.get(), envelope))) {
+        || (wait.isPresent() && wouldSupersedeReady(wait.get(), envelope))) {
       waiting.add(envelope);
       return;
     }
