@@ -437,12 +437,12 @@ final class LogSource {
     }
     // An unknown neighbour that began after this node was last up to date may lack transactions
     // that have no position in its log. Only the cursor of another neighbour ends that doubt.
-    boolean isDoubted = cursors.of(peer).isEmpty() && since.isAfter(cursors.completeUntil());
+    // A hub states that doubt to its leaf as a loss instead.
+    boolean isForLeaf = page.details().flatMap(PageDetails::scope).isPresent();
+    boolean isDoubted =
+        !isForLeaf && cursors.of(peer).isEmpty() && since.isAfter(cursors.completeUntil());
     // After the join, a hub skips only what its leaf has read or was not yet granted.
-    long start =
-        page.details().flatMap(PageDetails::scope).isPresent()
-            ? Math.min(first.start(), joinPosition)
-            : first.start();
+    long start = isForLeaf ? Math.min(first.start(), joinPosition) : first.start();
     long through = isDoubted ? Math.max(start, joinPosition + 1) : start;
     if (through > 0) {
       skip(new SkippedRange(peer, reached.at(through), since), now);

@@ -16,6 +16,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
@@ -24,6 +25,7 @@ import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -389,6 +391,25 @@ final class LogReaderTest implements LogReader.Local {
     pass(40);
 
     assertThat(losses()).hasSize(isKnown ? 0 : 1);
+  }
+
+  @Test
+  void hubThatIsCompleteSince1970IsNoLossToALeafThatHasForgottenItsDates() {
+    cursors.onStarted(StoredState.History.NONE, Instant.EPOCH);
+    cursors.hubs().enable(() -> Optional.of(List.of()), _ -> Optional.empty(), _ -> true);
+    link(HUB);
+    // The page's time on the line makes the hub look that much younger.
+    Duration age = Duration.between(Instant.EPOCH, now).minusMillis(20);
+    var first = Optional.of(new PageDetails.FirstContact(0, 0, age));
+    var scope = new LeafScope(TopicPatterns.digest(List.of()), Optional.empty(), Optional.empty());
+    var details =
+        new PageDetails(
+            2, true, List.of(), Duration.ZERO, List.of(), List.of(), first, Optional.of(scope));
+    reader.onPage(
+        HUB, new Frame.History.Page(0, List.of(), List.of(), 3, 3, Optional.of(details)), now, out);
+    pass(40);
+
+    assertThat(losses()).isEmpty();
   }
 
   @Test
