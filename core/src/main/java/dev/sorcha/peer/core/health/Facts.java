@@ -155,6 +155,12 @@ public record Facts(
     return machine.clock().now();
   }
 
+  /** The age of a time. One from before the start was read from disk, and is of the wall clock. */
+  Duration ageOf(Instant time) {
+    Duration age = Duration.between(time, time.isBefore(settings.startedAt()) ? wallTime() : now);
+    return age.isNegative() ? Duration.ZERO : age;
+  }
+
   /** Whether this node is a leaf. */
   boolean isLeaf() {
     return leaves().contains(status.self());

@@ -294,7 +294,7 @@ public enum FindingCode {
       Severity.INFO,
       Duration.ofSeconds(10),
       "Standalone",
-      "No other bootstrap node is configured, and no peer has connected. Submissions stay on"
+      "No other bootstrap node is configured, and no full node has connected. Submissions stay on"
           + " this node, except that leaves read their topics.",
       "name a bootstrap node with --bootstrap HOST:PORT, or let another node name this one",
       List.of("node.loop-silent", "node.starting")),

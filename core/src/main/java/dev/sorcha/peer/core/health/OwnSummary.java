@@ -89,7 +89,7 @@ public final class OwnSummary {
         sentBytes,
         receivedBytes,
         outbox.waitingBytes(),
-        Duration.between(outbox.oldest().orElse(facts.now()), facts.now()).toSeconds());
+        facts.ageOf(outbox.oldest().orElse(facts.now())).toSeconds());
   }
 
   /** A linked member speaks for itself, and its cursor would change the summary all the time. */

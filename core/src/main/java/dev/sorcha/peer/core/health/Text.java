@@ -5,7 +5,7 @@ import java.time.Duration;
 /** Formats figures and untrusted text for findings. */
 final class Text {
 
-  private static final int MAX_LENGTH = 160;
+  private static final int MAX_LENGTH = 240;
 
   private record Unit(String symbol, long seconds) {}
 

@@ -182,7 +182,7 @@ public final class TransactionRules {
   private static Optional<Finding> stuck(Facts facts, NodeStatus.Queue queue) {
     return queue
         .oldest()
-        .map(since -> Duration.between(since, facts.now()))
+        .map(facts::ageOf)
         .filter(age -> age.compareTo(STUCK) > 0)
         .map(age ->
             new Finding(

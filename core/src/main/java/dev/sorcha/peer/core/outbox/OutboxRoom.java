@@ -153,9 +153,9 @@ final class OutboxRoom {
     return active > 1 && isOver
         ? Optional.of(
             own.entries()
-                + " transactions of "
+                + " transactions of '"
                 + application
-                + " wait for peers, and the remaining room is for other applications; try again"
+                + "' wait for peers, and the remaining room is for other applications; try again"
                 + " when some have left")
         : Optional.empty();
   }

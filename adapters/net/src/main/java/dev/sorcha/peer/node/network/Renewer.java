@@ -17,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -301,7 +302,7 @@ final class Renewer {
               .formatted(
                   certificate.getNotBefore().toInstant(),
                   certificate.getNotAfter().toInstant(),
-                  now));
+                  now.truncatedTo(ChronoUnit.SECONDS)));
     }
     return issued;
   }

@@ -7,7 +7,6 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.node.loop.NodeClock;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
@@ -72,7 +71,7 @@ final class StatusGauges {
             now.queue()
                 .oldest()
                 .map(since ->
-                    Math.max(0, Duration.between(since, NodeClock.PROCESS.instant()).toMillis())
+                    Math.max(0, NodeClock.PROCESS.wall().millis() - NodeClock.shownMillis(since))
                         / 1e3)
                 .orElse(0.0));
     gauge(registry, "transaction.dead.letters.size", "Dead letters", now -> now.queue().dead());
