@@ -1,6 +1,9 @@
 import type { MemberStatus } from '../api';
 import { brief, bytes, count, plural, span } from '../format';
 
+/** An older report says so beside its figure, because a phone has no room for the column with its age. */
+const OLD_REPORT_MILLIS = 60_000;
+
 type Summary = NonNullable<MemberStatus['summary']>;
 
 /** Says for how long a member's outbox had waited when it reported. It measures no time before its own start. */
@@ -38,6 +41,7 @@ export function Outbox({ status }: { status: MemberStatus | undefined }) {
     <div class="lag" title={`${outboxText(summary)}; reported ${span(summary.ageMillis)} ago`}>
       {isAway ? <Unknown /> : summary.outbox > 0 ? plural(summary.outbox, 'transaction') : <span class="muted">empty</span>}
       {second && <div class="second-line muted">{second}</div>}
+      {!isAway && summary.ageMillis > OLD_REPORT_MILLIS && <div class="second-line muted">as of {brief(summary.ageMillis)} ago</div>}
     </div>
   );
 }

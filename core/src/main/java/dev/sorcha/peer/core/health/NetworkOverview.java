@@ -183,6 +183,30 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
         .toList();
   }
 
+  /**
+   * Like {@link #behind()}, with what this node has yet to send from its outbox. A linked member
+   * cannot count that, because it has not heard of it.
+   */
+  public List<OptionalLong> behind(NodeStatus status, List<Facts.Unread> unread) {
+    Map<PeerId, Long> unsent = new LinkedHashMap<>();
+    unread.forEach(it -> unsent.put(it.member(), Math.min(it.transactions(), status.outbox())));
+    unsent
+        .keySet()
+        .retainAll(
+            status.peers().stream()
+                .filter(NodeStatus.PeerView::reachable)
+                .map(peer -> peer.info().id())
+                .toList());
+    List<OptionalLong> behind = new ArrayList<>(behind());
+    for (int i = 0; i < behind.size(); i++) {
+      long known = unsent.getOrDefault(members.get(i).id(), 0L);
+      if (behind.get(i).orElse(known) < known) {
+        behind.set(i, OptionalLong.of(known));
+      }
+    }
+    return behind;
+  }
+
   List<MemberHealth> withoutLeaves() {
     return members.stream().filter(member -> !member.isLeaf()).toList();
   }

@@ -112,6 +112,14 @@ public final class HubChoice {
     return List.of(new Probe(lastProbed.get()));
   }
 
+  /**
+   * How often to try the hubs that had stopped answering, which may be back. Empty while no linked
+   * hub lags, because the ordinary retries then suffice.
+   */
+  public Optional<Duration> searchInterval() {
+    return Optional.of(pause).filter(_ -> worstCondition.isStale());
+  }
+
   private Optional<Map.Entry<PeerId, NodeCondition>> worst() {
     return hubs.entrySet().stream().max(Comparator.comparing(it -> Rank.of(it.getValue())));
   }

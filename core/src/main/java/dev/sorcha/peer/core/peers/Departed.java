@@ -62,6 +62,12 @@ final class Departed {
       return lastSeen.isPresent();
     }
 
+    /** Brings the next try forward, but keeps it this far from the last one. */
+    void expedite(Duration interval, Instant now) {
+      Instant soonest = triedAt.plus(interval);
+      nextTry = Jitter.earlier(nextTry, soonest.isAfter(now) ? soonest : now);
+    }
+
     /** An entry for a row that leaves the table. */
     Entry(PeerRecord row, boolean wasLost, boolean hasLeft, Instant now) {
       this(row.info, row.source, row.firstSeen, row.lastSeen, row.bootstrap, wasLost, hasLeft, now);
@@ -166,11 +172,7 @@ final class Departed {
   void onHearsay(PeerId peer, Instant now) {
     Entry entry = entries.get(peer);
     if (entry != null) {
-      Instant soonest = entry.triedAt.plus(HINTS_APART);
-      Instant hinted = soonest.isAfter(now) ? soonest : now;
-      if (hinted.isBefore(entry.nextTry)) {
-        entry.nextTry = hinted;
-      }
+      entry.expedite(HINTS_APART, now);
     }
   }
 

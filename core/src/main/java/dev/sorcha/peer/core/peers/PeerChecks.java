@@ -447,6 +447,12 @@ public final class PeerChecks {
     return true;
   }
 
+  /** Tries each departed peer again once this time has passed since its last try. */
+  public void retryDeparted(Duration interval, Instant now, Effects out) {
+    departed.entries().forEach(entry -> entry.expedite(interval, now));
+    scheduleDeparted(now, out);
+  }
+
   /** Retries departed peers that are due. */
   public void onDepartedDue(Instant now, Effects out) {
     if (now.isBefore(departedAt)) {
@@ -456,6 +462,7 @@ public final class PeerChecks {
     for (Departed.Entry entry : departed.due(routineChecks(), now)) {
       checks.soon(entry.info.id());
       // A failure sets the next time again. This one holds if the check has no result at all.
+      entry.triedAt = now;
       entry.nextTry = now.plus(config.peerTimeout());
     }
     startChecks(now, out);

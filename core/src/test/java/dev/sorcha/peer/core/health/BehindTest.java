@@ -67,6 +67,20 @@ final class BehindTest {
   }
 
   @Test
+  void linkedMemberAlsoLacksWhatItHasNotReadOfTheOutbox() {
+    PeerId linked = World.info(0).id();
+    var overview =
+        new NetworkOverview(
+            List.of(member(linked, MemberHealth.State.ONLINE, summary())), List.of(), List.of());
+    List<Facts.Unread> unread = List.of(new Facts.Unread(linked, 1_200, 0));
+    assertThat(overview.behind(world.facts().status(), unread).getFirst()).hasValue(0);
+
+    world.waiting = 1_188;
+    assertThat(overview.behind(world.facts().status(), unread).getFirst()).hasValue(1_188);
+    assertThat(overview.behind(world.facts().status(), List.of()).getFirst()).hasValue(0);
+  }
+
+  @Test
   void lagIsUnknownWhileNoOnlineMemberHoldsTheCursor() {
     assertThat(depotBehind(hub(1, MemberHealth.State.SILENT, 50))).isEmpty();
   }

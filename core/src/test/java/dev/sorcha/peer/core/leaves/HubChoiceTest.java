@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.leaves;
 
+import java.time.Duration;
 import static dev.sorcha.peer.core.Samples.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,6 +60,17 @@ final class HubChoiceTest {
 
     assertThat(probedAt).isEmpty();
     assertThat(choice.staleHubs()).isEmpty();
+  }
+
+  @Test
+  void departedHubsAreSoughtOnlyWhileTheLinkedOneLags() {
+    running.put(FIRST, Optional.of(CUT_OFF));
+    pass(1);
+    assertThat(choice.searchInterval()).isEmpty();
+
+    running.put(FIRST, Optional.of(LOW));
+    pass(1);
+    assertThat(choice.searchInterval()).contains(Duration.ofMinutes(1));
   }
 
   @Test

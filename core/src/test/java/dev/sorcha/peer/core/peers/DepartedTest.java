@@ -110,6 +110,18 @@ final class DepartedTest {
     assertThat(tries.getFirst()).isBefore(from.plusSeconds(10));
   }
 
+  @Test
+  void leafThatNeedsAnotherHubRetriesAtItsOwnInterval() {
+    bench.passes(Duration.ofHours(2));
+    bench.calls.clear();
+    for (int i = 0; i < 120; i++) {
+      bench.directory.checks().retryDeparted(Duration.ofMinutes(1), bench.now, bench.out());
+      bench.passes(Duration.ofSeconds(5));
+    }
+
+    assertThat(bench.calls).filteredOn(call -> call.to().equals(peer(1))).hasSizeBetween(8, 11);
+  }
+
   private void hint() {
     bench.directory.refresh(bench.now, bench.out());
     bench.goesDown(peer(2));

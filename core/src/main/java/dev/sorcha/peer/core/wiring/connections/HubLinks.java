@@ -33,5 +33,6 @@ public record HubLinks(HubChoice choice, Links links, Dialling dialling, PeerLif
             lifecycle.leave(hub, "this leaf prefers another hub", now, out);
       }
     }
+    choice.searchInterval().ifPresent(interval -> dialling.retryDeparted(interval, now, out));
   }
 }

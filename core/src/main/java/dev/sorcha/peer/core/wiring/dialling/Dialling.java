@@ -211,6 +211,11 @@ public final class Dialling {
     dial(candidates.all(peer -> !peer.equals(hub)), now, out);
   }
 
+  /** Tries each departed peer again once this time has passed since its last try. */
+  public void retryDeparted(Duration interval, Instant now, Effects out) {
+    directory.checks().retryDeparted(interval, now, out);
+  }
+
   /** Whether a link to this peer only serves to learn its condition. */
   public boolean isProbing(PeerId peer) {
     return hubChoice.isProbing(peer);

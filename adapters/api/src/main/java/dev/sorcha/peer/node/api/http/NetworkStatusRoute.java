@@ -108,7 +108,7 @@ final class NetworkStatusRoute {
   private List<OptionalLong> behind(
       NetworkOverview overview, NodeStatus status, Map<PeerId, LeafRights> leaves) {
     LeafLags lags = new LeafLags(status, overview, monitor.unread());
-    List<OptionalLong> behind = new ArrayList<>(overview.behind());
+    List<OptionalLong> behind = new ArrayList<>(overview.behind(status, monitor.unread()));
     for (int i = 0; i < behind.size(); i++) {
       MemberHealth member = overview.members().get(i);
       LeafRights rights = leaves.get(member.id());
