@@ -61,6 +61,8 @@ export interface SubscriberStatus {
   readonly topics?: readonly string[];
   /** The number of rejected messages that the node keeps for it. Nodes without topics omit it. */
   readonly rejected?: number;
+  /** The number of further rejections, which the node has only counted. Nodes before 0.4.0 omit it. */
+  readonly rejectedWithoutCopy?: number;
   /** Where the node may lack messages after its cursor. */
   readonly pendingGap?: Gap;
 }

@@ -30,14 +30,20 @@ export class Subscriber {
 
   /** Use `TopicSubscriber.window`. */
   static withWindow(subscriber: Subscriber, messages: number): Subscriber {
-    const { api, name, selection, shared } = subscriber.#subscription;
-    return new Subscriber(new Subscription(api, name, selection, shared, messages), subscriber.#policy);
+    const { api, name, selection, shared, countsExcess } = subscriber.#subscription;
+    return new Subscriber(new Subscription(api, name, selection, shared, messages, countsExcess), subscriber.#policy);
+  }
+
+  /** Use `TopicSubscriber.countExcessRejections`. */
+  static countingExcess(subscriber: Subscriber): Subscriber {
+    const { api, name, selection, shared, window } = subscriber.#subscription;
+    return new Subscriber(new Subscription(api, name, selection, shared, window, true), subscriber.#policy);
   }
 
   /** Returns this subscriber as one of several workers. Each transaction goes to one of them, in no fixed order. */
   shared({ prefetch = 32, ackSeconds = 30 }: SharedOptions = {}): Subscriber {
-    const { api, selection } = this.#subscription;
-    return new Subscriber(new Subscription(api, this.name, selection, { prefetch, ackSeconds }), this.#policy);
+    const { api, name, selection, window, countsExcess } = this.#subscription;
+    return new Subscriber(new Subscription(api, name, selection, { prefetch, ackSeconds }, window, countsExcess), this.#policy);
   }
 
   /** Returns this subscriber with another policy for a handler that throws. */

@@ -35,6 +35,7 @@ export class Subscription {
     readonly selection?: Selection,
     readonly shared?: Required<SharedOptions>,
     readonly window?: number,
+    readonly countsExcess = false,
   ) {
     this.#path = `/subscribers/${encodeURIComponent(name)}`;
   }
@@ -123,7 +124,8 @@ export class Subscription {
       const verdict = { hash, accepted: false, reason, gaveUp: true };
       if (this.selection || (await orNull("MISSING_RIGHT", this.judge(verdict, signal, Infinity))) === null) {
         const sent = JSON.stringify({ position: sequence, reason });
-        await this.api.call("POST", `${this.#path}/rejections`, { sent, signal, patienceMillis: Infinity });
+        const query = this.countsExcess ? "?countExcess=true" : "";
+        await this.api.call("POST", `${this.#path}/rejections${query}`, { sent, signal, patienceMillis: Infinity });
       }
     };
     // What the node no longer has cannot be rejected.

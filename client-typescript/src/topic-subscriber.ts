@@ -57,6 +57,15 @@ export class TopicSubscriber {
   }
 
   /**
+   * Lets the node only count the rejected and late messages beyond their origin's share, so that one origin cannot stop
+   * this subscriber. Those cannot be retried. By default, and with a node before 0.4.0, a consumer waits for an operator
+   * once the node has no room for copies.
+   */
+  countExcessRejections(): TopicSubscriber {
+    return new TopicSubscriber(this.#subscription, Subscriber.countingExcess(this.#subscriber));
+  }
+
+  /**
    * Lets the node's subscriber of this name read these topics from its cursor on, and ends the consumers of other topics.
    * It does nothing if the name is new or the topics are the same, so an application may call it at every start.
    */

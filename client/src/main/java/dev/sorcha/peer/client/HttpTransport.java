@@ -103,9 +103,10 @@ final class HttpTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<?> reject(String subscriber, long position, String reason) {
+  public CompletableFuture<?> reject(
+      String subscriber, long position, String reason, boolean countsExcess) {
     return post(
-        SUBSCRIBERS + "/" + subscriber + "/rejections",
+        SUBSCRIBERS + "/" + subscriber + "/rejections" + (countsExcess ? "?countExcess=true" : ""),
         "{\"position\":" + position + ",\"reason\":" + Json.quote(reason) + "}");
   }
 

@@ -29,6 +29,7 @@ public final class NamedSubscriber {
   private final Transport.Query query;
   private final FailurePolicy policy;
   private final boolean skipsEnvelopes;
+  private final boolean countsExcess;
   private final java.util.function.Consumer<? super Gap> gapListener;
   private final java.util.function.Consumer<? super Throwable> errorListener;
 
@@ -39,6 +40,7 @@ public final class NamedSubscriber {
         FailurePolicy.retryForever(),
         gap -> {},
         NamedSubscriber::reportUncaught,
+        false,
         false);
   }
 
@@ -48,7 +50,9 @@ public final class NamedSubscriber {
       FailurePolicy policy,
       java.util.function.Consumer<? super Gap> gapListener,
       java.util.function.Consumer<? super Throwable> errorListener,
-      boolean skipsEnvelopes) {
+      boolean skipsEnvelopes,
+      boolean countsExcess) {
+    this.countsExcess = countsExcess;
     this.skipsEnvelopes = skipsEnvelopes;
     this.client = client;
     this.query = query;
@@ -95,7 +99,8 @@ public final class NamedSubscriber {
             query.topics(),
             query.withStrangers(),
             query.since());
-    return new NamedSubscriber(client, shared, policy, gapListener, errorListener, skipsEnvelopes);
+    return new NamedSubscriber(
+        client, shared, policy, gapListener, errorListener, skipsEnvelopes, countsExcess);
   }
 
   /**
@@ -112,13 +117,20 @@ public final class NamedSubscriber {
         policy,
         gapListener,
         errorListener,
-        skipsEnvelopes);
+        skipsEnvelopes,
+        countsExcess);
   }
 
   /** Lets a new name start with the first item that reached the node at this time or later. */
   public NamedSubscriber startAt(Instant time) {
     return new NamedSubscriber(
-        client, query.startingAt(time), policy, gapListener, errorListener, skipsEnvelopes);
+        client,
+        query.startingAt(time),
+        policy,
+        gapListener,
+        errorListener,
+        skipsEnvelopes,
+        countsExcess);
   }
 
   /**
@@ -140,12 +152,29 @@ public final class NamedSubscriber {
    */
   public NamedSubscriber topics(Topic selection) {
     return new NamedSubscriber(
-        client, selection.selectedBy(query), policy, gapListener, errorListener, skipsEnvelopes);
+        client,
+        selection.selectedBy(query),
+        policy,
+        gapListener,
+        errorListener,
+        skipsEnvelopes,
+        countsExcess);
   }
 
   /** Lets {@link #consume} acknowledge {@linkplain Delivery#isEnvelope envelopes} unhandled. */
   public NamedSubscriber withoutEnvelopes() {
-    return new NamedSubscriber(client, query, policy, gapListener, errorListener, true);
+    return new NamedSubscriber(
+        client, query, policy, gapListener, errorListener, true, countsExcess);
+  }
+
+  /**
+   * Lets the node only count the rejected messages beyond their origin's share, so that one origin
+   * cannot stop this subscriber. Those cannot be retried. By default, and with a node before 0.4.0,
+   * a consumer waits for an operator once the node has no room for copies.
+   */
+  public NamedSubscriber countExcessRejections() {
+    return new NamedSubscriber(
+        client, query, policy, gapListener, errorListener, skipsEnvelopes, true);
   }
 
   /** Sets what {@link #consume} does when the handler throws. By default it retries for ever. */
@@ -156,7 +185,8 @@ public final class NamedSubscriber {
         Objects.requireNonNull(failurePolicy),
         gapListener,
         errorListener,
-        skipsEnvelopes);
+        skipsEnvelopes,
+        countsExcess);
   }
 
   /**
@@ -168,7 +198,13 @@ public final class NamedSubscriber {
    */
   public NamedSubscriber onGap(java.util.function.Consumer<? super Gap> listener) {
     return new NamedSubscriber(
-        client, query, policy, Objects.requireNonNull(listener), errorListener, skipsEnvelopes);
+        client,
+        query,
+        policy,
+        Objects.requireNonNull(listener),
+        errorListener,
+        skipsEnvelopes,
+        countsExcess);
   }
 
   /**
@@ -178,7 +214,13 @@ public final class NamedSubscriber {
    */
   public NamedSubscriber onFatalError(java.util.function.Consumer<? super Throwable> listener) {
     return new NamedSubscriber(
-        client, query, policy, gapListener, Objects.requireNonNull(listener), skipsEnvelopes);
+        client,
+        query,
+        policy,
+        gapListener,
+        Objects.requireNonNull(listener),
+        skipsEnvelopes,
+        countsExcess);
   }
 
   private static void reportUncaught(Throwable error) {
@@ -277,7 +319,13 @@ public final class NamedSubscriber {
 
   NamedSubscriber window(int messages) {
     return new NamedSubscriber(
-        client, query.withWindow(messages), policy, gapListener, errorListener, skipsEnvelopes);
+        client,
+        query.withWindow(messages),
+        policy,
+        gapListener,
+        errorListener,
+        skipsEnvelopes,
+        countsExcess);
   }
 
   /** Half of the window stays free, so that the stream continues during the request. */
@@ -317,13 +365,13 @@ public final class NamedSubscriber {
    */
   public CompletionStage<Void> reject(Delivery delivery, String reason) {
     if (delivery.message().isPresent()) {
-      return client.reject(name(), delivery.sequence(), shortened(reason));
+      return client.reject(name(), delivery.sequence(), shortened(reason), countsExcess);
     }
     return client
         .giveUp(delivery.hash(), new Verdict(name(), false, shortened(reason)))
         .exceptionallyCompose(failure ->
             Api.refusal(failure) instanceof PeerException.MissingRight
-                ? client.reject(name(), delivery.sequence(), shortened(reason))
+                ? client.reject(name(), delivery.sequence(), shortened(reason), countsExcess)
                 : CompletableFuture.failedFuture(failure));
   }
 

@@ -146,8 +146,9 @@ public final class PeerClient implements Peer {
     return publications.flush(topic);
   }
 
-  CompletionStage<Void> reject(String name, long position, String reason) {
-    return retrier.retried(() -> transport.reject(name, position, reason).thenRun(() -> {}));
+  CompletionStage<Void> reject(String name, long position, String reason, boolean countsExcess) {
+    return retrier.retried(
+        () -> transport.reject(name, position, reason, countsExcess).thenRun(() -> {}));
   }
 
   @Override

@@ -77,6 +77,14 @@ public final class TopicSubscriber {
   }
 
   /**
+   * Lets the node only count the rejected messages beyond their origin's share, including late
+   * ones; see {@link NamedSubscriber#countExcessRejections}.
+   */
+  public TopicSubscriber countExcessRejections() {
+    return new TopicSubscriber(named.countExcessRejections(), lateHandler);
+  }
+
+  /**
    * Sets a listener for gaps, which does not wait for a later message. {@link Message#missing}
    * reaches the handler.
    */

@@ -72,6 +72,12 @@ public interface Transport {
 
   /** Lets the node keep an item that a subscriber cannot handle. */
   default CompletableFuture<?> reject(String subscriber, long position, String reason) {
+    return reject(subscriber, position, reason, false);
+  }
+
+  /** Does the same, and may let the node only count the item if its origin has used its share. */
+  default CompletableFuture<?> reject(
+      String subscriber, long position, String reason, boolean countsExcess) {
     throw new UnsupportedOperationException("this transport has no topics");
   }
 

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxAttempts the number of refusals after which a transaction is rejected
  * @param maxConsecutiveRejections the number of rejections in a row after which the sink only
  *     retries
+ * @param countExcessRejections whether the node only counts rejections beyond an origin's share
  */
 record Settings(
     @Nullable Path dataDir,
@@ -60,6 +61,7 @@ record Settings(
     @Nullable String onFailure,
     @Nullable Integer maxAttempts,
     @Nullable Integer maxConsecutiveRejections,
+    @Nullable Boolean countExcessRejections,
     @Nullable FileSettings file,
     @Nullable WebhookSettings webhook,
     @Nullable NatsSettings nats,
@@ -289,7 +291,8 @@ record Settings(
     try {
       String patterns =
           String.join(",", topics.stream().map(it -> Objects.toString(it, "")).toList());
-      return named.topics(filtered(peer.topic(patterns)));
+      NamedSubscriber reader = named.topics(filtered(peer.topic(patterns)));
+      return Boolean.TRUE.equals(countExcessRejections) ? reader.countExcessRejections() : reader;
     } catch (IllegalArgumentException malformed) {
       throw invalid("topics", "names such as orders, or prefixes such as stock.*");
     }
@@ -361,6 +364,10 @@ record Settings(
     }
     if (topics == null && onLate != null) {
       warnings.add(new ConfigException("on-late", "has no effect without 'topics'"));
+    }
+    if (topics == null && countExcessRejections != null) {
+      warnings.add(
+          new ConfigException("count-excess-rejections", "has no effect without 'topics'"));
     }
     if (topics != null && skipEnvelopes != null) {
       warnings.add(new ConfigException("skip-envelopes", "has no effect with 'topics'"));

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.client.Message;
+import dev.sorcha.peer.client.NamedSubscriber;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.PublishReceipt;
@@ -119,6 +120,24 @@ final class TopicSinkTest {
       forwarder.run();
       return null;
     });
+  }
+
+  @Test
+  void sinkCanLetTheNodeCountTheRejectionsBeyondAnOriginsShare() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      network.node(0).publish("scans", OutgoingMessage.of(new byte[8 << 20]));
+    }
+    String text = "subscriber: erp\ntopics: scans\ncount-excess-rejections: true";
+    Settings settings =
+        new SettingsFile(Files.writeString(root.resolve("sink.yaml"), text)).read(Map.of());
+    NamedSubscriber erp = settings.reading(client, client.subscriber("erp")).startAfter(0);
+
+    erp.consume(delivery -> erp.reject(delivery, "unusable").toCompletableFuture().get());
+
+    var subscribers = NodeServices.of(network.node(0).peer()).subscriberControl();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> subscribers.views().getFirst().rejectedWithoutCopy() == 1);
   }
 
   @Test

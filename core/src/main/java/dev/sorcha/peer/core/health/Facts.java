@@ -70,7 +70,7 @@ public record Facts(
         names,
         carriers,
         unread,
-        new Messages(TopicFacts.NONE, new TreeMap<>(), 0));
+        new Messages(TopicFacts.NONE, new TreeMap<>(), 0, List.of()));
   }
 
   /**
@@ -78,8 +78,13 @@ public record Facts(
    *
    * @param rejected the number of kept rejections, for each subscriber that has any
    * @param unkept the number of rejected transactions for which there was no room
+   * @param counted the rejections that subscribers chose to have only counted, the most first
    */
-  public record Messages(TopicFacts topics, SortedMap<String, Integer> rejected, int unkept) {}
+  public record Messages(
+      TopicFacts topics, SortedMap<String, Integer> rejected, int unkept, List<Counted> counted) {}
+
+  /** The number of items of one origin that a subscriber has rejected without a copy. */
+  public record Counted(String subscriber, Optional<PeerId> origin, long count) {}
 
   /** The facts of a node whose carriers and readers are unknown. */
   public Facts(

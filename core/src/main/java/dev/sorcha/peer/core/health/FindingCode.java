@@ -552,6 +552,17 @@ public enum FindingCode {
           + " subscribers retry NAME', or else 'sorcha-peer subscribers discard NAME --all'."
           + " Discard messages with outdated state, because a retry comes after newer ones",
       List.of()),
+  REJECTED_WITHOUT_COPY(
+      "subscriber.rejected-without-copy",
+      Severity.WARNING,
+      Duration.ZERO,
+      "Rejected items have no copy",
+      "A subscriber has rejected more of one origin than the node keeps, and has chosen to go on."
+          + " The node has only counted those items, so they cannot be retried.",
+      "repair the publisher; 'sorcha-peer subscribers rejected NAME' shows the origins and"
+          + " positions. A rewind delivers what the node still stores. Then run 'sorcha-peer"
+          + " subscribers discard NAME --all'",
+      List.of()),
   TOPIC_INDEX_FAILING(
       "topics.index-failing",
       Severity.WARNING,

@@ -81,6 +81,7 @@ public final class TransactionRules {
     }
     lagging(facts.storage().backlogs()).ifPresent(found::add);
     rejected(facts.messages()).ifPresent(found::add);
+    rejectedWithoutCopy(facts).ifPresent(found::add);
 
     gaps(FindingCode.DELIVERY_GAP, facts.gaps().certain()).ifPresent(found::add);
     gaps(FindingCode.DELIVERY_UNCERTAIN, facts.gaps().possible()).ifPresent(found::add);
@@ -114,6 +115,24 @@ public final class TransactionRules {
     return causes.isEmpty()
         ? Optional.empty()
         : Optional.of(new Finding(FindingCode.SUBSCRIBER_REJECTIONS, String.join("; ", causes)));
+  }
+
+  private static Optional<Finding> rejectedWithoutCopy(Facts facts) {
+    List<Facts.Counted> counted = facts.messages().counted();
+    if (counted.isEmpty()) {
+      return Optional.empty();
+    }
+    Facts.Counted most = counted.getFirst();
+    long others = counted.stream().skip(1).mapToLong(Facts.Counted::count).sum();
+    return Optional.of(
+        new Finding(
+            FindingCode.REJECTED_WITHOUT_COPY,
+            most.subscriber()
+                + " has rejected "
+                + Text.count(most.count(), "item")
+                + most.origin().map(id -> " of " + facts.names().label(id)).orElse("")
+                + " without a copy"
+                + (others == 0 ? "" : "; " + others + " more of other origins or subscribers")));
   }
 
   /** Names the last gap, and counts the others. */

@@ -441,6 +441,14 @@ final class FindingsTest {
               "the certificate ended",
               world -> isRefused(world, Exclusion.EXPIRED, "the certificate ended yesterday")),
           on(
+              FindingCode.REJECTED_WITHOUT_COPY,
+              "sales has rejected 5 items without a copy; 2 more",
+              world ->
+                  world.counted =
+                      List.of(
+                          new Facts.Counted("sales", Optional.empty(), 5),
+                          new Facts.Counted("erp", Optional.empty(), 2))),
+          on(
               FindingCode.LIMITS_FLOOD,
               "601 ignored announcements",
               world -> world.passedOver = 601));

@@ -75,6 +75,7 @@ final class World {
   String indexProblem = "";
   Map<String, Integer> rejected = Map.of();
   int unkept;
+  List<Facts.Counted> counted = List.of();
   List<Facts.Backlog> backlogs = List.of();
   double filterRate = 0.003;
   Duration loopSilence = Duration.ofMillis(100);
@@ -349,6 +350,7 @@ final class World {
                 origins,
                 unrecovered),
             new TreeMap<>(rejected),
-            unkept));
+            unkept,
+            counted));
   }
 }

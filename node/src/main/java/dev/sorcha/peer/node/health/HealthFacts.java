@@ -123,7 +123,8 @@ final class HealthFacts {
         new Facts.Messages(
             node.topics().facts(),
             new TreeMap<>(subscribers.rejected()),
-            store.rejections().unkept()));
+            store.rejections().unkept(),
+            subscribers.counted()));
   }
 
   private NetworkOverview overview(NodeStatus status, Optional<MembershipFacts> membership) {

@@ -64,6 +64,7 @@ public final class NodeHealth implements HealthProbes {
             subscriber -> count(subscriber, store, node.topics()),
             () -> store.rejections().counts(false),
             store.rejections()::failures,
+            store.rejections()::counted,
             context.clock(),
             monitoring.metrics()::subscribersLag);
     context.parts().add(subscribers);

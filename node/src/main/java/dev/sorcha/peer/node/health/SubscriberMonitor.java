@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.facts.Resource;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.loop.IdleThrottle;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.delivery.CountedRejections;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +32,7 @@ final class SubscriberMonitor implements AutoCloseable {
   private final Counter counter;
   private final RejectionCounts rejections;
   private final RejectionCounts failures;
+  private final RejectionsWithoutCopy withoutCopy;
 
   private final InstantSource clock;
   private final Consumer<List<Facts.Backlog>> lags;
@@ -40,6 +42,7 @@ final class SubscriberMonitor implements AutoCloseable {
 
   private volatile Map<String, Integer> rejected = Map.of();
   private volatile Map<String, Integer> failed = Map.of();
+  private volatile List<Facts.Counted> counted = List.of();
   private volatile List<Facts.Backlog> backlogs = List.of();
   private volatile boolean hasBacklog;
 
@@ -53,6 +56,12 @@ final class SubscriberMonitor implements AutoCloseable {
   @FunctionalInterface
   interface RejectionCounts {
     Map<String, Integer> counts() throws StoreException;
+  }
+
+  /** Reads the rejections that were only counted from the disk. */
+  @FunctionalInterface
+  interface RejectionsWithoutCopy {
+    List<CountedRejections> all() throws StoreException;
   }
 
   /** Counts the transactions that a subscriber has not acknowledged. */
@@ -88,12 +97,14 @@ final class SubscriberMonitor implements AutoCloseable {
       Counter counter,
       RejectionCounts rejections,
       RejectionCounts failures,
+      RejectionsWithoutCopy withoutCopy,
       InstantSource clock,
       Consumer<List<Facts.Backlog>> lags) {
     this.subscribers = subscribers;
     this.counter = counter;
     this.rejections = rejections;
     this.failures = failures;
+    this.withoutCopy = withoutCopy;
 
     this.clock = clock;
     this.lags = lags;
@@ -118,6 +129,11 @@ final class SubscriberMonitor implements AutoCloseable {
   /** Returns the number of kept rejections of each subscriber, without deliberate verdicts. */
   Map<String, Integer> rejected() {
     return failed;
+  }
+
+  /** Returns the rejections without a copy, the highest count first. */
+  List<Facts.Counted> counted() {
+    return counted;
   }
 
   Resource rejectionLimit() {
@@ -151,6 +167,12 @@ final class SubscriberMonitor implements AutoCloseable {
       }
       rejected = current.isEmpty() ? Map.of() : rejections.counts();
       failed = rejected.isEmpty() ? Map.of() : failures.counts();
+      counted =
+          current.isEmpty()
+              ? List.of()
+              : withoutCopy.all().stream()
+                  .map(it -> new Facts.Counted(it.subscriber(), it.origin(), it.count()))
+                  .toList();
     } catch (StoreException unreadable) {
       // Another finding reports the disk.
       return;

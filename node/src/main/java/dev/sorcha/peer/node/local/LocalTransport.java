@@ -109,11 +109,9 @@ final class LocalTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<?> reject(String subscriber, long position, String reason) {
-    return call(services -> {
-      services.rejections().add(subscriber, position, reason);
-      return position;
-    });
+  public CompletableFuture<?> reject(
+      String subscriber, long position, String reason, boolean countsExcess) {
+    return call(services -> services.rejections().add(subscriber, position, reason, countsExcess));
   }
 
   @Override

@@ -25,6 +25,7 @@ final class SubscriberMonitorTest {
               SubscriberMonitor.Count.ofLog(each, newest - unused - each.acknowledged(), newest),
           Map::of,
           Map::of,
+          List::of,
           () -> now,
           found -> lags = found);
 

@@ -29,22 +29,42 @@ final class SubscribersRejectedCommand extends SubscriberCommand {
 
   @Override
   int runForSubscriber() throws CommandFailed, NodeUnreachable, ApiProblem {
-    List<Document<RejectionJson.Row>> page = page(0);
+    Document<RejectionJson.Page> first = page(0);
+    List<Document<RejectionJson.Row>> page = rowsOf(first);
     if (page.isEmpty()) {
       console().say("the node keeps no rejections of " + Cells.text(name()));
     }
     while (!page.isEmpty() && !console().out().checkError()) {
       Instant now = client().now();
       page.forEach(rejection -> print(rejection, now));
-      page = page(page.getLast().value().position());
+      page = rowsOf(page(page.getLast().value().position()));
+    }
+    List<RejectionJson.Counted> counted = first.value().withoutCopy();
+    if (counted != null) {
+      counted.forEach(each -> console().say(describe(each)));
     }
     return ExitCode.OK;
   }
 
-  private List<Document<RejectionJson.Row>> page(long after)
+  private static String describe(RejectionJson.Counted counted) {
+    return "%s%s had no room for a copy, at positions %d to %d"
+        .formatted(
+            Formats.count(counted.count(), "item"),
+            counted.origin().isEmpty()
+                ? ""
+                : " of " + Formats.shortId(Cells.text(counted.origin())),
+            counted.firstPosition(),
+            counted.lastPosition());
+  }
+
+  private static List<Document<RejectionJson.Row>> rowsOf(Document<RejectionJson.Page> page) {
+    return page.elements(RejectionJson.Page::rejections, RejectionJson.Row.class);
+  }
+
+  private Document<RejectionJson.Page> page(long after)
       throws CommandFailed, NodeUnreachable, ApiProblem {
-    return LargeDocuments.get(client(), path("rejections?after=" + after), RejectionJson.Page.class)
-        .elements(RejectionJson.Page::rejections, RejectionJson.Row.class);
+    return LargeDocuments.get(
+        client(), path("rejections?after=" + after), RejectionJson.Page.class);
   }
 
   private void print(Document<RejectionJson.Row> document, Instant now) {

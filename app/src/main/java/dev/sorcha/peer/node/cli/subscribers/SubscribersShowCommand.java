@@ -105,6 +105,9 @@ final class SubscribersShowCommand extends SubscriberCommand {
             "rejected",
             SubscriberAdvice.rejections(row)
                 + (row.retrying() == 0 ? "" : ", and " + row.retrying() + " being retried")));
+    if (row.rejectedWithoutCopy() > 0) {
+      rows.add(List.of("no copy", Formats.count(row.rejectedWithoutCopy(), "further rejection")));
+    }
     return rows;
   }
 
@@ -152,8 +155,10 @@ final class SubscribersShowCommand extends SubscriberCommand {
     } else if (next != null && SubscriberAdvice.isHeldUp(row)) {
       rows.add(List.of("skip it", SubscriberAdvice.skip(name(), next)));
     }
-    if (row.rejected() > 0) {
+    if (row.rejected() > 0 || row.rejectedWithoutCopy() > 0) {
       rows.add(List.of("list rejected", SubscriberAdvice.command("rejected", name(), "")));
+    }
+    if (row.rejected() > 0) {
       rows.add(List.of("retry rejected", SubscriberAdvice.command("retry", name(), "")));
     }
     return rows;

@@ -110,7 +110,9 @@ final class GrpcTopics {
 
   RejectMessageResponse reject(RejectMessageRequest request) {
     GrpcAuthorizer.grant().requireRead(services.subscribers(), request.getSubscriber());
-    services.rejections().add(request.getSubscriber(), request.getPosition(), request.getReason());
+    services
+        .rejections()
+        .add(request.getSubscriber(), request.getPosition(), request.getReason(), false);
     return RejectMessageResponse.getDefaultInstance();
   }
 

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
+import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.model.DeliveryJson;
 import dev.sorcha.peer.node.api.model.RejectionJson;
 import dev.sorcha.peer.node.api.model.TopicJson;
@@ -53,11 +54,13 @@ final class RejectionRoutes {
     JsonBody body =
         JsonBody.read(
             ctx, MAX_REQUEST_BYTES, "{\"position\":7,\"reason\":\"…\"}", "position", "reason");
-    rejections.add(
-        name,
-        JsonBody.required("position", body.number("position")),
-        body.text("reason").orElse(""));
-    changed(ctx, 1);
+    boolean isKept =
+        rejections.add(
+            name,
+            JsonBody.required("position", body.number("position")),
+            body.text("reason").orElse(""),
+            Parameter.flag(ctx, "countExcess"));
+    changed(ctx, isKept ? 1 : 0);
   }
 
   void list(Context ctx) {
@@ -79,7 +82,10 @@ final class RejectionRoutes {
         }
       }
     }
-    HttpListener.json(ctx, 200, new RejectionJson.Page(RejectionJson.Page.SCHEMA, name, rows));
+    List<RejectionJson.Counted> counted =
+        rejections.counted(name).stream().map(RejectionJson.Counted::of).toList();
+    HttpListener.json(
+        ctx, 200, new RejectionJson.Page(RejectionJson.Page.SCHEMA, name, rows, counted));
   }
 
   /** A message above 1 MiB is listed without its payload. */

@@ -27,6 +27,11 @@ final class SubscriberOperations {
                   "Keep an item that the subscriber cannot handle",
                   on -> on.rejections::reject)
               .forTopics()
+              .with(
+                  new Query(
+                      "countExcess",
+                      Schemas.schema("type", "boolean"),
+                      "Only count it if its origin has used its share, or there is no room"))
               .takes(RejectionJson.Reject.class)
               .answers(RejectionJson.Changed.class),
           Operation.of(

@@ -1,6 +1,8 @@
 package dev.sorcha.peer.node.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.store.delivery.CountedRejections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +38,31 @@ public final class RejectionJson {
       TopicJson.@Nullable Message message,
       DeliveryJson.@Nullable Row transaction) {}
 
-  /** Some rejections of a subscriber, by position; none after the last. */
-  public record Page(String schema, String name, List<Row> rejections) {
+  /**
+   * The rejections of one origin that the node has only counted.
+   *
+   * @param origin empty for transactions, and for all origins after the first 256
+   * @param rejectedAt the time of the latest
+   */
+  public record Counted(
+      String origin, long count, long firstPosition, long lastPosition, long rejectedAt) {
+    public static Counted of(CountedRejections row) {
+      return new Counted(
+          row.origin().map(PeerId::hex).orElse(""),
+          row.count(),
+          row.firstPosition(),
+          row.lastPosition(),
+          row.rejectedAt());
+    }
+  }
+
+  /**
+   * Some rejections of a subscriber, by position; none after the last.
+   *
+   * @param withoutCopy the same on every page; absent before version 0.4.0
+   */
+  public record Page(
+      String schema, String name, List<Row> rejections, @Nullable List<Counted> withoutCopy) {
     public static final String SCHEMA = "rejections/v1";
   }
 }

@@ -40,6 +40,7 @@ public final class SubscriberJson {
    *     transactions
    * @param rejected the number of its rejections that wait for an operator
    * @param retrying the number of those that are being retried
+   * @param rejectedWithoutCopy the number of further rejections, which were only counted
    * @param next the item at which its handler fails, or else its oldest unacknowledged one
    * @param failure the handler's last error, until that item is acknowledged
    * @param pendingGap only if the node may lack messages after its cursor
@@ -61,6 +62,7 @@ public final class SubscriberJson {
       List<String> topics,
       int rejected,
       int retrying,
+      long rejectedWithoutCopy,
       @Nullable Item next,
       @Nullable HandlerFailure failure,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable GapJson pendingGap) {
@@ -85,6 +87,7 @@ public final class SubscriberJson {
           patternsOf(subscriber),
           view.rejected(),
           view.retrying(),
+          view.rejectedWithoutCopy(),
           status.next().map(Item::of).orElse(null),
           status.failure().orElse(null),
           view.pendingGap().map(GapJson::of).orElse(null));

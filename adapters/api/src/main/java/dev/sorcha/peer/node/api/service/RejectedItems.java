@@ -34,7 +34,14 @@ public final class RejectedItems {
             Instant.ofEpochMilli(row.receivedAtMillis()),
             Optional.of(row.fromPeer()).filter(id -> !id.isEmpty()).map(PeerId::new));
     byte[] entry = row.message().map(RejectedItems::encode).orElse(new byte[0]);
-    return new Rejection(subscriber, item, entry, reason, System.currentTimeMillis(), false);
+    return new Rejection(
+        subscriber,
+        item,
+        entry,
+        row.message().map(IndexEntry::origin),
+        reason,
+        System.currentTimeMillis(),
+        false);
   }
 
   /** Returns the row of a rejection, which is a retry if the rejection is being retried. */

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.Subscriber;
+import dev.sorcha.peer.node.store.delivery.CountedRejections;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.engine.RejectionStore;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
@@ -52,10 +53,12 @@ public final class Rejections {
   /**
    * Keeps the item at a sequence or position, and returns after the fsync.
    *
+   * @param countsExcess whether to only count it beyond its origin's share, or if there is no room
+   * @return whether the node has kept it
    * @throws ApiException with NOT_FOUND if the node no longer has it, TOO_MANY_REJECTIONS,
    *     NO_SUCH_SUBSCRIBER or BAD_PARAMETER
    */
-  public void add(String name, long position, String reason) {
+  public boolean add(String name, long position, String reason, boolean countsExcess) {
     Subscriber subscriber = stored.require(name);
     Verdicts.requireReason(reason);
     Delivered row =
@@ -64,18 +67,24 @@ public final class Rejections {
                 new ApiException(
                     ErrorCode.NOT_FOUND,
                     "'%s' has nothing at position %d".formatted(name, position)));
-    add(name, row, reason, Rejection.Cause.SET_ASIDE);
+    return add(
+        name,
+        row,
+        reason,
+        countsExcess ? Rejection.Cause.SET_ASIDE_OR_COUNTED : Rejection.Cause.SET_ASIDE);
   }
 
-  void add(String name, Delivered row, String reason, Rejection.Cause cause) {
+  boolean add(String name, Delivered row, String reason, Rejection.Cause cause) {
     if (row.message().isPresent()) {
       stored.awaitSaved(row.sequence());
     }
-    if (!keep(RejectedItems.rejectionOf(name, row, reason), cause)) {
+    boolean isKept = keep(RejectedItems.rejectionOf(name, row, reason), cause);
+    if (!isKept && cause != Rejection.Cause.SET_ASIDE_OR_COUNTED) {
       throw new ApiException(
           ErrorCode.TOO_MANY_REJECTIONS,
           "there is no room for more rejections of '" + name + "'; retry or discard some");
     }
+    return isKept;
   }
 
   /** Keeps a transaction that a verdict rejects, if the node has it and there is room. */
@@ -152,6 +161,13 @@ public final class Rejections {
   public List<Rejection> list(String name, long after) {
     stored.require(name);
     return Backend.read(() -> store.after(name, after, PAGE_ROWS));
+  }
+
+  /** Returns what a subscriber has rejected without a copy, the highest count first. */
+  public List<CountedRejections> counted(String name) {
+    return Backend.read(store::counted).stream()
+        .filter(it -> it.subscriber().equals(name))
+        .toList();
   }
 
   /**

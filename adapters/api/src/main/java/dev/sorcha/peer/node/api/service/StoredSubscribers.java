@@ -194,6 +194,9 @@ public final class StoredSubscribers {
     backlogs.get().forEach(it -> progress.put(it.subscriber(), it));
     Map<String, Integer> rejected = Backend.read(() -> store.rejections().counts(false));
     Map<String, Integer> retrying = Backend.read(() -> store.rejections().counts(true));
+    Map<String, Long> counted = new TreeMap<>();
+    Backend.read(store.rejections()::counted)
+        .forEach(it -> counted.merge(it.subscriber(), it.count(), Long::sum));
     return Backend.read(() -> store.subscribers().all()).stream()
         .filter(row -> names.test(row.name()))
         .map(row ->
@@ -204,6 +207,7 @@ public final class StoredSubscribers {
                 progress.getOrDefault(row.name(), Facts.Backlog.none(row.name())),
                 rejected.getOrDefault(row.name(), 0),
                 retrying.getOrDefault(row.name(), 0),
+                counted.getOrDefault(row.name(), 0L),
                 pendingGap(row)))
         .toList();
   }

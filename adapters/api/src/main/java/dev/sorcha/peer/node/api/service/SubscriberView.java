@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param progress the latest measurement, which is slightly older than the other values
  * @param rejected the number of its rejections that wait for an operator
  * @param retrying the number of those that are being retried
+ * @param rejectedWithoutCopy the number of further rejections, which were only counted
  * @param pendingGap where the node may lack messages after its cursor
  */
 public record SubscriberView(
@@ -21,6 +22,7 @@ public record SubscriberView(
     Facts.Backlog progress,
     int rejected,
     int retrying,
+    long rejectedWithoutCopy,
     Optional<Gap> pendingGap) {
   /**
    * The streams of a subscriber.

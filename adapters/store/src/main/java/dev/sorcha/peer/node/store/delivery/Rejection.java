@@ -1,6 +1,8 @@
 package dev.sorcha.peer.node.store.delivery;
 
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.Delivery;
+import java.util.Optional;
 
 /**
  * A transaction or message that a subscriber could not handle, or has found invalid.
@@ -8,6 +10,7 @@ import dev.sorcha.peer.node.store.Delivery;
  * @param item the transaction. For a message it is the envelope, with the message's position as its
  *     sequence
  * @param indexEntry what the topic index knew about a message; empty for a transaction
+ * @param origin who signed a message; empty for a transaction, or if 0.3.0 has kept it
  * @param rejectedAt in Unix milliseconds. It grows with each rejection of the same item
  * @param isRetrying whether an operator has asked to deliver it again
  */
@@ -16,9 +19,21 @@ public record Rejection(
     String subscriber,
     Delivery item,
     byte[] indexEntry,
+    Optional<PeerId> origin,
     String reason,
     long rejectedAt,
     boolean isRetrying) {
+
+  /** A rejection without an origin. */
+  public Rejection(
+      String subscriber,
+      Delivery item,
+      byte[] indexEntry,
+      String reason,
+      long rejectedAt,
+      boolean isRetrying) {
+    this(subscriber, item, indexEntry, Optional.empty(), reason, rejectedAt, isRetrying);
+  }
 
   /**
    * How a rejection came about. This decides its share of the limits, and whether it is a fault.
@@ -28,6 +43,9 @@ public record Rejection(
     SKIPPED,
     /** A subscriber has asked to keep the item, and is told if there is no room. */
     SET_ASIDE,
+
+    /** The same, but beyond its origin's share, or without room, the item is only counted. */
+    SET_ASIDE_OR_COUNTED,
 
     /** The verdict of a handler that has given up. */
     GAVE_UP,

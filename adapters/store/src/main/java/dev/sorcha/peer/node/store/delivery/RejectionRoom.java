@@ -39,26 +39,40 @@ final class RejectionRoom {
   }
 
   /** Returns the value of {@code is_deliberate} for a new rejection; empty if there is no room. */
-  static OptionalInt place(Connection on, String subscriber, Rejection.Cause cause)
+  static OptionalInt place(Connection on, Rejection rejection, Rejection.Cause cause)
       throws SQLException {
-    if (admits(on, subscriber, cause)) {
+    if (admits(on, rejection, cause)) {
       return OptionalInt.of(cause.isFailure() ? FAILURE : DELIBERATE);
     }
-    return cause == Rejection.Cause.UNSTATED && mayOverflow(on, subscriber)
+    return cause == Rejection.Cause.UNSTATED && mayOverflow(on, rejection.subscriber())
         ? OptionalInt.of(OVERFLOW)
         : OptionalInt.empty();
   }
 
-  private static boolean admits(Connection on, String subscriber, Rejection.Cause cause)
+  private static boolean admits(Connection on, Rejection rejection, Rejection.Cause cause)
       throws SQLException {
+    String subscriber = rejection.subscriber();
     return switch (cause) {
       case SKIPPED ->
           count(on, ALL.condition()) < ALL.count().max()
               && bytes(on, ALL.condition()) < ALL.bytes().max();
       case SET_ASIDE -> fits(on, ALL, subscriber);
+      case SET_ASIDE_OR_COUNTED -> isWithinOriginShare(on, rejection) && fits(on, ALL, subscriber);
       case GAVE_UP -> mayGiveUp(on, subscriber) && fits(on, ALL, subscriber);
       case DELIBERATE, UNSTATED -> fits(on, VERDICTS, subscriber) && fits(on, ALL, subscriber);
     };
+  }
+
+  /** An origin's share is as large as an application's. Transactions have no origin. */
+  private static boolean isWithinOriginShare(Connection on, Rejection rejection)
+      throws SQLException {
+    if (rejection.origin().isEmpty()) {
+      return true;
+    }
+    String condition = "subscriber = ? AND origin = ?";
+    String origin = rejection.origin().get().hex();
+    return count(on, condition, rejection.subscriber(), origin) < ALL.count().share()
+        && bytes(on, condition, rejection.subscriber(), origin) < ALL.bytes().share();
   }
 
   /** An operator is asked to clear failures, so each subscriber has its own limit on them. */

@@ -32,7 +32,7 @@ public final class RejectionRows {
   /**
    * Adds a rejection, or renews the one at its position.
    *
-   * @return false if it is new and a limit is reached
+   * @return false if it is new and a limit is reached. Its cause may ask to count it then
    */
   public static boolean add(Connection on, Rejection rejection, Rejection.Cause cause)
       throws SQLException {
@@ -42,13 +42,16 @@ public final class RejectionRows {
     if (renew(on, rejection, isDeliberate, isVerdict)) {
       return true;
     }
-    OptionalInt place = RejectionRoom.place(on, rejection.subscriber(), cause);
+    OptionalInt place = RejectionRoom.place(on, rejection, cause);
     if (place.isEmpty()) {
+      if (cause == Rejection.Cause.SET_ASIDE_OR_COUNTED) {
+        CountedRejectionRows.add(on, rejection);
+      }
       return false;
     }
     Sql.update(
         on,
-        "INSERT INTO rejections SELECT name, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ? FROM subscribers"
+        "INSERT INTO rejections SELECT name, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ? FROM subscribers"
             + " WHERE name = ?",
         item.sequence(),
         item.id().toBytes(),
@@ -60,6 +63,7 @@ public final class RejectionRows {
         rejection.rejectedAt(),
         place.getAsInt(),
         isVerdict,
+        rejection.origin().map(PeerId::hex).orElse(""),
         rejection.subscriber());
     return true;
   }
@@ -129,9 +133,14 @@ public final class RejectionRows {
         row.getString("subscriber"),
         item,
         Objects.requireNonNullElse(row.getBytes("index_entry"), new byte[0]),
+        originOf(row),
         row.getString("reason"),
         row.getLong("rejected_at"),
         row.getBoolean("is_retrying"));
+  }
+
+  static Optional<PeerId> originOf(ResultSet row) throws SQLException {
+    return Optional.of(row.getString("origin")).filter(id -> !id.isEmpty()).map(PeerId::new);
   }
 
   /** Counts the rejections of each subscriber that are, or are not, being retried. */
@@ -160,11 +169,17 @@ public final class RejectionRows {
     return change(on, "UPDATE rejections SET is_retrying = 1", subscriber, positions);
   }
 
-  /** Deletes the rejections at some positions, or all. Returns their number. */
+  /**
+   * Deletes the rejections at some positions, or all and the counts. Returns the number of the kept
+   * ones.
+   */
   public static int discard(Connection on, String subscriber, List<Long> positions)
       throws SQLException {
     int count = change(on, "DELETE FROM rejections", subscriber, positions);
     deleteUnusedCopies(on);
+    if (positions.isEmpty()) {
+      CountedRejectionRows.delete(on, subscriber);
+    }
     return count;
   }
 

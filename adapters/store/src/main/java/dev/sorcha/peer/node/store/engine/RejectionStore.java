@@ -2,6 +2,8 @@ package dev.sorcha.peer.node.store.engine;
 
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.delivery.CountedRejectionRows;
+import dev.sorcha.peer.node.store.delivery.CountedRejections;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
 import java.util.List;
@@ -111,6 +113,11 @@ public final class RejectionStore {
   /** Counts the items that each subscriber could not handle, and that wait for an operator. */
   public Map<String, Integer> failures() throws StoreException {
     return reader.query(RejectionRows::failures);
+  }
+
+  /** The rejections of all subscribers that have no copy, the highest count first. */
+  public List<CountedRejections> counted() throws StoreException {
+    return reader.query(CountedRejectionRows::all);
   }
 
   /** Marks a subscriber's rejections at these positions for a retry, or all. */

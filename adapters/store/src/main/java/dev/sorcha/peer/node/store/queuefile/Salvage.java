@@ -157,6 +157,7 @@ public final class Salvage {
             "verdicts",
             "rejections",
             "rejected_chunks",
+            "counted_rejections",
             // Without their progress, the publisher completes these two from the log.
             "publication_keys",
             "publication_heads",

@@ -262,6 +262,19 @@ public record Schema(String content, int applicationId, int before, List<String>
               -- Where a subscriber of topics continues if the index is rebuilt; see Bookmark.
               ALTER TABLE subscribers ADD COLUMN bookmark_sequence INTEGER;
               ALTER TABLE subscribers ADD COLUMN bookmark_position INTEGER;
+              -- Who signed a rejected message. It is empty for transactions and for older rows.
+              ALTER TABLE rejections ADD COLUMN origin TEXT NOT NULL DEFAULT '';
+              CREATE INDEX rejections_by_origin ON rejections (subscriber, origin);
+              -- Rejections without a copy; see CountedRejectionRows.
+              CREATE TABLE counted_rejections (
+                subscriber TEXT NOT NULL REFERENCES subscribers ON DELETE CASCADE,
+                origin TEXT NOT NULL,
+                count INTEGER NOT NULL,
+                first_position INTEGER NOT NULL,
+                last_position INTEGER NOT NULL,
+                rejected_at INTEGER NOT NULL,
+                PRIMARY KEY (subscriber, origin)
+              ) STRICT;
               """));
 
   /** Known peers. */

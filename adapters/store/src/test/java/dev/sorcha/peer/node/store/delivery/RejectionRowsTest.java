@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.store.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.Delivery;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RejectionRowsTest {
 
@@ -53,6 +56,70 @@ final class RejectionRowsTest {
           .as("of another subscriber")
           .isTrue();
       assertThat(add(open, 99, 1, Cause.SET_ASIDE)).isTrue();
+    }
+  }
+
+  private static PeerId origin(int number) {
+    return new PeerId("%064x".formatted(number));
+  }
+
+  private static boolean addOrCount(OpenStore open, int origin, long position, int size) {
+    Delivery item = rejection("shop", position, new TxId(position, 0, 0, 0), size).item();
+    var rejection =
+        new Rejection("shop", item, new byte[1], Optional.of(origin(origin)), "bad", 7, false);
+    return open.store.rejections().add(rejection, List.of(), Cause.SET_ASIDE_OR_COUNTED).join();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 1", "2, 8388608"})
+  void rejectionsBeyondAnOriginsShareAreCountedUntilAllAreDiscarded(int share, int size)
+      throws Exception {
+    try (OpenStore open = OpenStore.in(folder)) {
+      open.store.subscribers().open("shop", 0).join();
+      for (int position = 1; position <= share; position++) {
+        assertThat(addOrCount(open, 1, position, size)).isTrue();
+      }
+
+      for (long position : List.of(2_002L, 2_002L, 2_001L)) {
+        assertThat(addOrCount(open, 1, position, 1)).isFalse();
+      }
+      assertThat(addOrCount(open, 1, 1, size)).as("one that is kept already").isTrue();
+      assertThat(addOrCount(open, 2, 3_000, 1)).as("of another origin").isTrue();
+    }
+
+    try (OpenStore open = OpenStore.in(folder)) {
+      var rejections = open.store.rejections();
+      rejections.discard("shop", List.of(1L)).join();
+      assertThat(rejections.counted())
+          .containsExactly(
+              new CountedRejections("shop", Optional.of(origin(1)), 2, 2_001, 2_002, 7));
+
+      rejections.discard("shop", List.of()).join();
+      assertThat(rejections.counted()).isEmpty();
+    }
+  }
+
+  @Test
+  void fullRoomCountsALimitedNumberOfOriginsSeparatelyUntilTheSubscriberIsRemoved()
+      throws Exception {
+    int origins = CountedRejectionRows.MAX_ORIGINS + 3;
+    try (OpenStore open = OpenStore.in(folder)) {
+      open.store.subscribers().open("shop", 0).join();
+      add(open, 9_999, RejectionRows.MAX_BYTES, Cause.SET_ASIDE);
+      for (int origin = 1; origin <= origins; origin++) {
+        assertThat(addOrCount(open, origin, origin, 1)).isFalse();
+      }
+      addOrCount(open, 1, 500, 1);
+
+      assertThat(open.store.rejections().counted())
+          .hasSize(CountedRejectionRows.MAX_ORIGINS + 1)
+          .startsWith(
+              new CountedRejections("shop", Optional.empty(), 3, origins - 2, origins, 7),
+              new CountedRejections("shop", Optional.of(origin(1)), 2, 1, 500, 7));
+
+      open.store.subscribers().remove("shop").join();
+      open.store.subscribers().open("shop", 0).join();
+      assertThat(open.store.rejections().counted()).isEmpty();
     }
   }
 
