@@ -16,6 +16,12 @@ export class PeerError extends Error {
   gap?: Gap;
 
   /**
+   * Whether a message has failed only because an earlier one of its topic did. The node does not have it, so publish it
+   * again. `code` and `isTemporary` describe the earlier failure, which is the `cause`.
+   */
+  notSent = false;
+
+  /**
    * @param code error code of the API, `HTTP_502` and the like for the answer of a proxy, or `UNREACHABLE`
    * @param status HTTP status; 0 without an answer
    * @param retryAfterMillis pause that the node asks for
@@ -64,6 +70,16 @@ export class PeerError extends Error {
     const reason = cause instanceof Error ? cause.message : String(cause);
     return new PeerError("UNREACHABLE", 0, `${what}: ${reason}`, undefined, { cause });
   }
+}
+
+/** Returns the error for the messages that were held back because of this failure. */
+export function forLaterMessages(cause: unknown): unknown {
+  if (!(cause instanceof PeerError)) {
+    return cause;
+  }
+  const { code, status, message, retryAfterMillis } = cause;
+  const reason = `${code}: not sent, because an earlier message of its topic failed: ${message.replace(`${code}: `, "")}`;
+  return Object.assign(new PeerError(code, status, reason, retryAfterMillis, { cause }), { notSent: true });
 }
 
 /** Returns the result of a request, or null if the node refuses it with this code. */

@@ -196,7 +196,7 @@ export class Publications {
     } catch (failure) {
       const awaitsCopies = batch.finalReceipts < batch.receipts.length;
       const isResent = failure instanceof PeerError && this.#adaptTo(failure, request, attempts > 1) && !awaitsCopies;
-      batch.queue.end(batch, isResent ? undefined : failure);
+      batch.queue.end(batch, isResent ? undefined : failure, attempts > 1);
     }
     this.#offer(batch.queue);
   }

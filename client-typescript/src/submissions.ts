@@ -50,6 +50,7 @@ export class Submissions {
   #failures = 0;
   #paused = false;
   #gathering = false;
+  #maxRequestBytes = BATCH_BYTES;
 
   constructor(private readonly api: Api) {}
 
@@ -94,7 +95,7 @@ export class Submissions {
     let bytes = 0;
     for (const each of this.#queue) {
       bytes += each.bytes.length + LENGTH_BYTES;
-      if (count > 0 && (bytes > BATCH_BYTES || count === BATCH_TRANSACTIONS)) {
+      if (count > 0 && (bytes > this.#maxRequestBytes || count === BATCH_TRANSACTIONS)) {
         break;
       }
       count++;
@@ -110,6 +111,7 @@ export class Submissions {
     let waiting = sent.length;
     const unregister = sent.map((each) => onAbort(each.signal, () => --waiting === 0 && request.abort()));
     let outcomes: unknown[];
+    let isTooLarge = false;
     try {
       const answer =
         sent.length === 1
@@ -118,10 +120,17 @@ export class Submissions {
       outcomes = Array.isArray(answer) ? answer.map(outcome) : [];
     } catch (failure) {
       outcomes = sent.map(() => failure);
+      isTooLarge = sent.length > 1 && failure instanceof PeerError && failure.status === 413;
     }
     unregister.forEach((each) => each());
     this.#sending = false;
-    this.#settle(sent, outcomes);
+    if (isTooLarge) {
+      // Only the batch is too large, for example for a proxy.
+      this.#maxRequestBytes = sent.reduce((sum, { bytes }) => sum + bytes.length, 0) / 2;
+      this.#queue = [...sent, ...this.#queue];
+    } else {
+      this.#settle(sent, outcomes);
+    }
     this.#send();
   }
 

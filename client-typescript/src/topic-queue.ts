@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { forLaterMessages, PeerError } from "./errors.js";
 import type { Outgoing } from "./outgoing.js";
 import type { Batch, Group, PublishReceipt } from "./publish-routes.js";
 
@@ -26,7 +27,8 @@ export interface OpenBatch extends Batch {
   readonly receipts: PublishReceipt[];
   /** How many receipts have the result of their wait. The others only say "stored". */
   finalReceipts: number;
-  end?: { readonly failure: unknown };
+  /** From the message at `firstNotSent` on, the node has certainly neither stored nor refused any. */
+  end?: { readonly failure: unknown; readonly firstNotSent: number };
 }
 
 /**
@@ -115,8 +117,8 @@ export class TopicQueue {
    * Ends the attempts of a batch, and settles calls in order. A failure takes all later messages with it. Without one,
    * messages that have no receipt join a new batch.
    */
-  end(batch: OpenBatch, failure?: unknown): void {
-    batch.end = { failure };
+  end(batch: OpenBatch, failure?: unknown, wasRetried = false): void {
+    batch.end = { failure, firstNotSent: firstNotSentOf(batch, failure, wasRetried) };
     for (let oldest = this.#open[0]; oldest?.end; oldest = this.#open[0]) {
       const { messages, receipts, finalReceipts, end } = oldest;
       if (end.failure !== undefined && this.#open.some((each) => !each.end)) {
@@ -127,18 +129,47 @@ export class TopicQueue {
       for (const [index, receipt] of receipts.slice(0, finalReceipts).entries()) {
         messages[index]?.resolve(receipt);
       }
-      const rest = messages.slice(finalReceipts);
       if (end.failure === undefined) {
-        this.#unsent.unshift(...rest);
+        this.#unsent.unshift(...messages.slice(finalReceipts));
       } else {
         // The application's retry must not end up behind a later message that succeeded.
         this.stopLingering();
-        const later = this.#open.splice(0).flatMap((each) => each.messages);
-        for (const each of [...rest, ...later, ...this.#unsent.splice(0)]) {
-          each.reject(end.failure);
+        const notSent = forLaterMessages(end.failure);
+        // This leaves the calls that have just been resolved as they are.
+        for (const each of [oldest, ...this.#open.splice(0)]) {
+          fail(each, end.failure, notSent);
+        }
+        for (const each of this.#unsent.splice(0)) {
+          each.reject(notSent);
         }
       }
     }
+  }
+}
+
+function firstNotSentOf({ groups, messages, receipts }: OpenBatch, failure: unknown, wasRetried: boolean): number {
+  if (failure === undefined) {
+    return receipts.length;
+  }
+  // An earlier attempt may have got further, except past a reused key.
+  if (!(failure instanceof PeerError) || failure.isTemporary || (wasRetried && failure.code !== "KEY_REUSED")) {
+    return messages.length;
+  }
+  let endOfRefusedGroup = 0;
+  for (const group of groups) {
+    endOfRefusedGroup += group.messages.length;
+    if (endOfRefusedGroup > receipts.length) {
+      break;
+    }
+  }
+  return endOfRefusedGroup;
+}
+
+/** Fails the messages of a batch, after its own failure or that of an earlier one. */
+function fail({ messages, receipts, end }: OpenBatch, reason: unknown, notSent: unknown): void {
+  for (const [index, { reject }] of messages.entries()) {
+    const own = index < receipts.length ? reason : (end?.failure ?? reason);
+    reject(end && index >= end.firstNotSent ? notSent : own);
   }
 }
 

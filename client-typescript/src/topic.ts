@@ -70,8 +70,8 @@ export class Topic {
    * payloads are separate messages, and the client's retries never make a second one. Concurrent calls share requests,
    * unless they have different waits.
    *
-   * If a request fails, so do the messages of this topic that wait behind it. After a temporary failure or an abort,
-   * the node may have accepted the message nevertheless.
+   * If a request fails, so do the messages of this topic that wait behind it: check `notSent` before you discard one.
+   * After a temporary failure or an abort, the node may have accepted the message nevertheless.
    */
   async publish(payload: Payload, options: Wait | PublishOptions = {}): Promise<PublishReceipt> {
     const topic = this.#single();

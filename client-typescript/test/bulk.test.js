@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PeerClient, Wait } from "sorcha-peer-client";
 import { EventParser } from "../dist/event-stream.js";
-import { fakeNode, refuse } from "./fake-node.js";
+import { fakeNode, refuse, say } from "./fake-node.js";
 import { until } from "./support.js";
 
 const stored = (count, more) => ({ published: [{ envelope: "ab", epoch: "e", firstNumber: 1, count, already: false, ...more }] });
@@ -57,16 +57,51 @@ test("the next batch waits for the disk but not for copies, and a broken wait is
 for (const [status, code] of [[403, "MISSING_RIGHT"], [405, "METHOD_NOT_ALLOWED"]]) {
   test(`a wait that ends with ${code} fails its stored message and all later ones`, async (t) => {
     const { publish, next } = await start(t, Wait.copies(2).strict());
-    const first = assert.rejects(publish("a1"), { code });
+    const first = assert.rejects(publish("a1"), { code, notSent: false });
     const broken = await next();
     broken.response.write(line(stored(1)));
-    const second = assert.rejects(publish("a2"), { code });
+    const second = assert.rejects(publish("a2"), { code, notSent: false });
     (await next()).response.end(line(stored(1)) + line(stored(1, { reached: true })));
     broken.response.end();
     refuse((await next()).response, status, code);
     await Promise.all([first, second]);
   });
 }
+
+for (const [status, code, isRetried, isRestOfBatchMarked] of [
+  [422, "KEY_REUSED", false, true],
+  [422, "KEY_REUSED", true, true],
+  [403, "MISSING_RIGHT", false, true],
+  [403, "MISSING_RIGHT", true, false],
+]) {
+  test(`${code} in the ${isRetried ? "second" : "first"} attempt marks only what the node certainly lacks as not sent`, async (t) => {
+    const { publish, next } = await start(t);
+    const batch = ["a1", "a2", "a3"].map(publish);
+    if (isRetried) (await next()).response.destroy();
+    const { response } = await next();
+    const all = Promise.allSettled([...batch, publish("a4")]);
+    response.end(line({ ...stored(1), problem: { status, code } }));
+
+    const [none, refused, rest, queued] = (await all).map(({ reason }) => reason);
+    assert.deepEqual([none, refused.notSent, rest.notSent, queued.notSent], [undefined, false, isRestOfBatchMarked, true]);
+    assert.deepEqual([queued.code, queued.status, queued.cause], [code, status, refused]);
+  });
+}
+
+test("a batch of transactions that is too large for a proxy is split in order", async (t) => {
+  const accepted = [];
+  const receipt = { hash: "ab", sequence: 1 };
+  const node = await fakeNode(t, (name, response, sent) => {
+    if (sent.length > 30) return refuse(response, 413, "HTTP_413");
+    const texts = sent.toString().match(/sale \d/g);
+    accepted.push(...texts);
+    say(response, 200, name.endsWith("/batch") ? texts.map(() => receipt) : receipt);
+  });
+  const peer = new PeerClient(node);
+  const texts = Array.from({ length: 9 }, (_, index) => `sale ${index}`);
+  await Promise.all(texts.map((each) => peer.submit(each)));
+  assert.deepEqual(accepted, texts);
+});
 
 const HOUR = { lingerMillis: 3_600_000 };
 

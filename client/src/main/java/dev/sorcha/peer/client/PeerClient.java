@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>While the node is away or overloaded, the client tries again. Every refusal is a {@link
- * PeerException} with a class of its own. Callbacks run on threads of the client.
+ * PeerException} with a class of its own. Callbacks run on threads of the client. They may wait for
+ * other receipts, or close the client.
  */
 public final class PeerClient implements Peer {
 

@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 public class PeerException extends RuntimeException {
 
   private final String code;
+  private final String detail;
   private final int status;
   private final long retryAfterMillis;
   private final @Nullable Gap gap;
+  private boolean isNotSent;
 
   PeerException(Refusal refusal) {
     super(refusal.code() + ": " + refusal.detail());
     this.code = refusal.code();
+    this.detail = refusal.detail();
     this.status = refusal.status();
     this.retryAfterMillis = refusal.retryAfterMillis();
     this.gap = refusal.gap().orElse(null);
@@ -51,6 +54,24 @@ public class PeerException extends RuntimeException {
    */
   public final boolean isTemporary() {
     return attempt().isTemporary();
+  }
+
+  /**
+   * Whether a message has failed only because an earlier one of its topic did. The node does not
+   * have it, so publish it again. The class, the code and {@link #isTemporary} describe the earlier
+   * failure, which is the cause. This has nothing to do with {@link NotSent}.
+   */
+  public final boolean isNotSent() {
+    return isNotSent;
+  }
+
+  /** Returns the exception for the messages that were held back because of this one. */
+  final PeerException forLaterMessages() {
+    String reason = "not sent, because an earlier message of its topic failed: " + detail;
+    PeerException later = new Refusal(code, status, reason, retryAfterMillis, gap()).exception();
+    later.isNotSent = true;
+    later.initCause(this);
+    return later;
   }
 
   /**

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -78,15 +79,13 @@ final class PublishBatcher {
 
   private final Transport transport;
   private final Retrier retrier;
+  private final Completions completions;
 
   /** A topic has a queue while one of its messages is on its way. */
   private final Map<String, TopicQueue> queues = new HashMap<>();
 
   /** By the query of their wait, of which there are fewer than a hundred. */
   private final Map<String, Lane> lanes = new HashMap<>();
-
-  /** Set while an application's callback runs: it may publish, and must not wait for itself. */
-  private final ThreadLocal<Boolean> isCalledBack = ThreadLocal.withInitial(() -> false);
 
   private long heldBytes;
   private boolean mayLinger = true;
@@ -101,6 +100,7 @@ final class PublishBatcher {
   PublishBatcher(Transport transport, Retrier retrier) {
     this.transport = transport;
     this.retrier = retrier;
+    this.completions = new Completions(retrier);
   }
 
   CompletableFuture<PublishReceipt> publish(
@@ -115,7 +115,8 @@ final class PublishBatcher {
 
     synchronized (this) {
       try {
-        while (!hasRoom(topic, bytes) && !isCalledBack.get() && !closed) {
+        // A callback must not wait for the room that its own batch takes.
+        while (!hasRoom(topic, bytes) && !completions.isInCallback() && !closed) {
           queues.values().forEach(this::stopLingering);
           wait();
         }
@@ -152,7 +153,12 @@ final class PublishBatcher {
       return CompletableFuture.allOf();
     }
     stopLingering(queue);
-    return CompletableFuture.allOf(queue.lastReceipt());
+    return CompletableFuture.allOf(queue.lastReceipt())
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                failure.getCause() instanceof PeerException last && last.isNotSent()
+                    ? Objects.requireNonNull(last.getCause())
+                    : failure));
   }
 
   /** Sends all messages at once from now on, because handlers may wait for their receipts. */
@@ -335,7 +341,7 @@ final class PublishBatcher {
         failure instanceof PeerException refusal
             && adaptTo(refusal, request, wasRetried)
             && !batch.awaitsCopies();
-    batch.end(isResent ? null : failure);
+    batch.end(isResent ? null : failure, wasRetried);
     TopicQueue queue = batch.queue();
     List<TopicQueue.Ended> ended = queue.removeEnded();
     if (!queue.isReady()) {
@@ -370,32 +376,25 @@ final class PublishBatcher {
   }
 
   private void complete(List<TopicQueue.Ended> ended) {
-    isCalledBack.set(true);
-    try {
-      for (TopicQueue.Ended each : ended) {
-        if (each.receipt() == null) {
-          each.waiting().receipt().completeExceptionally(each.failure());
-        } else {
-          each.waiting().receipt().complete(each.receipt());
-        }
-      }
-    } finally {
-      isCalledBack.remove();
-      synchronized (this) {
-        heldBytes -= ended.stream().mapToLong(each -> each.waiting().bytes()).sum();
-        notifyAll();
-      }
-    }
+    completions.complete(ended, TopicQueue.Ended::complete, () -> release(ended));
   }
 
-  /** Refuses further messages, and waits for those on their way. */
-  synchronized void close(long deadlineNanos) throws InterruptedException {
-    closed = true;
+  private synchronized void release(List<TopicQueue.Ended> ended) {
+    heldBytes -= ended.stream().mapToLong(each -> each.waiting().bytes()).sum();
     notifyAll();
-    for (long left = deadlineNanos - System.nanoTime();
-        heldBytes > 0 && left > 0;
-        left = deadlineNanos - System.nanoTime()) {
-      TimeUnit.NANOSECONDS.timedWait(this, left);
+  }
+
+  /** Refuses further messages, and waits for those on their way and for their callbacks. */
+  void close(long deadlineNanos) throws InterruptedException {
+    synchronized (this) {
+      closed = true;
+      notifyAll();
+      for (long left = deadlineNanos - System.nanoTime();
+          heldBytes > 0 && left > 0;
+          left = deadlineNanos - System.nanoTime()) {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      }
     }
+    completions.awaitOthers(deadlineNanos);
   }
 }

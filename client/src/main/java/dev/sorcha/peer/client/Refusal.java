@@ -43,14 +43,14 @@ record Refusal(String code, int status, String detail, long retryAfterMillis, Op
 
   /** The node did not answer. */
   static PeerException silence(String detail, Throwable cause) {
-    PeerException silence =
-        new PeerException.Unreachable(new Refusal("UNREACHABLE", 0, detail, -1));
+    PeerException silence = new Refusal("UNREACHABLE", 0, detail, -1).exception();
     silence.initCause(cause);
     return silence;
   }
 
   PeerException exception() {
     return switch (code) {
+      case "UNREACHABLE" -> new PeerException.Unreachable(this);
       case "BAD_REQUEST" -> new PeerException.BadRequest(this);
       case "BAD_HASH" -> new PeerException.BadHash(this);
       case "BAD_PARAMETER" -> new PeerException.BadParameter(this);

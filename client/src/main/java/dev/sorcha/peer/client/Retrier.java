@@ -1,6 +1,7 @@
 package dev.sorcha.peer.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -127,8 +128,11 @@ final class Retrier {
   /** Fails all open calls and refuses further ones. */
   void close() {
     closed = true;
-    open.forEach(
-        call -> call.completeExceptionally(new CancellationException("the client closed")));
+    new Completions(this)
+        .complete(
+            List.copyOf(open),
+            call -> call.completeExceptionally(new CancellationException("the client closed")),
+            () -> {});
     // A pool that is shut down would drop the tasks that complete late responses.
     threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
   }

@@ -1,10 +1,9 @@
 package dev.sorcha.peer.client;
 
 import dev.sorcha.peer.client.SubmissionQueue.Waiting;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -37,20 +36,30 @@ final class SubmissionBatcher {
   /** The limit of pending submissions that need a request of their own. */
   private static final int MAX_SINGLE = 64;
 
+  /** A submission with its {@link Receipt} or its failure. */
+  private record Answer(Waiting submission, Object outcome) {
+    void complete() {
+      if (outcome instanceof Receipt receipt) {
+        submission.answer.complete(receipt);
+      } else {
+        submission.answer.completeExceptionally((Throwable) outcome);
+      }
+    }
+  }
+
   private final Transport transport;
   private final Retrier retrier;
   private final Semaphore singleSlots = new Semaphore(MAX_SINGLE);
   private final Set<CompletableFuture<Receipt>> singles = ConcurrentHashMap.newKeySet();
 
-  /** Set while an application's callback runs: it may submit, and must not wait for itself. */
-  private final ThreadLocal<Boolean> answering = ThreadLocal.withInitial(() -> false);
-
+  private final Completions completions;
   private final SubmissionQueue queue = new SubmissionQueue();
 
   private long heldBytes;
   private int requests;
   private int failures;
   private int maxInRequest = BATCH_TRANSACTIONS;
+  private int maxRequestBytes = BATCH_BYTES;
   private boolean paused;
   private boolean closed;
   private boolean abandoned;
@@ -58,6 +67,7 @@ final class SubmissionBatcher {
   SubmissionBatcher(Transport transport, Retrier retrier) {
     this.transport = transport;
     this.retrier = retrier;
+    this.completions = new Completions(retrier);
   }
 
   /** Submits a transaction in a request of its own, because a batch has no options. */
@@ -84,7 +94,8 @@ final class SubmissionBatcher {
         new Waiting(transaction.clone(), System.nanoTime() + retrier.timeout().toNanos());
     synchronized (this) {
       try {
-        while (heldBytes >= MAX_BYTES && !answering.get() && !closed) {
+        // A callback must not wait for the room that its own batch takes.
+        while (heldBytes >= MAX_BYTES && !completions.isInCallback() && !closed) {
           wait();
         }
       } catch (InterruptedException interruption) {
@@ -107,13 +118,17 @@ final class SubmissionBatcher {
       List<Waiting> sent = next;
       CompletableFuture<List<CompletableFuture<Receipt>>> response =
           retrier.once(() -> request(sent));
+      // On this thread, its callbacks could hold up the answers to the previous request.
       var unused =
-          response.whenComplete((receipts, failure) ->
-              settle(
-                  sent,
-                  failure == null
-                      ? receipts.stream().map(SubmissionBatcher::outcome).toList()
-                      : Collections.nCopies(sent.size(), failure)));
+          response.whenCompleteAsync(
+              (receipts, failure) ->
+                  settle(
+                      sent,
+                      failure == null
+                          ? receipts.stream().map(SubmissionBatcher::outcome).toList()
+                          : Collections.nCopies(sent.size(), failure),
+                      failure != null),
+              retrier.threads());
     }
   }
 
@@ -129,7 +144,7 @@ final class SubmissionBatcher {
     if (paused || requests == MAX_REQUESTS) {
       return List.of();
     }
-    List<Waiting> next = queue.take(maxInRequest, BATCH_BYTES);
+    List<Waiting> next = queue.take(maxInRequest, maxRequestBytes);
     if (!next.isEmpty()) {
       requests++;
     }
@@ -143,26 +158,36 @@ final class SubmissionBatcher {
         .join();
   }
 
-  private void settle(List<Waiting> sent, List<?> outcomes) {
-    Map<Waiting, Object> known = new LinkedHashMap<>();
+  private void settle(List<Waiting> sent, List<?> outcomes, boolean isRequestRefused) {
+    List<Answer> known = new ArrayList<>();
     synchronized (this) {
       requests--;
       queue.answered(sent);
       PeerException reason = null;
+      boolean isTooLarge = false;
       for (int i = sent.size() - 1; i >= 0; i--) {
         if (!(outcomes.get(i) instanceof PeerException refusal)) {
-          known.put(sent.get(i), outcomes.get(i));
+          known.add(new Answer(sent.get(i), outcomes.get(i)));
         } else if (abandoned) {
-          known.put(sent.get(i), refusal);
+          known.add(new Answer(sent.get(i), refusal));
         } else if (refusal.isTemporary()) {
           reason = refusal;
           queue.addFirst(sent.get(i));
         } else if (sent.size() > 1 && NO_BATCHES.contains(refusal.code())) {
           maxInRequest = 1;
           queue.addFirst(sent.get(i));
+        } else if (sent.size() > 1 && isRequestRefused && refusal.status() == 413) {
+          // Only the batch is too large, for example for a proxy.
+          isTooLarge = true;
+          queue.addFirst(sent.get(i));
         } else {
-          known.put(sent.get(i), refusal);
+          known.add(new Answer(sent.get(i), refusal));
         }
+      }
+      Collections.reverse(known);
+      if (isTooLarge) {
+        maxRequestBytes =
+            Math.min(maxRequestBytes, sent.stream().mapToInt(each -> each.bytes.length).sum() / 2);
       }
       if (reason == null) {
         failures = 0;
@@ -170,14 +195,14 @@ final class SubmissionBatcher {
         long pauseMillis = reason.attempt().pauseMillis(failures);
         long retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
         for (Waiting late : queue.removeWhile(each -> each.deadlineNanos - retryNanos < 0)) {
-          known.put(late, reason);
+          known.add(new Answer(late, reason));
         }
         pause(reason, pauseMillis);
       }
     }
     // The next request must not wait for the callbacks of this one.
     send();
-    known.forEach(this::answer);
+    complete(known);
   }
 
   private void pause(PeerException reason, long millis) {
@@ -199,21 +224,13 @@ final class SubmissionBatcher {
     send();
   }
 
-  private void answer(Waiting submission, Object outcome) {
-    answering.set(true);
-    try {
-      if (outcome instanceof Receipt receipt) {
-        submission.answer.complete(receipt);
-      } else {
-        submission.answer.completeExceptionally((Throwable) outcome);
-      }
-    } finally {
-      answering.remove();
-      synchronized (this) {
-        heldBytes -= submission.heldBytes();
-        notifyAll();
-      }
-    }
+  private void complete(List<Answer> answers) {
+    completions.complete(answers, Answer::complete, () -> release(answers));
+  }
+
+  private synchronized void release(List<Answer> answers) {
+    heldBytes -= answers.stream().mapToLong(each -> each.submission().heldBytes()).sum();
+    notifyAll();
   }
 
   /** Refuses further submissions, and waits for those on their way. */
@@ -227,6 +244,7 @@ final class SubmissionBatcher {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
     }
+    completions.awaitOthers(deadline);
     var unused =
         Retrier.await(
             CompletableFuture.allOf(singles.toArray(CompletableFuture<?>[]::new)), deadline);
@@ -240,6 +258,9 @@ final class SubmissionBatcher {
       abandoned = true;
       left = queue.removeWhile(each -> true);
     }
-    left.forEach(each -> answer(each, new CancellationException("the client closed")));
+    complete(
+        left.stream()
+            .map(each -> new Answer(each, new CancellationException("the client closed")))
+            .toList());
   }
 }

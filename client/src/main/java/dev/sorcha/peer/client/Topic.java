@@ -79,8 +79,9 @@ public final class Topic {
    * node, unless hardly any of them belong to this topic.
    *
    * @return completes when the node has the message on its disk. If it fails, so do the messages of
-   *     this topic that were waiting behind it. After a {@linkplain PeerException#isTemporary
-   *     temporary} failure the outcome is unknown
+   *     this topic that were waiting behind it: check {@link PeerException#isNotSent} before you
+   *     discard one. After a {@linkplain PeerException#isTemporary temporary} failure the outcome
+   *     is unknown
    * @throws IllegalStateException if this is a pattern or several topics
    */
   public CompletionStage<PublishReceipt> publish(OutgoingMessage message) {

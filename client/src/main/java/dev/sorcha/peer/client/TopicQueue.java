@@ -3,7 +3,6 @@ package dev.sorcha.peer.client;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
@@ -33,7 +32,15 @@ final class TopicQueue {
       OutgoingMessage message, Wait copies, int bytes, CompletableFuture<PublishReceipt> receipt) {}
 
   /** A message with either a receipt or a failure for its caller. */
-  record Ended(Waiting waiting, @Nullable PublishReceipt receipt, @Nullable Throwable failure) {}
+  record Ended(Waiting waiting, @Nullable PublishReceipt receipt, @Nullable Throwable failure) {
+    void complete() {
+      if (receipt == null) {
+        waiting.receipt().completeExceptionally(failure);
+      } else {
+        waiting.receipt().complete(receipt);
+      }
+    }
+  }
 
   /** A batch that was sent. Every attempt has the same groups and keys. */
   final class OpenBatch {
@@ -47,6 +54,9 @@ final class TopicQueue {
     int bytes;
     private boolean isEnded;
     private @Nullable Throwable failure;
+
+    /** From this message on, the node has certainly neither stored nor refused any. */
+    private int firstNotSent;
 
     TopicQueue queue() {
       return TopicQueue.this;
@@ -82,9 +92,34 @@ final class TopicQueue {
     }
 
     /** Ends the attempts. Without a failure, messages that have no receipt join a new batch. */
-    void end(@Nullable Throwable reason) {
+    void end(@Nullable Throwable reason, boolean wasRetried) {
       isEnded = true;
       failure = finalReceipts < size() ? reason : null;
+      // An earlier attempt may have got further, except past a reused key.
+      boolean isCertain =
+          failure instanceof PeerException refusal
+              && !refusal.isTemporary()
+              && (!wasRetried || refusal instanceof PeerException.KeyReused);
+      firstNotSent = failure == null ? receipts.size() : isCertain ? endOfRefusedGroup() : size();
+    }
+
+    private int endOfRefusedGroup() {
+      int end = 0;
+      for (Transport.Group group : content.groups()) {
+        end += group.messages().size();
+        if (end > receipts.size()) {
+          break;
+        }
+      }
+      return end;
+    }
+
+    /** Fails its messages from an index on, after its own failure or that of an earlier batch. */
+    private void fail(int from, Throwable reason, Throwable notSent, List<Ended> ended) {
+      for (int i = from; i < size(); i++) {
+        Throwable own = failure == null || i < receipts.size() ? reason : failure;
+        ended.add(new Ended(messages.get(i), null, i < firstNotSent ? own : notSent));
+      }
     }
 
     private boolean isStored() {
@@ -219,19 +254,21 @@ final class TopicQueue {
       for (int i = 0; i < batch.finalReceipts; i++) {
         ended.add(new Ended(batch.messages.get(i), batch.receipts.get(i), null));
       }
-      List<Waiting> rest =
-          new ArrayList<>(batch.messages.subList(batch.finalReceipts, batch.size()));
-      if (batch.failure == null) {
-        Collections.reverse(rest);
-        rest.forEach(unsent::addFirst);
+      Throwable failure = batch.failure;
+      if (failure == null) {
+        for (int i = batch.size() - 1; i >= batch.finalReceipts; i--) {
+          unsent.addFirst(batch.messages.get(i));
+        }
       } else {
         // The application's retry must not end up behind a later message that succeeded.
-        open.forEach(later -> rest.addAll(later.messages));
+        Throwable notSent =
+            failure instanceof PeerException refusal ? refusal.forLaterMessages() : failure;
+        batch.fail(batch.finalReceipts, failure, notSent, ended);
+        open.forEach(later -> later.fail(0, failure, notSent, ended));
         stopLingering();
-        rest.addAll(unsent);
+        unsent.forEach(each -> ended.add(new Ended(each, null, notSent)));
         open.clear();
         unsent.clear();
-        rest.forEach(each -> ended.add(new Ended(each, null, batch.failure)));
       }
     }
     ended.forEach(each -> heldBytes -= each.waiting().bytes());

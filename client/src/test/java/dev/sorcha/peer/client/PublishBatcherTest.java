@@ -1,15 +1,21 @@
 package dev.sorcha.peer.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -21,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests order and retries with a transport whose outcomes the test decides. */
 @Timeout(60)
 final class PublishBatcherTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private record Sent(
       List<Transport.Batch> batches,
@@ -43,6 +51,10 @@ final class PublishBatcherTest {
 
     void store() {
       onStored.accept(outcomes(false, false));
+    }
+
+    void succeed() {
+      response.complete(outcomes(false, true));
     }
 
     void fail(String code, int status) {
@@ -152,7 +164,88 @@ final class PublishBatcherTest {
 
     assertThatThrownBy(stored::get).hasMessageContaining(code);
     assertThatThrownBy(later::get).hasMessageContaining(code);
+    assertThat(List.of(failureOf(stored), failureOf(later))).noneMatch(PeerException::isNotSent);
     assertThat(sent).isEmpty();
+  }
+
+  private static PeerException failureOf(CompletableFuture<?> receipt) {
+    return (PeerException) Objects.requireNonNull(catchThrowable(receipt::join).getCause());
+  }
+
+  private List<CompletableFuture<PublishReceipt>> publishTogether(int count) {
+    synchronized (batcher) {
+      return IntStream.range(0, count).mapToObj(index -> publish("a" + index)).toList();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KEY_REUSED, 422, false, true",
+    "KEY_REUSED, 422, true, true",
+    "MISSING_RIGHT, 403, false, true",
+    "MISSING_RIGHT, 403, true, false"
+  })
+  void onlyMessagesThatTheNodeCertainlyLacksAreMarkedAsNotSent(
+      String code, int status, boolean isRetried, boolean isRestOfBatchMarked) throws Exception {
+    var batch = publishTogether(3);
+    if (isRetried) {
+      sent.take().fail("UNREACHABLE", 0);
+    }
+    Sent request = sent.take();
+    var queued = publish("a-queued");
+    var flush = batcher.flush("a");
+    PeerException refusal = PeerException.of(code, status, "no", Optional.empty());
+    var stored = request.outcomes(false, true).get(0).receipts().subList(0, 1);
+    request.response().complete(List.of(new Transport.Outcome(stored, Optional.of(refusal))));
+
+    assertThat(batch.get(0).get().number()).isEqualTo(1);
+    assertThat(failureOf(batch.get(1)).isNotSent()).isFalse();
+    assertThat(failureOf(batch.get(2)).isNotSent()).isEqualTo(isRestOfBatchMarked);
+    assertThat(failureOf(queued))
+        .matches(PeerException::isNotSent)
+        .hasSameClassAs(refusal)
+        .hasMessageStartingWith(code + ": not sent")
+        .hasCause(refusal);
+    assertThat(failureOf(flush)).isSameAs(refusal);
+  }
+
+  @Test
+  void callbacksMayAllWaitForTheLastReceiptOfTheirBatch() throws Exception {
+    var receipts = publishTogether(20);
+    var callbacks = receipts.stream().map(it -> it.thenRun(receipts.getLast()::join)).toList();
+    sent.take().succeed();
+
+    assertThat(callbacks).allSatisfy(it -> assertThat(it).succeedsWithin(TIMEOUT));
+  }
+
+  @Test
+  void callbacksThatDoNotBlockRunInOrder() throws Exception {
+    List<Long> numbers = Collections.synchronizedList(new ArrayList<>());
+    publishTogether(1_000)
+        .forEach(it -> {
+          var _ = it.thenAccept(receipt -> numbers.add(receipt.number()));
+        });
+    sent.take().succeed();
+    batcher.close(System.nanoTime() + TIMEOUT.toNanos());
+
+    assertThat(numbers).hasSize(1_000).isSorted();
+  }
+
+  @Test
+  void closeInACallbackWaitsForTheOtherCallbacksButNotForItself() throws Exception {
+    var receipts = publishTogether(2);
+    var later = receipts.get(1).thenRun(() -> {});
+    var closed =
+        receipts
+            .get(0)
+            .thenApply(_ -> {
+              assertThatCode(() -> batcher.close(System.nanoTime() + Duration.ofHours(1).toNanos()))
+                  .doesNotThrowAnyException();
+              return later.isDone();
+            });
+    sent.take().succeed();
+
+    assertThat(closed).succeedsWithin(TIMEOUT).isEqualTo(true);
   }
 
   @Test
