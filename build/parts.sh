@@ -66,6 +66,7 @@ need_system_tools() {
   need_unpacked nginx nginx
   need_unpacked haproxy haproxy
   need_postgresql
+  need_python_libraries
 }
 
 part_format() {

@@ -30,6 +30,14 @@ need_postgresql() {
   /usr/bin/python3 -c 'import psycopg' 2>/dev/null || fetch install_package Psycopg python3-psycopg
 }
 
+# Installs what builds, runs and tests the Python package, for Debian's Python.
+need_python_libraries() {
+  local pair
+  for pair in aiohttp:python3-aiohttp pytest:python3-pytest flit_core:flit pip:python3-pip; do
+    /usr/bin/python3 -c "import ${pair%:*}" 2>/dev/null || fetch install_package "Python's ${pair%:*}" "${pair#*:}"
+  done
+}
+
 fetch() {
   local method=$1 program=$2 package=$3 log=$tools/$3.log
   ! command -v "$program" >/dev/null || return 0

@@ -33,11 +33,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -49,8 +51,15 @@ final class ApplicationsPageIT {
   private static final String PRINT_PRICES =
       "import prices; print(*prices.db.execute('SELECT * FROM prices'))";
 
+  private static String interpreter = "";
+
   @TempDir Path root;
   private final List<Process> started = new ArrayList<>();
+
+  @BeforeAll
+  static void installPackage(@TempDir Path folder) throws Exception {
+    interpreter = PythonPackage.installIn(folder).toString();
+  }
 
   @AfterEach
   void end() {
@@ -90,38 +99,41 @@ final class ApplicationsPageIT {
     return code.lines().map(String::strip).collect(Collectors.joining("\n"));
   }
 
-  @Test
-  void readmeProgramReadsWhatItPublishes() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "README.md, 0, tea 2.50",
+    "docs/develop/python.md, 0, order 1",
+    "docs/develop/python.md, 1, reading 0"
+  })
+  void shortProgramReadsWhatItPublishes(String page, int block, String firstLine) throws Exception {
     try (Nodes nodes = new Nodes(root)) {
-      PeerNode node =
-          nodes.start(nodes.settings("peer-data").with(changes -> changes.localListeners = true));
-      Path program = savePython("README.md", "sales.py", node.api().orElseThrow());
+      nodes.start(nodes.settings("peer-data").with(changes -> changes.localListeners = true));
+      Path program = savePython(page, block, "program.py");
 
-      Process reader = start("python3", "-u", program.toString());
+      Process reader = start(interpreter, "-u", program.toString());
 
       assertThat(
               CompletableFuture.supplyAsync(() -> reader.inputReader().lines().findFirst()).get())
-          .contains("tea 2.50");
+          .contains(firstLine);
     }
   }
 
   @Test
   void pythonProgramStoresWhatItSubmits() throws Exception {
-    Assumptions.assumeTrue(hasPython(), "python3 is not installed");
     try (Nodes nodes = new Nodes(root)) {
       PeerNode node =
           nodes.start(nodes.settings("peer-data").with(changes -> changes.localListeners = true));
       URI api = node.api().orElseThrow();
-      Path program = savePython("docs/develop/transactions.md", "orders.py", api);
+      Path program = savePython("docs/develop/transactions.md", 0, "orders.py");
 
-      Process consumer = start("python3", program.toString());
+      Process consumer = start(interpreter, program.toString());
       await().until(() -> call(api, "GET", "/subscribers").contains("\"streaming\":true"));
-      Process submitter = start("python3", program.toString(), "order 1");
+      Process submitter = start(interpreter, program.toString(), "order 1");
       assertThat(submitter.inputReader().readLine()).isEqualTo("1");
       await().until(() -> call(api, "GET", "/subscribers").contains("\"acknowledged\":1"));
       call(api, "DELETE", "/subscribers/orders");
 
-      assertThat(consumer.waitFor()).isZero();
+      assertEndsWithRemoval(consumer);
       assertThat(Files.readString(root.resolve("orders.db"), StandardCharsets.ISO_8859_1))
           .contains("order 1");
     }
@@ -140,28 +152,34 @@ final class ApplicationsPageIT {
               });
       PeerNode node = nodes.start(settings);
       URI api = node.api().orElseThrow();
-      String program = savePython("docs/develop/python.md", "prices.py", api).toString();
+      String program = savePython("docs/develop/python.md", 2, "prices.py").toString();
       assertThat(python(program, "publish", "change-1", "tea", "100")).containsExactly("1");
       assertThat(python(program, "publish", "change-1", "tea", "100")).containsExactly("1");
       call(api, "POST", "/topics/all.prices/messages", "no JSON");
 
-      Process consumer = start("python3", program, "follow", node.id().hex());
+      Process consumer = start(interpreter, program, "follow", node.id().hex());
       awaitAcknowledged(api, 2);
       assertThat(python("-c", PRINT_PRICES)).containsExactly("('tea', 100)");
       assertThat(call(api, "GET", "/subscribers/till/rejections")).contains("not a price");
       Nodes.submit(node, foreignPrice());
 
       node.close();
-      Process publisher = start("python3", program, "publish", "change-2", "tea", "250");
+      Process publisher = start(interpreter, program, "publish", "change-2", "tea", "250");
       nodes.start(settings);
       assertThat(publisher.waitFor()).isZero();
       awaitAcknowledged(api, 4);
       assertThat(python("-c", PRINT_PRICES)).containsExactly("('tea', 250)");
 
       call(api, "DELETE", "/subscribers/till");
-      assertThat(consumer.waitFor()).isZero();
+      assertEndsWithRemoval(consumer);
       assertThatOldAndForgedPricesAreNotApplied();
     }
+  }
+
+  /** A service must not run on without its subscriber, so the program fails. */
+  private void assertEndsWithRemoval(Process consumer) throws InterruptedException {
+    assertThat(consumer.waitFor()).isOne();
+    assertThat(root.resolve("errors")).content().contains("PeerError: NO_SUCH_SUBSCRIBER");
   }
 
   /** A well-formed price that another node has signed. */
@@ -182,17 +200,20 @@ final class ApplicationsPageIT {
   private void assertThatOldAndForgedPricesAreNotApplied() throws Exception {
     String variants =
         """
+        from dataclasses import replace
         from prices import *
-        logging.basicConfig(stream=sys.stdout, format="%(message)s")
-        old = json.load(call("/messages?topics=all.prices"))["messages"][0]
+        old = next(Peer("peer-data").topic("all.prices").messages(0))
         for change in [
-            {"id": "another", "idempotencyKey": "change-1"},
-            {"keyStatus": "retired"},
+            {"id": "another", "key": "change-1"},
+            {"key_status": "retired"},
             {"order": "late"},
-            {"overtaken": True},
-            {"beganEarlier": True},
+            {"order": "reused"},
+            {"began_earlier": True},
         ]:
-            reason = apply_price({**old, "idempotencyKey": "new", **change})
+            try:
+                reason = apply_price(replace(old, **{"key": "new", **change}))
+            except Reject as rejection:
+                reason = rejection
             print(*db.execute("SELECT cents FROM prices").fetchone(), reason)
         """;
     assertThat(python("-c", variants))
@@ -201,7 +222,7 @@ final class ApplicationsPageIT {
             "250 signed with a retired key",
             "250 a newer price may have been applied",
             "250 a newer price may have been applied",
-            "prices may be missing: beganEarlier=True",
+            "older prices may be missing",
             "100 None");
   }
 
@@ -219,17 +240,15 @@ final class ApplicationsPageIT {
         });
   }
 
-  private Path savePython(String page, String file, URI api) throws IOException {
-    String text = String.join("\n", programs(page, "python"));
-    return Files.writeString(
-        root.resolve(file), text.replace("http://127.0.0.1:5002", api.toString()));
+  private Path savePython(String page, int block, String file) throws IOException {
+    return Files.writeString(root.resolve(file), programs(page, "python").get(block));
   }
 
   /** Runs Python to its end, and returns the lines that it printed. */
   private List<String> python(String... arguments) throws Exception {
     Process process =
-        start(Stream.concat(Stream.of("python3"), Stream.of(arguments)).toArray(String[]::new));
-    assertThat(process.waitFor()).isZero();
+        start(Stream.concat(Stream.of(interpreter), Stream.of(arguments)).toArray(String[]::new));
+    assertThat(process.waitFor()).as(Files.readString(root.resolve("errors"))).isZero();
     return process.inputReader().lines().toList();
   }
 
@@ -237,7 +256,7 @@ final class ApplicationsPageIT {
     Process process =
         new ProcessBuilder(command)
             .directory(root.toFile())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .redirectError(ProcessBuilder.Redirect.appendTo(root.resolve("errors").toFile()))
             .start();
     started.add(process);
     return process;
@@ -256,14 +275,6 @@ final class ApplicationsPageIT {
             .build();
     try (HttpClient client = HttpClient.newHttpClient()) {
       return client.send(request, BodyHandlers.ofString()).body();
-    }
-  }
-
-  private static boolean hasPython() throws InterruptedException {
-    try {
-      return new ProcessBuilder("python3", "--version").start().waitFor() == 0;
-    } catch (IOException notInstalled) {
-      return false;
     }
   }
 

@@ -40,6 +40,7 @@ final class VersionTest {
       textBlock =
           """
           CHANGELOG.md;                        \\A# Changelog\\s+## (\\S+)
+          client-python/pyproject.toml;        (?m)^version = "(.+)"
           client-typescript/package.json;      "version": "(.+)"
           client-typescript/package-lock.json; "sorcha-peer-client",\\s+"version": "(.+)"
           deploy/helm/sorcha-peer/Chart.yaml;  (?m)^(?:version|appVersion): (.+)

@@ -1,0 +1,226 @@
+"""The interface for asyncio. Its calls behave like their blocking counterparts, which describe the arguments."""
+
+import asyncio
+import inspect
+import ssl
+from collections.abc import AsyncGenerator, Callable, Iterable, Mapping
+from contextlib import aclosing
+from datetime import datetime
+from types import TracebackType
+from typing import Any, Generic, Self, TypeVar
+
+from ._access import FilePath, Finder
+from ._api import log
+from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout
+from ._consumer import Consumer, Handlers
+from ._feed import follow
+from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
+from ._options import FailurePolicy, Shared, Wait, select
+from ._outgoing import Payload, prepare, to_bytes
+from ._subscription import Subscription
+
+Item = TypeVar("Item", Message, Delivery)
+
+
+class AsyncPeer:
+    """Like `Peer`, for one event loop. Close it, or use it in an `async with` block."""
+
+    def __init__(
+        self,
+        data_folder: FilePath | None = None,
+        *,
+        api: str | None = None,
+        token: str | None = None,
+        token_file: FilePath | None = None,
+        ca: FilePath | ssl.SSLContext | None = None,
+        patience: float = DEFAULT_PATIENCE_SECONDS,
+    ) -> None:
+        self._client = Client(Finder(data_folder, api, token, token_file, ca), patience)
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        await self.close(close_timeout(error))
+
+    async def close(self, timeout: float | None = None) -> None:
+        """Sends the waiting messages, and ends all readers. It logs failures, so call `flush` first if they matter."""
+        await self._client.close(timeout)
+
+    def topic(
+        self,
+        patterns: str,
+        *,
+        origins: Iterable[str] | None = None,
+        valid_keys_only: bool = False,
+        strangers: bool = False,
+        linger: float = 0,
+    ) -> "AsyncTopic":
+        """Returns a topic, in which to publish and read messages. See `Peer.topic`."""
+        selection = select(patterns, origins, valid_keys_only, strangers)
+        return AsyncTopic(self._client, TopicSettings(patterns, selection, linger))
+
+    async def flush(self) -> None:
+        """Does what `AsyncTopic.flush` does, for all topics."""
+        await self._client.publisher.flush()
+
+    async def submit(self, transaction: Payload, *, wait: Wait | None = None) -> TransactionReceipt:
+        """Returns when the node has a plain transaction on disk. The same bytes are always safe to submit again."""
+        return await self._client.submit(to_bytes(transaction), wait)
+
+    async def find(self, hash: str) -> bytes | None:
+        """Returns the bytes of a transaction, or None if neither the node nor a linked peer has them."""
+        return await self._client.find(hash)
+
+    async def status(self, hash: str, *, wait: Wait | None = None) -> dict[str, Any] | None:
+        """Returns the node's JSON on how far a transaction or envelope has spread, or None if it is unknown."""
+        return await self._client.status(hash, wait)
+
+    def transactions(
+        self, after: int, *, after_hash: str | None = None, on_gap: Callable[[Gap], object] | None = None
+    ) -> AsyncGenerator[Delivery, None]:
+        """Does what `AsyncTopic.messages` does, for all transactions."""
+        return _without_gaps(follow(self._client.api, None, after, after_hash), on_gap)
+
+    def subscriber(
+        self, name: str, *, after: int | None = None, since: datetime | None = None, shared: Shared | None = None
+    ) -> "AsyncSubscriber[Delivery]":
+        """Does what `AsyncTopic.subscriber` does, for all transactions."""
+        return AsyncSubscriber(self._client, Subscription(self._client.api, name, None, after, since, shared))
+
+    async def request(self, method: str, path: str, json: object = None) -> Any:
+        """Calls any other JSON route, such as `request("GET", "/health")`. Only a GET is retried."""
+        return await self._client.request(method, path, json)
+
+
+class AsyncTopic:
+    """A topic, or several for reading. The messages of one node in one topic keep the order of their calls."""
+
+    def __init__(self, client: Client, settings: TopicSettings) -> None:
+        """Use `AsyncPeer.topic`."""
+        self._client = client
+        self._settings = settings
+
+    async def publish(
+        self,
+        payload: Payload,
+        *,
+        headers: Mapping[str, str] | None = None,
+        key: str | None = None,
+        wait: Wait | None = None,
+    ) -> Receipt:
+        """Returns when the node has the message on disk. Concurrent calls share requests. See `Topic.publish`."""
+        future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
+        message = prepare(self._settings.single_name, payload, headers, key, wait, 0, future)
+        message.is_awaited = True
+        self._client.publisher.memory.take(message)
+        self._client.publisher.add(message)
+        return await future
+
+    async def send(
+        self,
+        payload: Payload,
+        *,
+        headers: Mapping[str, str] | None = None,
+        key: str | None = None,
+        wait: Wait | None = None,
+    ) -> asyncio.Future[Receipt]:
+        """Queues a message, and returns the future of its receipt. It waits only while 64 MiB wait for the node."""
+        publisher = self._client.publisher
+        future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
+        message = prepare(self._settings.single_name, payload, headers, key, wait, self._settings.linger, future)
+        has_room = publisher.memory.take(message)
+        publisher.add(message)
+        if not has_room:
+            try:
+                await publisher.wait_for_room(message.topic)
+            except asyncio.CancelledError:
+                future.cancel()
+                raise
+        return future
+
+    async def flush(self) -> None:
+        """Waits for all messages of `send`, without lingering. Raises the first failure since the previous flush."""
+        await self._client.publisher.flush(self._settings.single_name)
+
+    def messages(
+        self, after: int, *, after_id: str | None = None, on_gap: Callable[[Gap], object] | None = None
+    ) -> AsyncGenerator[Message, None]:
+        """Yields the messages after a cursor that the application keeps, without an end. See `Topic.messages`."""
+        return _without_gaps(follow(self._client.api, self._settings.selection, after, after_id), on_gap)
+
+    def subscriber(
+        self,
+        name: str,
+        *,
+        after: int | None = None,
+        since: datetime | None = None,
+        shared: Shared | None = None,
+        window: int | None = None,
+        count_excess_rejections: bool = False,
+    ) -> "AsyncSubscriber[Message]":
+        """Returns a subscriber whose cursor the node keeps. See `Topic.subscriber`."""
+        api, selection = self._client.api, self._settings.selection
+        subscription = Subscription(api, name, selection, after, since, shared, window, count_excess_rejections)
+        return AsyncSubscriber(self._client, subscription)
+
+
+class AsyncSubscriber(Generic[Item]):
+    """A named subscriber. An `async with` block connects it at once, so that a new name gets everything from then on."""
+
+    def __init__(self, client: Client, subscription: Subscription) -> None:
+        """Use `AsyncTopic.subscriber` or `AsyncPeer.subscriber`."""
+        self._consumer = Consumer(subscription, client.consumers)
+
+    async def __aenter__(self) -> Self:
+        await self._consumer.connect()
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        await self._consumer.close()
+
+    async def consume(
+        self,
+        handler: Callable[[Item], object],
+        *,
+        on_late: Callable[[Item], object] | None = None,
+        on_gap: Callable[[Gap], object] | None = None,
+        on_error: Callable[[Exception, Item, int], object] | None = None,
+        on_failure: FailurePolicy | None = None,
+    ) -> None:
+        """Calls the handler for each item and then acknowledges it, until `stop` is called or the task is cancelled.
+
+        Each function may be a coroutine function. See `Subscriber.consume`.
+        """
+        await self._consumer.run(Handlers(_call, handler, on_late, on_gap, on_error, on_failure or FailurePolicy()))
+
+    def stop(self) -> None:
+        """Makes `consume` return after the running handler. The handler itself may call this."""
+        self._consumer.stop()
+
+    async def change_topics(self) -> None:
+        """Lets the node's subscriber of this name read these topics from now on. It is safe to call at every start."""
+        await self._consumer.subscription.change_topics()
+
+
+async def _call(function: Callable[..., object], *arguments: object) -> None:
+    result = function(*arguments)
+    if result is not None and inspect.isawaitable(result):
+        await result
+
+
+async def _without_gaps(
+    items: AsyncGenerator[Any, None], on_gap: Callable[[Gap], object] | None
+) -> AsyncGenerator[Any, None]:
+    async with aclosing(items):
+        async for item in items:
+            if not isinstance(item, Gap):
+                yield item
+            elif on_gap:
+                await _call(on_gap, item)
+            else:
+                log.warning("a reader passed a gap: %s", item)

@@ -1,0 +1,334 @@
+"""The interface for blocking code."""
+
+import atexit
+import ssl
+import time
+from collections.abc import Callable, Generator, Iterable, Mapping
+from concurrent.futures import Future
+from contextlib import suppress
+from datetime import datetime
+from functools import partial
+from types import TracebackType
+from typing import Any, Generic, Self, TypeVar
+
+from ._access import FilePath, Finder
+from ._api import log
+from ._client import DEFAULT_PATIENCE_SECONDS, INTERRUPTED_CLOSE_SECONDS, Client, TopicSettings, close_timeout
+from ._consumer import Consumer, Handlers
+from ._errors import PeerError
+from ._feed import follow
+from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
+from ._options import FailurePolicy, Selection, Shared, Wait, select
+from ._outgoing import Outgoing, Payload, prepare, to_bytes
+from ._subscription import Subscription
+from ._threads import CallbackThread, LoopThread, ReceiptFuture, serve_handlers
+
+Item = TypeVar("Item", Message, Delivery)
+
+
+class Peer:
+    """A client of a running node, which any number of threads can share. Close it, or use it in a `with` block.
+
+    Args:
+        data_folder: The folder of a node on this machine. Its address and token are read there, also after a restart.
+        api: The URL of a node, such as `https://peer-1.example.org:5002`, in place of a folder.
+        token: The application's token. The default is the folder's own, which has all rights.
+        token_file: A file with the token. It is read again when the node refuses the token.
+        ca: A PEM file with the certificates that may sign that of `api`, or a whole TLS context.
+        patience: For how many seconds a request is repeated after temporary failures. Readers never give up.
+    """
+
+    def __init__(
+        self,
+        data_folder: FilePath | None = None,
+        *,
+        api: str | None = None,
+        token: str | None = None,
+        token_file: FilePath | None = None,
+        ca: FilePath | ssl.SSLContext | None = None,
+        patience: float = DEFAULT_PATIENCE_SECONDS,
+    ) -> None:
+        self._client = Client(Finder(data_folder, api, token, token_file, ca), patience)
+        self._loop = LoopThread()
+        self._callbacks = CallbackThread()
+        self._close_at_exit = partial(self.close, INTERRUPTED_CLOSE_SECONDS)
+        atexit.register(self._close_at_exit)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        self.close(close_timeout(error))
+
+    def close(self, timeout: float | None = None) -> None:
+        """Sends the waiting messages, runs their callbacks, and ends all readers.
+
+        Messages that have no receipt after the timeout fail with `CLOSED`. Failures are logged and not raised, so call
+        `flush` first if they matter.
+        """
+        if not self._loop.is_usable:
+            return
+        end = None if timeout is None else time.monotonic() + timeout
+
+        def time_left() -> float | None:
+            return None if end is None else max(0, end - time.monotonic())
+
+        # Another thread may close it meanwhile.
+        with suppress(PeerError):
+            try:
+                self._loop.run(lambda: self._client.drain(time_left()))
+                self._callbacks.drain(time_left())
+                self._loop.run(lambda: self._client.drain(time_left()))  # The callbacks may have sent more.
+            finally:
+                self._loop.run(lambda: self._client.close(0))
+                self._loop.close()
+                self._callbacks.close()
+                atexit.unregister(self._close_at_exit)
+        self._callbacks.drain(time_left())
+
+    def topic(
+        self,
+        patterns: str,
+        *,
+        origins: Iterable[str] | None = None,
+        valid_keys_only: bool = False,
+        strangers: bool = False,
+        linger: float = 0,
+    ) -> "Topic":
+        """Returns a topic, in which to publish and read messages. It need not be created.
+
+        Args:
+            patterns: A name such as `stock.eu`. Readers can also give `stock.*`, `*`, or several of these with commas.
+            origins: Reads only the messages of these members, by name or full ID. By default any member is trusted.
+            valid_keys_only: Reads only the messages whose key was valid when they reached the node.
+            strangers: Also reads the messages of keys that were never admitted to publish in the topic.
+            linger: Gathers the messages of `send` for up to this many seconds, so that they share an envelope.
+        """
+        return Topic(self, TopicSettings(patterns, select(patterns, origins, valid_keys_only, strangers), linger))
+
+    def flush(self) -> None:
+        """Does what `Topic.flush` does, for all topics."""
+        self._loop.run(self._client.publisher.flush)
+
+    def submit(self, transaction: Payload, *, wait: Wait | None = None) -> TransactionReceipt:
+        """Returns when the node has a plain transaction on disk. The same bytes are always safe to submit again."""
+        data = to_bytes(transaction)
+        return self._loop.run(lambda: self._client.submit(data, wait))
+
+    def find(self, hash: str) -> bytes | None:
+        """Returns the bytes of a transaction, or None if neither the node nor a linked peer has them."""
+        return self._loop.run(lambda: self._client.find(hash))
+
+    def status(self, hash: str, *, wait: Wait | None = None) -> dict[str, Any] | None:
+        """Returns the node's JSON on how far a transaction or envelope has spread, or None if it is unknown."""
+        return self._loop.run(lambda: self._client.status(hash, wait))
+
+    def transactions(
+        self, after: int, *, after_hash: str | None = None, on_gap: Callable[[Gap], object] | None = None
+    ) -> Generator[Delivery, None, None]:
+        """Does what `Topic.messages` does, for all transactions."""
+        return self._follow(None, after, after_hash, on_gap)
+
+    def subscriber(
+        self, name: str, *, after: int | None = None, since: datetime | None = None, shared: Shared | None = None
+    ) -> "Subscriber[Delivery]":
+        """Does what `Topic.subscriber` does, for all transactions."""
+        return Subscriber(self, Subscription(self._client.api, name, None, after, since, shared))
+
+    def request(self, method: str, path: str, json: object = None) -> Any:
+        """Calls any other JSON route, such as `request("GET", "/health")`. Only a GET is retried."""
+        return self._loop.run(lambda: self._client.request(method, path, json))
+
+    def _enqueue(self, message: Outgoing) -> bool:
+        """Returns whether there is room for more."""
+        publisher = self._client.publisher
+        has_room = publisher.memory.take(message)
+        self._loop.call(partial(publisher.add, message))
+        return has_room
+
+    def _follow(
+        self, selection: Selection | None, after: int, after_id: str | None, on_gap: Callable[[Gap], object] | None
+    ) -> Generator[Any, None, None]:
+        items = follow(self._client.api, selection, after, after_id)
+
+        async def take() -> Any:
+            return await anext(items)
+
+        async def close() -> None:
+            await items.aclose()
+
+        while True:
+            item = self._loop.run(take)
+            try:
+                if not isinstance(item, Gap):
+                    yield item
+                elif on_gap:
+                    on_gap(item)
+                else:
+                    log.warning("a reader passed a gap: %s", item)
+            except BaseException:
+                # The garbage collector may run this on any thread, so it must not wait.
+                with suppress(PeerError):
+                    self._loop.start(close)
+                raise
+
+
+class Topic:
+    """A topic, or several for reading. The messages of one node in one topic keep the order of their calls."""
+
+    def __init__(self, peer: Peer, settings: TopicSettings) -> None:
+        """Use `Peer.topic`."""
+        self._peer = peer
+        self._settings = settings
+
+    def publish(
+        self,
+        payload: Payload,
+        *,
+        headers: Mapping[str, str] | None = None,
+        key: str | None = None,
+        wait: Wait | None = None,
+    ) -> Receipt:
+        """Returns when the node has the message on disk. It never lingers.
+
+        After a temporary error, the node may have accepted the message nevertheless.
+
+        Args:
+            payload: Bytes, or text that is sent as UTF-8.
+            headers: Up to 16, of 2 KiB in total. A name has 1 to 64 of `a-z`, `0-9` and `-`.
+            key: An idempotency key, which makes it safe to publish again after a restart of the application. The
+                client's own retries need none.
+            wait: Waits for other nodes too. Check `reached` in the receipt.
+        """
+        future: Future[Receipt] = Future()
+        message = prepare(self._settings.single_name, payload, headers, key, wait, 0, future)
+        message.is_awaited = True
+        self._peer._enqueue(message)
+        try:
+            return future.result()
+        finally:
+            future.cancel()
+
+    def send(
+        self,
+        payload: Payload,
+        *,
+        headers: Mapping[str, str] | None = None,
+        key: str | None = None,
+        wait: Wait | None = None,
+    ) -> Future[Receipt]:
+        """Queues a message as `publish` does, but returns at once, so that many messages share a request.
+
+        It blocks only while 64 MiB wait for the node. If a message fails, those behind it in the topic fail with
+        `not_sent`. The future's callbacks run in order on a thread of their own, and may block or publish.
+        """
+        peer = self._peer
+        topic = self._settings.single_name
+        future = ReceiptFuture(peer._callbacks)
+        if not peer._enqueue(prepare(topic, payload, headers, key, wait, self._settings.linger, future)):
+            peer._loop.run(lambda: peer._client.publisher.wait_for_room(topic))
+        peer._callbacks.wait_for_room()
+        return future
+
+    def flush(self) -> None:
+        """Waits for all messages of `send`, without lingering. Raises the first failure since the previous flush."""
+        topic = self._settings.single_name
+        self._peer._loop.run(lambda: self._peer._client.publisher.flush(topic))
+
+    def messages(
+        self, after: int, *, after_id: str | None = None, on_gap: Callable[[Gap], object] | None = None
+    ) -> Generator[Message, None, None]:
+        """Yields the messages after a cursor that the application keeps, and then each new one, including late ones.
+
+        It continues after restarts of the node. It raises `CURSOR_TOO_OLD` if later messages are gone; to accept that,
+        continue after the error's `gap.through`.
+
+        Args:
+            after: The position of the last message that was handled, or 0 for the oldest.
+            after_id: That message's ID. If the node has another one there, it refuses with `CURSOR_AHEAD`.
+            on_gap: Gets a gap that no message follows yet. The next message has it too.
+        """
+        return self._peer._follow(self._settings.selection, after, after_id, on_gap)
+
+    def subscriber(
+        self,
+        name: str,
+        *,
+        after: int | None = None,
+        since: datetime | None = None,
+        shared: Shared | None = None,
+        window: int | None = None,
+        count_excess_rejections: bool = False,
+    ) -> "Subscriber[Message]":
+        """Returns a subscriber whose cursor the node keeps.
+
+        Args:
+            name: 1 to 64 of `a-z`, `0-9`, `.`, `_` and `-`.
+            after: Where a new name starts, such as 0 for the oldest message. By default it starts with the next one.
+            since: Starts a new name at the first message that reached the node at this time.
+            shared: Shares the work with the other consumers of this name.
+            window: How many messages may be unacknowledged, from the default of 256 to 16,384.
+            count_excess_rejections: Lets the node only count the rejections beyond an origin's share, without a copy,
+                so that one origin cannot stop this subscriber.
+        """
+        api, selection = self._peer._client.api, self._settings.selection
+        subscription = Subscription(api, name, selection, after, since, shared, window, count_excess_rejections)
+        return Subscriber(self._peer, subscription)
+
+
+class Subscriber(Generic[Item]):
+    """A named subscriber. A `with` block connects it at once, so that a new name gets everything from then on."""
+
+    def __init__(self, peer: Peer, subscription: Subscription) -> None:
+        """Use `Topic.subscriber` or `Peer.subscriber`."""
+        self._loop = peer._loop
+        self._consumer = Consumer(subscription, peer._client.consumers)
+
+    def __enter__(self) -> Self:
+        self._loop.run(self._consumer.connect)
+        return self
+
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        with suppress(PeerError):  # Closing the client has closed the subscriber too.
+            self._loop.run(self._consumer.close)
+
+    def consume(
+        self,
+        handler: Callable[[Item], object],
+        *,
+        on_late: Callable[[Item], object] | None = None,
+        on_gap: Callable[[Gap], object] | None = None,
+        on_error: Callable[[Exception, Item, int], object] | None = None,
+        on_failure: FailurePolicy | None = None,
+    ) -> None:
+        """Calls the handler for each item on this thread, and acknowledges it afterwards, until `stop` is called.
+
+        It continues after restarts of the node and suspensions. It raises an error that retrying cannot solve, such as
+        `SUBSCRIBER_TAKEN`. Before it ends, also after Ctrl-C, it sends the last acknowledgements for up to 10 s.
+
+        Args:
+            handler: Raises `Reject` for an item that it can never use. After any other exception, the item is retried.
+            on_late: Handles the messages that come after newer ones. Without it they are rejected, and after an
+                operator's retry the handler gets them.
+            on_gap: Learns that items are or may be missing. The default logs a warning. An exception ends the consumer.
+            on_error: Gets each failure of a handler, with the item and the number of the attempt. The default logs a
+                warning. An exception ends the consumer.
+            on_failure: Says how often and how soon to retry.
+        """
+        policy = on_failure or FailurePolicy()
+        serve_handlers(
+            self._loop, lambda call: self._consumer.run(Handlers(call, handler, on_late, on_gap, on_error, policy))
+        )
+
+    def stop(self) -> None:
+        """Makes `consume` return after the running handler. Any thread, handler or signal handler may call this."""
+        with suppress(PeerError):
+            self._loop.call(self._consumer.stop)
+
+    def change_topics(self) -> None:
+        """Lets the node's subscriber of this name read these topics from now on. It is safe to call at every start."""
+        self._loop.run(self._consumer.subscription.change_topics)

@@ -1,0 +1,322 @@
+"""Passes the items of a named subscriber to a handler, for both blocking code and asyncio."""
+
+import asyncio
+import time
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import Any
+
+from ._acknowledgements import Acknowledgements
+from ._api import log
+from ._errors import PeerError, Reject
+from ._feed import Feed, Row
+from ._models import Delivery, Gap, Message
+from ._options import FailurePolicy, retry_delay
+from ._subscription import Subscription
+
+_CLOSE_TIMEOUT_SECONDS = 10
+# The node accepts no longer reason, in UTF-16 code units.
+_MAX_REASON_LENGTH = 200
+# A shared subscriber has no more unacknowledged items than this.
+_MAX_FAILURES = 4096
+# Handlers that never await would otherwise keep the event loop from sending acknowledgements.
+_MAX_BUSY_SECONDS = 0.002
+
+
+@dataclass(frozen=True, slots=True)
+class Handlers:
+    call: Callable[..., Awaitable[None]]
+    """Runs one of the application's functions with its arguments, in the place where the application expects it."""
+    on_item: Callable[[Any], object]
+    on_late: Callable[[Any], object] | None
+    on_gap: Callable[[Gap], object] | None
+    on_error: Callable[[Exception, Any, int], object] | None
+    policy: FailurePolicy
+
+
+@dataclass(frozen=True, slots=True)
+class _Failure:
+    attempts: int
+    counted: int
+    """How many of the attempts count towards a rejection."""
+    retry_at: float
+    reason: str
+
+
+class _ApplicationError(Exception):
+    """Carries an error of a listener past the code that retries the node's errors."""
+
+    def __init__(self, error: Exception) -> None:
+        self.error = error
+
+
+class Consumer:
+    """Handles one item at a time, and acknowledges it afterwards. Only the event loop's thread may use this."""
+
+    def __init__(self, subscription: Subscription, connected: set["Consumer"]) -> None:
+        """The consumer is a member of `connected` for as long as it needs to be closed."""
+        self.subscription = subscription
+        self._connected = connected
+        self._acknowledgements = Acknowledgements(subscription, self._end_with)
+        self._feed: Feed | None = None
+        self._was_connected = False
+        self._reconnects = 0
+        self._failures: dict[str, _Failure] = {}
+        self._consecutive_rejections = 0
+        self._reported_gap: Gap | None = None
+        self._work: asyncio.Task[None] | None = None
+        self._is_in_handler = False
+        self._is_stopping = False
+        self._refusal: PeerError | None = None
+
+    async def connect(self) -> None:
+        """Returns once the node knows the subscriber."""
+        if self._work is None:
+            self._connected.add(self)
+            try:
+                await self._open(time.monotonic() + self.subscription.api.patience)
+            except BaseException:
+                self._connected.discard(self)
+                raise
+
+    async def run(self, handlers: Handlers) -> None:
+        """Returns after `stop`, or raises the error that has ended the consumer."""
+        if self._work:
+            raise RuntimeError(f"the subscriber {self.subscription.name!r} is already consuming")
+        self._connected.add(self)
+        self._work = work = asyncio.create_task(self._consume_streams(handlers))
+        try:
+            await asyncio.wait([work])
+        finally:
+            try:
+                await self.close()
+            finally:
+                refusal, self._refusal = self._refusal, None
+                self._work, self._is_stopping = None, False
+        error = refusal if work.cancelled() else work.exception() or refusal
+        if error:
+            raise error.error if isinstance(error, _ApplicationError) else error
+
+    def stop(self) -> None:
+        """Lets the running handler finish, and starts no other."""
+        self._is_stopping = True
+        if self._work and not self._is_in_handler:
+            self._work.cancel()
+
+    async def close(self) -> None:
+        """Cancels the running handler, and disconnects after the last acknowledgements."""
+        try:
+            if self._work and not self._work.done():
+                self._is_stopping = True
+                self._work.cancel()
+                await asyncio.wait([self._work], timeout=_CLOSE_TIMEOUT_SECONDS)
+            await self._acknowledgements.wait(min(_CLOSE_TIMEOUT_SECONDS, self.subscription.api.patience))
+        finally:
+            if count := self._acknowledgements.abandon():
+                self._warn(f"could not save {count} acknowledgements, so those items may come again")
+            self._disconnect()
+            self._connected.discard(self)
+
+    def _end_with(self, refusal: PeerError) -> None:
+        self._refusal = self._refusal or refusal
+        if self._work:
+            self.stop()
+
+    def _disconnect(self) -> None:
+        if self._feed:
+            self._feed.close()
+        self._feed = None
+
+    async def _open(self, deadline: float | None = None) -> Feed:
+        while self._feed is None:
+            try:
+                self._feed = await self.subscription.open(is_first=not self._was_connected)
+                self._was_connected = True
+            except PeerError as error:
+                if deadline is not None and time.monotonic() > deadline:
+                    raise
+                await self._recover(error)
+        return self._feed
+
+    async def _recover(self, error: PeerError) -> None:
+        self._reconnects += 1
+        await self.subscription.recover(error, self._reconnects - 1)
+
+    async def _consume_streams(self, handlers: Handlers) -> None:
+        while not self._is_stopping:
+            feed = await self._open()
+            try:
+                await self._consume(feed, handlers)
+            except PeerError as error:
+                self._disconnect()
+                if error.code == "SUBSCRIBER_MOVED":
+                    self._failures.clear()
+                if not self._is_stopping:
+                    await self._recover(error)
+                    # Otherwise the new stream would repeat items whose acknowledgements are still on their way.
+                    await self._acknowledgements.wait()
+
+    async def _consume(self, feed: Feed, handlers: Handlers) -> None:
+        busy_until = 0.0
+        while not self._is_stopping:
+            if time.monotonic() > busy_until:
+                await asyncio.sleep(0)
+                busy_until = time.monotonic() + _MAX_BUSY_SECONDS
+            self._require_current(feed)
+            row = self._next(feed)
+            if isinstance(row, Row):
+                await self._deliver(feed, row, handlers)
+            elif gap := feed.take_gap():
+                await self._report_gap(gap, handlers)
+            elif feed.end and not feed.rows:
+                raise feed.end
+            else:
+                await feed.wait(row)
+
+    def _require_current(self, feed: Feed) -> None:
+        """The node sends the rows of an ended stream again, perhaps to another worker. Those before a gap stay ours."""
+        if feed.end and (self.subscription.shared or not feed.end.gap or not feed.rows):
+            raise feed.end
+
+    def _next(self, feed: Feed) -> Row | float | None:
+        """Returns the row to handle now, or the seconds until a retry is due, or None if there is no row."""
+        now = time.monotonic()
+        wait = None
+        outdated = []
+        try:
+            for row in feed.rows.values():
+                is_shared = self.subscription.shared is not None
+                if is_shared and (self.subscription.has_expired(row) or row.sequence in self._acknowledgements):
+                    # The node has taken it back, or has repeated it just before our acknowledgement arrived.
+                    outdated.append(row)
+                    continue
+                failure = self._failures.get(row.id)
+                if failure is None or failure.retry_at <= now:
+                    return row
+                wait = min(failure.retry_at - now, wait or float("inf"))
+                if not is_shared:
+                    break
+            return wait
+        finally:
+            for row in outdated:
+                feed.remove(row)
+
+    async def _deliver(self, feed: Feed, row: Row, handlers: Handlers) -> None:
+        item = await feed.load(row)
+        if not await self.subscription.extend(row) and feed.rows.get(row.sequence) is row:
+            feed.remove(row)
+            return
+        if item.gap and row.id not in self._failures:
+            await self._report_gap(item.gap, handlers)
+        self._require_current(feed)
+        if self._is_stopping:
+            return
+        self._reconnects = 0
+        is_done = await self._handle(row, item, handlers)
+        if feed.end and feed.end.code == "SUBSCRIBER_MOVED":
+            raise feed.end  # An acknowledgement could undo the operator's move.
+        if is_done:
+            feed.remove(row)
+            self._failures.pop(row.id, None)
+            self._acknowledgements.add(row)
+        elif not self._is_stopping:
+            await self._postpone(feed, row)
+
+    async def _handle(self, row: Row, item: Message | Delivery, handlers: Handlers) -> bool:
+        """Makes one attempt, and returns whether the item may be acknowledged."""
+        handler = handlers.on_item
+        if isinstance(item, Message):
+            if item.missing and row.id not in self._failures:
+                self._warn(f"lacks messages of {item.topic} before {row.id[:10]}: {item.missing}")
+            if item.order != "next" and handlers.on_late:
+                handler = handlers.on_late
+            elif item.order != "next" and not item.retry:  # An operator who retries it wants it handled.
+                return await self._reject(row, Reject(f"{item.order}: newer messages were delivered before it"))
+        try:
+            await self._call(handlers, handler, item)
+        except _ApplicationError as failed:
+            if isinstance(failed.error, Reject):
+                return await self._reject(row, failed.error)
+            return await self._follow_policy(row, item, failed.error, handlers)
+        self._consecutive_rejections = 0
+        return True
+
+    async def _follow_policy(self, row: Row, item: Message | Delivery, error: Exception, handlers: Handlers) -> bool:
+        policy = handlers.policy
+        earlier = self._failures.pop(row.id, _Failure(0, 0, 0, ""))
+        attempt = earlier.attempts + 1
+        if handlers.on_error:
+            await self._call(handlers, handlers.on_error, error, item, attempt)
+        else:
+            self._warn(f"failed on {row.id[:10]}, attempt {attempt}: {error!r}", error if attempt == 1 else None)
+        counted = earlier.counted + (policy.counts is None or bool(policy.counts(error)))
+        if policy.reject_after is not None and counted >= policy.reject_after:
+            limit = policy.max_consecutive_rejections
+            if limit is None or self._consecutive_rejections < limit:
+                self._consecutive_rejections += 1
+                return await self._reject(row, error)
+            if earlier.counted < policy.reject_after:
+                self._warn(f"has rejected {limit} items in a row, so its destination may be broken; it retries")
+        retry_at = time.monotonic() + retry_delay(policy, attempt)
+        self._failures[row.id] = _Failure(attempt, counted, retry_at, _reason(error))
+        if len(self._failures) > _MAX_FAILURES:
+            del self._failures[next(iter(self._failures))]
+        return False
+
+    async def _reject(self, row: Row, error: Exception) -> bool:
+        """Returns whether the node has recorded the rejection. A consumer that is stopping waits only briefly."""
+        try:
+            async with asyncio.timeout(_CLOSE_TIMEOUT_SECONDS if self._is_stopping else None):
+                await self.subscription.reject(row, _reason(error))
+        except TimeoutError:
+            return False
+        self._warn(f"rejected {row.id[:10]}: {_reason(error)!r}")
+        return True
+
+    async def _postpone(self, feed: Feed, row: Row) -> None:
+        """Reports a failure. A shared item goes back to the node, which frees its place for other work."""
+        failure = self._failures[row.id]
+        if not await self.subscription.report_failure(row, failure.reason):
+            del self._failures[row.id]
+            feed.remove(row)
+            if not self.subscription.shared:
+                feed.close("an operator has skipped an item")  # The next stream repeats the rows behind this one.
+        elif self.subscription.shared:
+            row = feed.rows.get(row.sequence, row)
+            feed.remove(row)
+            if feed.end or self.subscription.has_expired(row):
+                return
+            is_released = await self.subscription.release(row, max(0, failure.retry_at - time.monotonic()))
+            if not is_released and row.sequence not in feed.rows:
+                feed.put(row)
+
+    async def _report_gap(self, gap: Gap, handlers: Handlers) -> None:
+        if gap == self._reported_gap:
+            return
+        if handlers.on_gap:
+            await self._call(handlers, handlers.on_gap, gap)
+        else:
+            self._warn(f"passed a gap: {gap}")
+        self._reported_gap = gap
+
+    async def _call(self, handlers: Handlers, function: Callable[..., object], *arguments: object) -> None:
+        self._is_in_handler = True
+        try:
+            await handlers.call(function, *arguments)
+        except Exception as error:
+            raise _ApplicationError(error) from error
+        except asyncio.CancelledError as cancelled:
+            if self._work is None or self._work.cancelling():
+                raise
+            # Something that the handler awaited was cancelled, which must not end the consumer silently.
+            raise _ApplicationError(RuntimeError("the handler was cancelled")) from cancelled
+        finally:
+            self._is_in_handler = False
+
+    def _warn(self, text: str, error: Exception | None = None) -> None:
+        log.warning("the subscriber %s %s", self.subscription.name, text, exc_info=error)
+
+
+def _reason(error: Exception) -> str:
+    text = str(error) or type(error).__name__
+    return text.encode("utf-16-le", "replace")[: 2 * _MAX_REASON_LENGTH].decode("utf-16-le", "ignore")

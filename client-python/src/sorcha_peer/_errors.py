@@ -1,0 +1,77 @@
+"""The exceptions of the package."""
+
+import json
+from typing import Any
+
+from ._models import Gap, parse_gap
+
+
+class PeerError(Exception):
+    """A refusal by the node, or its silence."""
+
+    code: str
+    """An error code of the API, `HTTP_502` or the like from a proxy, `UNREACHABLE`, or `CLOSED` after `close`."""
+    status: int
+    """The HTTP status, or 0 if there was no response."""
+    detail: str
+    retry_after: float | None = None
+    """The pause that the node asks for, in seconds."""
+    gap: Gap | None = None
+    """What is missing, after `CURSOR_TOO_OLD` or `SUBSCRIBER_SUSPENDED`."""
+    not_sent: bool = False
+    """Whether this message was not published only because an earlier one failed. The code is that message's."""
+
+    def __init__(self, code: str, status: int, detail: str) -> None:
+        super().__init__(code, status, detail)
+        self.code = code
+        self.status = status
+        self.detail = detail
+
+    def __str__(self) -> str:
+        return f"{self.code}: {'not sent, because an earlier message failed: ' if self.not_sent else ''}{self.detail}"
+
+    @property
+    def is_temporary(self) -> bool:
+        """Whether the same request may succeed later."""
+        return self.code != "CLOSED" and (self.status in (0, 408, 429) or self.status >= 500)
+
+
+class Reject(Exception):
+    """A handler raises this, with a reason, for an item that it can never use. The node keeps it for an operator."""
+
+
+def from_problem(problem: Any, status: int) -> PeerError:
+    """Reads problem details, or whatever a proxy has sent in their place."""
+    members = problem if isinstance(problem, dict) else {}
+    if isinstance(members.get("status"), int):
+        status = members["status"]
+    code, detail = members.get("code", f"HTTP_{status}"), members.get("detail", f"the response has status {status}")
+    error = PeerError(str(code), status, str(detail))
+    error.gap = parse_gap(members.get("gap"))
+    return error
+
+
+def from_body(body: bytes, status: int) -> PeerError:
+    try:
+        return from_problem(json.loads(body), status)
+    except ValueError:
+        return from_problem(None, status)
+
+
+def unreachable(what: str, cause: object) -> PeerError:
+    return PeerError("UNREACHABLE", 0, f"{what}: {str(cause) or type(cause).__name__}")
+
+
+def bad_response(detail: str) -> PeerError:
+    return PeerError("HTTP_502", 502, detail)
+
+
+def closed() -> PeerError:
+    return PeerError("CLOSED", 0, "the client is closed")
+
+
+def copy_of(error: PeerError, not_sent: bool = False) -> PeerError:
+    """Each caller gets its own exception, because raising one changes its traceback."""
+    copy = PeerError(error.code, error.status, error.detail)
+    copy.retry_after, copy.gap, copy.not_sent = error.retry_after, error.gap, not_sent
+    return copy

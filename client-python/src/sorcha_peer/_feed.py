@@ -1,0 +1,206 @@
+"""One connection to a stream of messages or transactions."""
+
+import asyncio
+import json
+import struct
+import time
+from collections import OrderedDict
+from collections.abc import AsyncGenerator
+from contextlib import aclosing, suppress
+from dataclasses import dataclass, replace
+from typing import Any, Self
+from urllib.parse import urlencode
+
+import aiohttp
+
+from ._api import Api, unless
+from ._errors import PeerError, from_body, unreachable
+from ._events import Event, EventParser
+from ._models import Delivery, Gap, Message, parse_delivery, parse_gap, parse_message
+from ._options import Selection
+
+# Reading pauses above either limit.
+_MAX_ROWS = 4096
+_MAX_BYTES = 16 << 20
+# The node returns no more transactions in one batch.
+_MAX_PAGE_ROWS = 1024
+_PAGE_ENTRY = struct.Struct(">q32si")
+
+
+@dataclass(slots=True, eq=False)
+class Row:
+    """An item as the stream announces it: a whole message, or a transaction without its bytes."""
+
+    sequence: int
+    id: str
+    item: Message | Delivery
+    rewound_at_millis: int
+    announced_at: float
+    """When it arrived or its timeout was restarted, by `time.monotonic()`."""
+
+
+class Feed:
+    """Queues the announced rows, and loads the bytes of transactions on demand."""
+
+    def __init__(self, api: Api, response: aiohttp.ClientResponse) -> None:
+        self.rows: OrderedDict[int, Row] = OrderedDict()
+        self.end: PeerError | None = None
+        self._api = api
+        self._response = response
+        self._queued_bytes = 0
+        self._page: dict[int, bytes | None] = {}
+        self._gap: Gap | None = None
+        self._changed = asyncio.Event()
+        self._has_room = asyncio.Event()
+        self._reader = asyncio.create_task(self._read())
+
+    @classmethod
+    async def open(cls, api: Api, selection: Selection | None, query: dict[str, Any]) -> Self:
+        """Opens a stream of the selected messages, or else of transactions."""
+        query = {name: value for name, value in query.items() if value is not None} | {"gaps": "true"}
+        if selection:
+            query |= {"topics": ",".join(selection.terms), "strangers": json.dumps(selection.strangers), "raw": "true"}
+        path = f"/{'messages' if selection else 'transactions'}/stream?{urlencode(query)}"
+        return cls(api, await api.open("GET", path, is_stream=True))
+
+    def close(self, cause: object = "the client closed it") -> None:
+        self._finish(cause)
+        self._reader.cancel()
+        self._response.close()
+
+    def take_gap(self) -> Gap | None:
+        """Returns, once, a gap that follows the queued rows and that no item has reported."""
+        gap, self._gap = self._gap, None
+        return gap
+
+    def put(self, row: Row) -> None:
+        self._queued_bytes += _size(row) - _size(self.rows.get(row.sequence))
+        self.rows[row.sequence] = row
+
+    def remove(self, row: Row) -> None:
+        self._queued_bytes -= _size(self.rows.pop(row.sequence, None))
+        if len(self.rows) < _MAX_ROWS // 2 and self._queued_bytes < _MAX_BYTES // 2:
+            self._has_room.set()
+
+    async def wait(self, seconds: float | None = None) -> None:
+        """Waits until something arrives, the stream ends, or the time is over."""
+        self._changed.clear()
+        with suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                await self._changed.wait()
+
+    async def load(self, row: Row) -> Message | Delivery:
+        """Returns the item with its bytes. One request also loads those of the following transactions."""
+        if isinstance(row.item, Message):
+            return row.item
+        if not row.item.retry and row.sequence not in self._page:
+            self._page = await self._load_page(row.sequence)
+        if row.sequence in self._page:
+            return replace(row.item, data=self._page[row.sequence])
+        # After a suspension the log may lack the transaction, but a linked peer may still have it.
+        return replace(row.item, data=await find_transaction(self._api, row.id))
+
+    async def _load_page(self, first: int) -> dict[int, bytes | None]:
+        limit = min(_MAX_PAGE_ROWS, max([first, *self.rows]) - first + 1)
+        path = f"/transactions/batch?after={first - 1}&limit={limit}"
+        try:
+            body = await self._api.retry(lambda: self._api.read("GET", path))
+        except PeerError as error:
+            if error.is_temporary:
+                raise
+            if error.gap and error.gap.cause == "damaged":
+                # The node found the damage after it sent the event. A new stream reports the gap.
+                raise unreachable("the next transaction is damaged", error) from None
+            return {}
+        page: dict[int, bytes | None] = {}
+        start = 0
+        while start < len(body):
+            sequence, _, length = _PAGE_ENTRY.unpack_from(body, start)
+            start += _PAGE_ENTRY.size
+            page[sequence] = None if length < 0 else body[start : start + length]
+            start += max(0, length)
+        return page
+
+    async def _read(self) -> None:
+        parser = EventParser()
+        try:
+            async with aclosing(self._api.chunks(self._response)) as chunks:
+                async for chunk in chunks:
+                    for event in parser.push(chunk):
+                        if not self.end:
+                            self._receive(event)
+                    self._changed.set()
+                    if len(self.rows) > _MAX_ROWS or self._queued_bytes > _MAX_BYTES:
+                        self._has_room.clear()
+                        await self._has_room.wait()
+        except (PeerError, AttributeError, KeyError, TypeError, ValueError) as error:
+            self._finish(error.detail if isinstance(error, PeerError) else f"it is malformed: {error!r}")
+        finally:
+            self._finish("the node closed it")
+
+    def _receive(self, event: Event) -> None:
+        if event.type in (b"message", b"transaction"):
+            row = _parse_row(event)
+            if row.item.gap:
+                self._gap = None
+            self.put(row)
+        elif event.type == b"gap":
+            self._gap = parse_gap(json.loads(event.data))
+        elif event.type == b"lagged":
+            self.end = from_body(event.data, 500)
+        elif event.type in (b"taken", b"moved", b"removed"):
+            self.end = from_body(event.data, 500)
+            self.rows.clear()
+            self._queued_bytes = 0
+
+    def _finish(self, cause: object) -> None:
+        self.end = self.end or unreachable("the stream ended", cause)
+        self._changed.set()
+
+
+async def follow(api: Api, selection: Selection | None, after: int, after_id: str | None) -> AsyncGenerator[Any, None]:
+    """Yields the items after a cursor, and each gap that no item follows yet. It reconnects after the last item."""
+    failures = 0
+    while True:
+        feed = None
+        try:
+            feed = await Feed.open(api, selection, {"after": after, "afterId" if selection else "afterHash": after_id})
+            while True:
+                if feed.rows:
+                    row = next(iter(feed.rows.values()))
+                    item = await feed.load(row)
+                    feed.remove(row)
+                    after, after_id, failures = row.sequence, row.id, 0
+                    yield item
+                elif gap := feed.take_gap():
+                    yield gap
+                elif feed.end:
+                    raise feed.end
+                else:
+                    await feed.wait()
+        except PeerError as error:
+            await api.back_off(error, failures)
+            failures += 1
+        finally:
+            if feed:
+                feed.close()
+
+
+async def find_transaction(api: Api, hash: str) -> bytes | None:
+    return await unless("NOT_FOUND", api.retry(lambda: api.read("GET", f"/transactions/{hash}")))
+
+
+def _parse_row(event: Event) -> Row:
+    members = json.loads(event.data.decode())
+    rewound_at = members.get("rewoundAt", 0)
+    if event.type == b"transaction":
+        delivery = parse_delivery(members)
+        return Row(delivery.sequence, delivery.hash, delivery, rewound_at, time.monotonic())
+    if event.payload is None:
+        raise ValueError("a message has no raw payload, so the node may be older than 0.3.0")
+    message = parse_message(members, event.payload)
+    return Row(message.position, message.id, message, rewound_at, time.monotonic())
+
+
+def _size(row: Row | None) -> int:
+    return len(row.item.data or b"") if row else 0

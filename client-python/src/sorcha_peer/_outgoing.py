@@ -1,0 +1,83 @@
+"""A message on its way to the node."""
+
+import asyncio
+import concurrent.futures
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from ._errors import PeerError
+from ._models import Receipt
+from ._options import Wait, wait_query
+
+Payload = bytes | bytearray | memoryview | str
+
+_HEADER_NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,63}")
+_NOT_TEXT = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]")
+_KEY = re.compile(r"[!#-~]{1,128}")
+_MAX_HEADERS = 16
+_MAX_HEADER_BYTES = 2048
+# What a message adds to a request at most, besides its topic, key, headers and payload.
+_OVERHEAD_BYTES = 128
+
+
+@dataclass(slots=True, eq=False)
+class Outgoing:
+    topic: str
+    payload: bytes
+    headers: dict[str, str]
+    key: str | None
+    query: str
+    """Asks for its wait."""
+    size: int
+    """An upper bound for its bytes in a bulk request."""
+    linger: float
+    future: asyncio.Future[Receipt] | concurrent.futures.Future[Receipt]
+    is_awaited: bool = False
+    """Whether its caller is sure to see a failure."""
+    serial: int = 0
+
+
+def prepare(
+    topic: str,
+    payload: Payload,
+    headers: Mapping[str, str] | None,
+    key: str | None,
+    wait: Wait | None,
+    linger: float,
+    future: asyncio.Future[Receipt] | concurrent.futures.Future[Receipt],
+) -> Outgoing:
+    """Checks and copies a message. If the node had to refuse it, the others in the same request would fail too."""
+    if key is not None and not (isinstance(key, str) and _KEY.fullmatch(key)):
+        raise _invalid("key (expected: 1 to 128 ASCII characters without spaces or quotes)")
+    data = to_bytes(payload)
+    copied = dict(headers or {})
+    size = _OVERHEAD_BYTES + len(topic) + len(key or "") + _checked_size(copied) + len(data)
+    return Outgoing(topic, data, copied, key, wait_query(wait), size, linger, future)
+
+
+def to_bytes(payload: Payload) -> bytes:
+    if isinstance(payload, str):
+        return payload.encode()
+    if isinstance(payload, (bytes, bytearray, memoryview)):
+        return bytes(payload)
+    raise TypeError(f"payload: {type(payload).__name__} (expected: bytes or str)")
+
+
+def _checked_size(headers: dict[str, str]) -> int:
+    size = 0
+    for name, value in headers.items():
+        if not _HEADER_NAME.fullmatch(name):
+            raise _invalid(f"header name: {name!r} (expected: 1 to 64 of a-z, 0-9 and '-', not beginning with '-')")
+        if not isinstance(value, str) or _NOT_TEXT.search(value):
+            raise _invalid(f"header {name} (expected: text without control characters)")
+        size += len(name) + len(value.encode())
+    if len(headers) > _MAX_HEADERS or size > _MAX_HEADER_BYTES:
+        raise _invalid(
+            f"headers: {len(headers)} of {size} bytes (expected: at most {_MAX_HEADERS}, of {_MAX_HEADER_BYTES} bytes)"
+        )
+    return size
+
+
+def _invalid(detail: str) -> PeerError:
+    return PeerError("BAD_PARAMETER", 400, detail)

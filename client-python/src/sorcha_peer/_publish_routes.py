@@ -1,0 +1,97 @@
+"""The requests that publish messages. docs/reference/messages.md describes the bulk format."""
+
+import json
+import struct
+from collections.abc import AsyncGenerator, Sequence
+from contextlib import aclosing
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import quote
+
+from ._api import Api
+from ._errors import PeerError, bad_response, from_problem
+from ._models import Receipt
+from ._topic_queue import Batch
+
+_COUNT = struct.Struct(">H").pack
+_LENGTH = struct.Struct(">I").pack
+# A line has at most 4,096 receipts of a few hundred bytes.
+_MAX_LINE_BYTES = 16 << 20
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """The receipts of the first messages of a batch, and a refusal if those are not all."""
+
+    receipts: list[Receipt]
+    refusal: PeerError | None = None
+
+
+async def post_bulk(api: Api, batches: Sequence[Batch], query: str) -> AsyncGenerator[list[Outcome], None]:
+    """Yields the outcomes of batches of different topics after the fsync, and again after a wait for copies."""
+    lines_left = 2 if query else 1
+    partial = b""
+    async with aclosing(api.chunks(await api.open("POST", f"/messages{query}", _encode(batches)))) as chunks:
+        async for chunk in chunks:
+            *lines, partial = (partial + chunk).split(b"\n")
+            if len(partial) > _MAX_LINE_BYTES:
+                raise bad_response("a line of the response is too long")
+            for line in lines[:lines_left]:
+                lines_left -= 1
+                yield _parse_outcomes(line, batches)
+    if lines_left:
+        raise bad_response("the response is incomplete")
+
+
+async def post_single(api: Api, batches: Sequence[Batch], query: str) -> AsyncGenerator[list[Outcome], None]:
+    """Publishes one message that is too large for a bulk request."""
+    group = batches[0].groups[0]
+    message = group.messages[0]
+    headers = {f"Sorcha-Header-{name}": quote(value, safe="") for name, value in message.headers.items()}
+    headers["Idempotency-Key"] = group.key
+    response = await api.json("POST", f"/topics/{message.topic}/messages{query}", message.payload, headers)
+    try:
+        receipts = _parse_receipts(response, 1)
+    except (KeyError, TypeError):
+        raise bad_response("the response has no receipt") from None
+    yield [Outcome(receipts)]
+
+
+def _encode(batches: Sequence[Batch]) -> bytes:
+    parts: list[bytes] = []
+    for batch in batches:
+        parts += (_text(batch.queue.topic), _COUNT(len(batch.groups)))
+        for group in batch.groups:
+            parts += (_text(group.key), _COUNT(len(group.messages)))
+            for message in group.messages:
+                parts.append(_COUNT(len(message.headers)))
+                for name, value in message.headers.items():
+                    parts += (_text(name), _text(value))
+                parts += (_LENGTH(len(message.payload)), message.payload)
+    return b"".join(parts)
+
+
+def _text(text: str) -> bytes:
+    encoded = text.encode()
+    return _COUNT(len(encoded)) + encoded
+
+
+def _parse_outcomes(line: bytes, batches: Sequence[Batch]) -> list[Outcome]:
+    outcomes = []
+    try:
+        for batch, topic in zip(batches, json.loads(line)["topics"], strict=True):
+            runs = topic.get("published", ())
+            if sum(run["count"] for run in runs) > len(batch.messages):
+                raise ValueError("more receipts than messages")
+            receipts = [receipt for run in runs for receipt in _parse_receipts(run, run["count"])]
+            is_complete = len(receipts) == len(batch.messages)
+            outcomes.append(Outcome(receipts, None if is_complete else from_problem(topic.get("problem"), 502)))
+    except (AttributeError, KeyError, TypeError, ValueError):
+        raise bad_response("the response does not match the request") from None
+    return outcomes
+
+
+def _parse_receipts(run: dict[str, Any], count: int) -> list[Receipt]:
+    envelope, epoch, first = run["envelope"], run["epoch"], run["firstNumber"]
+    already, reached, nodes = run.get("already", False), run.get("reached"), tuple(run.get("nodes", ()))
+    return [Receipt(envelope, epoch, first + index, already, reached, nodes) for index in range(count)]

@@ -1,0 +1,296 @@
+"""Combines the messages of all topics into requests, and repeats those that fail."""
+
+import asyncio
+import concurrent.futures
+import threading
+from collections import Counter
+from collections.abc import Coroutine
+from contextlib import aclosing
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from ._api import Api, log
+from ._errors import PeerError, closed, copy_of
+from ._models import Receipt
+from ._outgoing import Outgoing
+from ._publish_routes import Outcome, post_bulk, post_single
+from ._topic_queue import Batch, TopicQueue
+
+# A larger message goes by itself, to the route of its topic.
+_MAX_BULK_BYTES = 512 << 10
+_MAX_BULK_TOPICS = 256
+# These apply to the bulk requests with the same wait, so that a long wait holds up no other.
+_MAX_UNSTORED_REQUESTS = 2
+_MAX_OPEN_REQUESTS = 16
+# The node remembers an idempotency key for ten minutes. A later retry could publish a second message.
+_MAX_PATIENCE_SECONDS = 9 * 60
+_MAX_FAILED_TOPICS = 4096
+
+_MAX_MEMORY_BYTES = 64 << 20
+# Each topic can hold this much beyond the limit, so that a backlog of readings does not hold up an alarm.
+_TOPIC_RESERVE_BYTES = 16 << 10
+_MAX_MEMORY_WITH_RESERVES_BYTES = 80 << 20
+# Roughly what the objects of a waiting message take, most of it for its future.
+_MESSAGE_OBJECT_BYTES = 2048
+
+
+class Memory:
+    """Counts the bytes of the messages that have no outcome yet. Any thread may use it."""
+
+    def __init__(self) -> None:
+        self._lock = threading.RLock()
+        self._total = 0
+        self._by_topic: Counter[str] = Counter()
+
+    def take(self, message: Outgoing) -> bool:
+        """Returns whether there is still room. Otherwise the message is accepted too, but its sender must wait."""
+        with self._lock:
+            self._total += message.size + _MESSAGE_OBJECT_BYTES
+            self._by_topic[message.topic] += message.size + _MESSAGE_OBJECT_BYTES
+            return self.has_room(message.topic)
+
+    def release(self, message: Outgoing) -> None:
+        with self._lock:
+            self._total -= message.size + _MESSAGE_OBJECT_BYTES
+            self._by_topic[message.topic] -= message.size + _MESSAGE_OBJECT_BYTES
+            if not self._by_topic[message.topic]:
+                del self._by_topic[message.topic]
+
+    def has_room(self, topic: str) -> bool:
+        with self._lock:
+            has_reserve = self._by_topic[topic] <= _TOPIC_RESERVE_BYTES
+            return self._total <= (_MAX_MEMORY_WITH_RESERVES_BYTES if has_reserve else _MAX_MEMORY_BYTES)
+
+
+@dataclass(slots=True, eq=False)
+class _Request:
+    query: str
+    is_bulk: bool
+    batches: list[Batch] = field(default_factory=list)
+    size: int = 0
+    is_stored: bool = False
+
+
+class Publisher:
+    """A request takes what has gathered in all topics that are ready and have the same wait.
+
+    After a failure, each topic repeats its own batch with the same keys. Except for `memory`, only the event loop's
+    thread may use this.
+    """
+
+    def __init__(self, api: Api) -> None:
+        self.memory = Memory()
+        self._api = api
+        self._queues: dict[str, TopicQueue] = {}
+        # The queues that may have something to send, the longest waiting first.
+        self._offered: dict[TopicQueue, None] = {}
+        self._bulk_requests: set[_Request] = set()
+        self._tasks: set[asyncio.Task[Any]] = set()
+        # The first failure of each topic that no caller was sure to see, until a flush raises it.
+        self._failures: dict[str, PeerError] = {}
+        self._progress = asyncio.Event()
+        self._max_request_bytes = _MAX_BULK_BYTES
+        self._serial = 0
+        self._is_scheduled = False
+        self._is_closed = False
+
+    def add(self, message: Outgoing) -> None:
+        """Queues a message for which `memory.take` was called."""
+        if self._is_closed:
+            self._settle(message, closed())
+            return
+        queue = self._queues.get(message.topic)
+        if queue is None:
+            queue = self._queues[message.topic] = TopicQueue(message.topic, self._settle)
+        self._serial += 1
+        message.serial = self._serial
+        queue.add(message, self._stop_lingering)
+        self._offer(queue)
+
+    async def wait_for_room(self, topic: str) -> None:
+        for queue in self._queues.values():
+            self._stop_lingering(queue)
+        while not self.memory.has_room(topic):
+            await self._progress.wait()
+
+    async def drain(self, topic: str | None = None) -> None:
+        """Sends what lingers in one topic or in all, and waits until the present messages have an outcome."""
+        last = self._serial
+        queues = [queue for queue in self._queues.values() if topic in (None, queue.topic)]
+        for queue in queues:
+            self._stop_lingering(queue)
+        for queue in queues:
+            while (oldest := queue.oldest()) and oldest.serial <= last:
+                await self._progress.wait()
+
+    async def flush(self, topic: str | None = None) -> None:
+        await self.drain(topic)
+        failures = [self._failures.pop(name) for name in list(self._failures) if topic in (None, name)]
+        if failures:
+            raise failures[0]
+
+    async def abort(self) -> None:
+        """Fails the remaining messages, some of which the node may have accepted."""
+        self._is_closed = True
+        for task in self._tasks:
+            task.cancel()
+        for queue in self._queues.values():
+            queue.fail(closed(), blames_earlier=False)
+        self._queues.clear()
+        self._offered.clear()
+        self._wake()
+        await asyncio.gather(*self._tasks, return_exceptions=True)
+
+    def _settle(self, message: Outgoing, outcome: Receipt | PeerError | None) -> None:
+        self.memory.release(message)
+        try:
+            if isinstance(outcome, PeerError):
+                self._note_failure(message, outcome)
+                message.future.set_exception(outcome)
+                message.future.exception()  # Otherwise asyncio logs each one again.
+            elif outcome:
+                message.future.set_result(outcome)
+        except (asyncio.InvalidStateError, concurrent.futures.InvalidStateError):
+            pass  # Its caller has cancelled it.
+
+    def _note_failure(self, message: Outgoing, error: PeerError) -> None:
+        if message.is_awaited or error.not_sent or message.future.cancelled():
+            return
+        known = self._failures.get(message.topic)
+        if known is None or known.code != error.code:
+            log.warning("publishing in %s failed: %r", message.topic, str(error))
+        if known is None and len(self._failures) < _MAX_FAILED_TOPICS:
+            self._failures[message.topic] = copy_of(error)
+
+    def _wake(self) -> None:
+        self._progress.set()
+        self._progress.clear()
+
+    def _stop_lingering(self, queue: TopicQueue) -> None:
+        queue.stop_lingering()
+        self._offer(queue)
+
+    def _offer(self, queue: TopicQueue) -> None:
+        self._offered[queue] = None
+        self._schedule()
+
+    def _schedule(self) -> None:
+        """The calls of one turn of the event loop share a request."""
+        if not self._is_scheduled and not self._is_closed:
+            self._is_scheduled = True
+            asyncio.get_running_loop().call_soon(self._send_requests)
+
+    def _send_requests(self) -> None:
+        self._is_scheduled = False
+        requests: list[_Request] = []
+        for queue in list(self._offered):
+            if first := queue.next():
+                request = self._find_request(first, requests)
+                if request is None:
+                    continue
+                batch = queue.take(self._max_request_bytes - request.size)
+                request.batches.append(batch)
+                request.size += batch.size
+            elif queue.oldest() is None and self._queues.get(queue.topic) is queue:
+                del self._queues[queue.topic]
+            del self._offered[queue]
+        for request in requests:
+            shared = self._start(self._send(request))
+            for index in range(len(request.batches)):
+                self._start(self._follow(request, index, shared))
+        self._wake()
+
+    def _find_request(self, message: Outgoing, unsent: list[_Request]) -> _Request | None:
+        """Finds an unsent request with room for a message, or adds one unless too many are open."""
+        request = _Request(message.query, is_bulk=message.size <= self._max_request_bytes)
+        if request.is_bulk:
+            alike = [each for each in self._bulk_requests if each.query == message.query]
+            for each in alike:
+                has_room = len(each.batches) < _MAX_BULK_TOPICS and each.size + message.size <= self._max_request_bytes
+                if has_room and each in unsent:
+                    return each
+            if len(alike) >= _MAX_OPEN_REQUESTS or sum(not each.is_stored for each in alike) >= _MAX_UNSTORED_REQUESTS:
+                return None
+            self._bulk_requests.add(request)
+        unsent.append(request)
+        return request
+
+    def _start(self, work: Coroutine[Any, Any, Any]) -> asyncio.Task[Any]:
+        task = asyncio.create_task(work)
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    async def _send(self, request: _Request) -> list[PeerError | None]:
+        try:
+            return await self._attempt(request, request.batches)
+        finally:
+            self._bulk_requests.discard(request)
+            self._schedule()
+
+    async def _attempt(self, request: _Request, batches: list[Batch]) -> list[PeerError | None]:
+        """Returns the failure of each batch."""
+        post = post_bulk if request.is_bulk else post_single
+        failures: list[PeerError | None]
+        outcomes: list[Outcome] = []
+        try:
+            async with aclosing(post(self._api, batches, request.query)) as responses:
+                async for outcomes in responses:
+                    request.is_stored = True
+                    for batch, outcome in zip(batches, outcomes):
+                        batch.has_response = True
+                        _store_receipts(batch, outcome.receipts)
+                        self._offer(batch.queue)
+            for batch, outcome in zip(batches, outcomes):
+                batch.final_receipts = max(batch.final_receipts, len(outcome.receipts))
+            failures = [outcome.refusal for outcome in outcomes]
+        except PeerError as error:
+            failures = [copy_of(error) for _ in batches]
+        for batch, failure in zip(batches, failures):
+            if failure and failure.is_temporary and failure.code not in ("QUEUE_FULL", "DISK_LOW"):
+                batch.is_uncertain = True
+        return failures
+
+    async def _follow(self, request: _Request, index: int, shared: asyncio.Task[list[PeerError | None]]) -> None:
+        """Waits for the first attempt of a batch, and repeats it after temporary failures."""
+        batch = request.batches[index]
+        attempts = 0
+
+        async def attempt() -> None:
+            nonlocal attempts
+            attempts += 1
+            failure = (await shared)[index] if attempts == 1 else (await self._attempt(request, [batch]))[0]
+            if failure:
+                raise failure
+
+        try:
+            await self._api.retry(attempt, min(self._api.patience, _MAX_PATIENCE_SECONDS))
+            batch.queue.end(batch, None)
+        except PeerError as error:
+            if batch.has_response:
+                is_divisible = len(batch.first_without_receipt()) > 1
+            else:
+                is_divisible = len(request.batches) > 1 or len(batch.messages) > 1
+            if error.status == 413 and is_divisible and batch.final_receipts == len(batch.receipts):
+                # Smaller requests show which message is too large, if any is.
+                self._max_request_bytes = min(self._max_request_bytes, request.size // 2)
+                batch.queue.end(batch, None)
+            else:
+                batch.queue.end(batch, error)
+        except Exception as error:  # noqa: BLE001
+            # Its callers would otherwise wait for ever.
+            batch.is_uncertain = True
+            batch.queue.end(
+                batch, PeerError("INTERNAL", 500, f"the client failed with {type(error).__name__}: {error}")
+            )
+        self._offer(batch.queue)
+
+
+def _store_receipts(batch: Batch, latest: list[Receipt]) -> None:
+    for index in range(batch.final_receipts, min(len(latest), len(batch.receipts))):
+        # Asking for copies again does not make a message a repetition.
+        already = batch.receipts[index].already
+        batch.receipts[index] = (
+            latest[index] if latest[index].already == already else replace(latest[index], already=already)
+        )
+    batch.receipts += latest[len(batch.receipts) :]
