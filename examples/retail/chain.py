@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from peer import Peer
+from sorcha_peer import Peer
 
 HERE = Path(__file__).resolve().parent
 TIMEOUT_SECONDS = 180
@@ -36,6 +36,7 @@ class Chain:
         self.folder = folder
         self.program = find_program()
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.clients: dict[str, Peer] = {}
 
     def command(self, *arguments: str) -> None:
         result = subprocess.run([self.program, *arguments], cwd=self.folder, stdout=subprocess.DEVNULL, check=False)
@@ -68,7 +69,9 @@ class Chain:
         self._start(name, [sys.executable, "-B", str(HERE / script), *arguments], {"RETAIL_TOKEN": token})
 
     def operator(self, node: str) -> Peer:
-        return Peer(self.folder / node, (self.folder / node / "api.token").read_text().strip())
+        if node not in self.clients:
+            self.clients[node] = Peer(self.folder / node)
+        return self.clients[node]
 
     def wait(self, description: str, condition: Callable[[], object]) -> None:
         deadline = time.monotonic() + TIMEOUT_SECONDS
@@ -89,6 +92,8 @@ class Chain:
 
     def close(self) -> None:
         self.kill(*self.processes)
+        for client in self.clients.values():
+            client.close(timeout=0)
 
     def _start(self, name: str, command: list[str], variables: dict[str, str]) -> None:
         with (self.folder / f"{name}.log").open("wb") as log:

@@ -1,186 +1,38 @@
 """Runs a retail chain of two hubs and three shops on this machine, disrupts it, and checks each result."""
 
 import argparse
+import importlib.util
 import os
 import shutil
-import signal
-import sqlite3
+import subprocess
 import sys
+import sysconfig
 import tempfile
-from contextlib import closing
+import venv
 from pathlib import Path
 
-import outbox
-import prices
-import till
-from chain import Chain
-from peer import Json, Refused
-from sales import Row, Sales
-
-HUBS = ("office", "depot")
-SHOPS = {"name": "shop", "uses": 3, "role": "leaf", "receive": ["all.*"], "publish": ["sales.{name}"]}
-SHORT_RETENTION = "TransactionDistribution: {TransactionCacheTTL: 1s}\nRetention: {OwnAge: 1s}\n"
+HERE = Path(__file__).resolve().parent
+CLIENT = HERE.parent.parent / "client-python"
 
 
-class Demo:
-    def __init__(self, chain: Chain, database: str) -> None:
-        self.chain = chain
-        self.database = database
-        self.sales = Sales(database)
-        self.earlier_rows = self.sales.rows()
-        self.sold: list[Row] = []
-        self.office = prices.open_database(chain.folder / "office.db")
-        self.tills: dict[str, sqlite3.Connection] = {}
+def create_environment(folder: Path) -> Path:
+    """Returns the interpreter of a new virtual environment with the package sorcha_peer and what it needs."""
+    if not CLIENT.is_dir() and not importlib.util.find_spec("sorcha_peer"):
+        raise SystemExit(f"{CLIENT} is missing: install the package sorcha-peer with pip")
+    is_complete = importlib.util.find_spec("aiohttp") is not None
+    if not is_complete and not importlib.util.find_spec("ensurepip"):
+        raise SystemExit(f"{sys.executable} needs aiohttp or pip (Debian: python3-aiohttp or python3-venv)")
+    venv.create(folder, with_pip=not is_complete, symlinks=True)
+    python = folder / "bin/python"
 
-    def run(self) -> None:
-        self.chain.command("version")  # In a checkout, this builds the program.
-        print("1. Two hubs start, and two shops join as leaves.")
-        self.start_hubs()
-        invitation = self.invite(SHOPS)
-        self.open_shop("shop-1", invitation)
-        self.open_shop("shop-2", invitation)
-        self.show_current_prices("shop-1", "shop-2")
-        print("2. Only head office can change a price.")
-        self.forge_prices()
-        prices.change(self.office, "milk", 130)
-        self.show_current_prices("shop-1", "shop-2")
-        print("3. Each shop sells ten articles, and a till sends one sale twice.")
-        self.sell_and_repeat()
-        print("4. shop-1 sells while both hubs are frozen, and while its own node is dead.")
-        self.sell_offline()
-        print("5. The hubs prune all prices. Then a price changes, and shop-3 opens.")
-        self.prune_prices()
-        prices.change(self.office, "tea", 270)
-        self.open_shop("shop-3", invitation)
-        self.chain.wait("shop-3 has the change", lambda: till.price_list(self.tills["shop-3"]))
-        self.show_prices("shop-3")
-        print("6. Head office publishes its next snapshot.")
-        prices.snapshot(self.office)
-        self.show_current_prices(*self.tills)
-        print("7. Head office fails, and each shop sells ten more articles.")
-        self.sell_without_office()
-        print("Every sale is in the database exactly once.")
-
-    def start_hubs(self) -> None:
-        chain = self.chain
-        chain.command("network", "create", "retail", "--name", "office", "--data-dir", "office")
-        publisher = chain.add_token("office", "prices", "publish:all.prices")
-        for hub in HUBS:
-            reader = chain.add_token(hub, "sales", "read:sales.*,subscriber:sales")
-            chain.start_node(hub, "" if hub == "office" else self.invite({"name": hub}))
-            chain.start_script(f"{hub}-sales", reader, "sales.py", self.database, hub)
-        for article, cents in {"bread": 320, "milk": 120, "tea": 250}.items():
-            prices.change(self.office, article, cents)
-        chain.start_script("office-prices", publisher, "prices.py", "office.db", "send", "office")
-
-    def invite(self, request: Json) -> str:
-        return str(self.chain.operator("office").call("/network/invitations", request)["invitation"])
-
-    def open_shop(self, shop: str, invitation: str) -> None:
-        chain = self.chain
-        token = chain.add_token(shop, "till", f"read:all.prices,publish:sales.{shop},subscriber:till")
-        chain.start_node(shop, invitation)
-        self.tills[shop] = till.open_database(chain.folder / f"{shop}.db")
-        chain.start_script(f"{shop}-follow", token, "till.py", f"{shop}.db", "follow", shop)
-        chain.start_script(f"{shop}-send", token, "till.py", f"{shop}.db", "send", shop, shop)
-
-    def forge_prices(self) -> None:
-        forged = {"snapshot": False, "prices": {"tea": 1}}
-        try:
-            self.chain.operator("shop-1").publish(prices.TOPIC, forged, "forged")
-        except Refused as refused:
-            print(f"   shop-1 offers tea for 1 cent, and its node refuses with {refused.code}")
-        else:
-            raise SystemExit("shop-1 was able to publish a price")
-        self.chain.operator("depot").publish(prices.TOPIC, forged, "forged")
-        self.chain.wait(
-            "the shops have the depot's price",
-            lambda: all(self.messages(shop, "all.prices,origin:depot") for shop in self.tills),
-        )
-        print("   depot offers tea for 1 cent, and the tills' origin filter leaves it out")
-
-    def sell_and_repeat(self) -> None:
-        self.sell("shop-1", "tea", 10)
-        self.sell("shop-2", "milk", 10)
-        # With a new idempotency key, this is like a retry after the node has forgotten the first one.
-        shop, receipt, article, cents = self.sold[0]
-        with self.tills[shop] as db:
-            outbox.add(db, {"receipt": receipt, "article": article, "cents": cents})
-        count = len(self.sold) + 1
-        self.chain.wait("both hubs have stored all sales", lambda: all(self.has_handled(hub, count) for hub in HUBS))
-        print(f"   each hub has passed {count} messages to the database")
-        self.show_sales()
-        for shop in self.tills:
-            topics = sorted({message["topic"] for message in self.messages(shop, "*")})
-            print(f"   {shop} holds the topics {', '.join(topics)}")
-            if topics != [prices.TOPIC, f"sales.{shop}"]:
-                raise SystemExit(f"{shop} should hold only the prices and its own sales")
-
-    def sell_offline(self) -> None:
-        for hub in HUBS:
-            self.chain.processes[hub].send_signal(signal.SIGSTOP)
-        self.sell("shop-1", "bread", 5)
-        db = self.tills["shop-1"]
-        self.chain.wait("shop-1 has accepted the sales", lambda: not db.execute("SELECT 1 FROM outbox").fetchall())
-        self.chain.kill("shop-1")
-        self.sell("shop-1", "bread", 5)
-        for hub in HUBS:
-            self.chain.processes[hub].send_signal(signal.SIGCONT)
-        self.chain.start_node("shop-1")
-        self.show_sales()
-
-    def prune_prices(self) -> None:
-        self.configure_hubs(SHORT_RETENTION)
-        self.chain.wait("the hubs have pruned", lambda: not any(self.messages(hub, prices.TOPIC) for hub in HUBS))
-        self.configure_hubs("")
-
-    def sell_without_office(self) -> None:
-        self.chain.wait("every shop knows both hubs", lambda: all(self.knows_both_hubs(shop) for shop in self.tills))
-        self.chain.kill("office-prices", "office-sales", "office")
-        for shop in self.tills:
-            self.sell(shop, "tea", 10)
-        self.show_sales()
-
-    def configure_hubs(self, settings: str) -> None:
-        for hub in HUBS:
-            self.chain.configure(hub, settings)
-            self.chain.operator(hub).call("/config/reload", {})
-
-    def sell(self, shop: str, article: str, count: int) -> None:
-        for _ in range(count):
-            sale = till.sell(self.tills[shop], article)
-            self.sold.append((shop, sale["receipt"], article, sale["cents"]))
-
-    def messages(self, node: str, topics: str) -> list[Json]:
-        return list(self.chain.operator(node).call(f"/messages?topics={topics}")["messages"])
-
-    def knows_both_hubs(self, shop: str) -> bool:
-        return len(self.chain.operator(shop).call("/peers")["peers"]) == len(HUBS)
-
-    def has_handled(self, hub: str, count: int) -> bool:
-        if len(self.messages(hub, "sales.*")) != count:
-            return False
-        return [each["behind"] for each in self.chain.operator(hub).call("/subscribers")["subscribers"]] == [0]
-
-    def show_current_prices(self, *shops: str) -> None:
-        current = dict(self.office.execute("SELECT article, cents FROM prices"))
-        tills = [self.tills[shop] for shop in shops]
-        self.chain.wait(
-            "the tills have the current prices",
-            lambda: all(till.price_list(db) == current and not till.is_stale(db) for db in tills),
-        )
-        for shop in shops:
-            self.show_prices(shop)
-
-    def show_prices(self, shop: str) -> None:
-        db = self.tills[shop]
-        listed = ", ".join(f"{article} {cents}" for article, cents in till.price_list(db).items())
-        print(f"   {shop}: {listed}{' (stale)' if till.is_stale(db) else ''}")
-
-    def show_sales(self) -> None:
-        expected = sorted(self.earlier_rows + self.sold)
-        self.chain.wait("the database has exactly the tills' sales", lambda: self.sales.rows() == expected)
-        print(f"   database: {len(self.sold)} sales, {sum(cents for *_, cents in self.sold)} cents")
+    # The environment also sees the installed packages, so that it needs no package index if they are enough.
+    packages = Path(sysconfig.get_path("purelib", "venv", {"base": str(folder)}))
+    (packages / "retail.pth").write_text("\n".join([str(CLIENT / "src"), *sys.path[1:]]))
+    if not is_complete:
+        command = [str(python), "-m", "pip", "install", "--quiet", "--disable-pip-version-check", str(CLIENT)]
+        if subprocess.run(command, stdout=sys.stderr, check=False).returncode != 0:
+            raise SystemExit("pip failed: without a package index, install aiohttp first (Debian: python3-aiohttp)")
+    return python
 
 
 def main() -> None:
@@ -189,17 +41,15 @@ def main() -> None:
     database = parser.parse_args().database
     if database and "://" not in database:
         database = os.path.abspath(database)
-    for stop in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(stop, lambda number, _: sys.exit(128 + number))
 
     folder = Path(tempfile.mkdtemp(prefix="retail-"))
     try:
-        with closing(Chain(folder)) as chain:
-            Demo(chain, database or str(folder / "sales.db")).run()
+        python = create_environment(folder / "venv")
     except BaseException:
-        print(f"The demo did not finish. Its logs and data are in {folder}.", file=sys.stderr)
+        shutil.rmtree(folder)
         raise
-    shutil.rmtree(folder)
+    arguments = [str(HERE / "steps.py"), str(folder), database or str(folder / "sales.db")]
+    os.execv(python, [str(python), "-B", "-u", *arguments])
 
 
 if __name__ == "__main__":

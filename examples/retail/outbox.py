@@ -3,19 +3,12 @@
 import json
 import sqlite3
 import uuid
-from pathlib import Path
 
-from peer import Json, Peer
+from fields import Json
+from sorcha_peer import PeerError, Topic
 
+SCHEMA = "CREATE TABLE IF NOT EXISTS outbox (id INTEGER PRIMARY KEY, key TEXT NOT NULL, payload TEXT NOT NULL);"
 POLL_SECONDS = 0.2
-
-
-def open_database(file: Path, schema: str) -> sqlite3.Connection:
-    db = sqlite3.connect(file, timeout=60, isolation_level="IMMEDIATE")
-    db.execute("PRAGMA synchronous = EXTRA")  # With the default, a power cut can undo the last commit.
-    db.execute("CREATE TABLE IF NOT EXISTS outbox (id INTEGER PRIMARY KEY, key TEXT NOT NULL, payload TEXT NOT NULL)")
-    db.executescript(schema)
-    return db
 
 
 def add(db: sqlite3.Connection, payload: Json) -> None:
@@ -23,10 +16,15 @@ def add(db: sqlite3.Connection, payload: Json) -> None:
     db.execute("INSERT INTO outbox (key, payload) VALUES (?, ?)", (str(uuid.uuid4()), json.dumps(payload)))
 
 
-def flush(db: sqlite3.Connection, peer: Peer, topic: str) -> None:
-    """Publishes the queued messages in order. Only one process may do this for a database."""
+def flush(db: sqlite3.Connection, topic: Topic) -> None:
+    """Publishes the queued messages in order, and waits for a node that is down. Only one process may do this."""
     while row := db.execute("SELECT id, key, payload FROM outbox ORDER BY id LIMIT 1").fetchone():
         number, key, payload = row
-        peer.publish(topic, json.loads(payload), key)
+        try:
+            topic.publish(payload, key=key)
+        except PeerError as error:
+            if error.is_temporary:
+                continue  # The client has retried for two minutes. The key makes further attempts safe.
+            raise
         with db:
             db.execute("DELETE FROM outbox WHERE id = ?", (number,))

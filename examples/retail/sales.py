@@ -2,13 +2,15 @@
 
 import argparse
 import importlib
-import os
-import sqlite3
 import sys
 from pathlib import Path
+from typing import Any
 
 import fields
-from peer import Json, Peer, Refused, Rejected
+import storage
+from sorcha_peer import Message, Peer, PeerError, Reject
+
+from node import connect
 
 SCHEMA = """
 CREATE TABLE IF NOT EXISTS retail_sales (
@@ -16,68 +18,98 @@ CREATE TABLE IF NOT EXISTS retail_sales (
     PRIMARY KEY (shop, receipt))
 """
 INSERT = "INSERT INTO retail_sales VALUES (?, ?, ?, ?) ON CONFLICT (shop, receipt) DO NOTHING"
+UNTRANSLATABLE_CHARACTER = "22P05"
 
 Row = tuple[str, str, str, int]
 
 
 class Sales:
-    """The table of sales. Each statement is committed before it returns."""
+    """The table of sales. Each sale is committed before `store` returns."""
 
-    def __init__(self, database: str) -> None:
+    def __init__(self, database: str, create: bool = False) -> None:
+        self.db: Any
         if database.startswith(("postgresql://", "postgres://")):
-            try:
-                psycopg = importlib.import_module("psycopg")
-            except ImportError:
-                raise SystemExit(f"{sys.executable} needs Psycopg 3 for PostgreSQL (Debian: python3-psycopg)") from None
-            try:
-                self.db = psycopg.connect(database, autocommit=True)
-                # IF NOT EXISTS can fail if another hub creates the table at the same time.
-                with self.db.transaction():
-                    self.db.execute("SELECT pg_advisory_xact_lock(hashtext('retail_sales'))")
-                    self.db.execute(SCHEMA)
-            except psycopg.Error as error:
-                raise SystemExit(f"PostgreSQL: {error}") from None
+            self.db = open_postgresql(database, create)
             self.insert = INSERT.replace("?", "%s")
+        elif "://" in database:
+            raise SystemExit("database (expected: an SQLite file or a postgresql:// URL)")
         else:
-            try:
-                self.db = sqlite3.connect(database, timeout=60, isolation_level=None)
-                self.db.execute("PRAGMA synchronous = EXTRA")  # With the default, a power cut can undo the last commit.
-                self.db.execute(SCHEMA)
-            except sqlite3.Error as error:
-                raise SystemExit(f"{error} (expected: an SQLite file or a postgresql:// URL)") from None
+            self.db = storage.open_database(Path(database), "retail_sales", SCHEMA if create else "")
+            self.db.isolation_level = None
             self.insert = INSERT
 
-    def store(self, message: Json) -> None:
-        shop = message["origin"].get("name")
-        if message["topic"] != f"sales.{shop}":
-            raise Rejected("published in another member's topic")
+    def store(self, message: Message) -> None:
+        if message.missing or message.began_earlier:
+            report_gap()
+        shop = message.origin.name
+        if message.topic != f"sales.{shop}":
+            raise Reject("published in another member's topic")
         # Such a sale is either forged or was still on its way when its machine was replaced. An operator decides.
-        if message["keyStatus"] != "valid" and not message.get("retry"):
-            raise Rejected("its key was not valid on arrival; retry it if the sale is genuine")
+        if message.key_status != "valid" and not message.retry:
+            raise Reject("its key was not valid on arrival; retry it if the sale is genuine")
         sale = fields.payload(message)
-        row = (shop, fields.text(sale.get("receipt")), fields.text(sale.get("article")), fields.cents(sale.get("cents")))
-        self.db.execute(self.insert, row)
+        receipt, article = fields.text("receipt", sale.get("receipt")), fields.text("article", sale.get("article"))
+        row = (shop, receipt, article, fields.cents("cents", sale.get("cents")))
+        try:
+            self.db.execute(self.insert, row)
+        except Exception as error:
+            if getattr(error, "sqlstate", None) == UNTRANSLATABLE_CHARACTER:
+                raise Reject("receipt or article: the database's encoding lacks a character; use UTF8") from error
+            raise
 
     def rows(self) -> list[Row]:
         return sorted(self.db.execute("SELECT shop, receipt, article, cents FROM retail_sales"))
 
 
-def report_gap() -> None:
+def open_postgresql(url: str, create: bool) -> Any:
+    try:
+        psycopg = importlib.import_module("psycopg")
+    except ImportError:
+        raise SystemExit("PostgreSQL needs Psycopg 3 (Debian: python3-psycopg)") from None
+    try:
+        # Without an encoding, a database in SQL_ASCII would return bytes.
+        db = psycopg.connect(url, autocommit=True, client_encoding="UTF8")
+        # Even IF NOT EXISTS needs the right to create tables.
+        if db.execute("SELECT to_regclass('retail_sales')").fetchone()[0] is None:
+            if not create:
+                raise SystemExit("PostgreSQL has no table retail_sales (expected: a database that init has prepared)")
+            db.execute(SCHEMA)
+    except psycopg.Error as error:
+        raise SystemExit(f"PostgreSQL: {error}") from None
+    return db
+
+
+def report_gap(_: object = None) -> None:
     print("sales: this hub may lack some sales; compare the table with the tills' receipts", file=sys.stderr)
+
+
+def end_program(error: Exception, message: Message, attempt: int) -> None:
+    """Leaves the sale unacknowledged, so that the next start gets it again, with a new connection to the database."""
+    raise SystemExit(f"sales: cannot store the message {message.id[:10]}: {error}")
+
+
+def consume(sales: Sales, peer: Peer) -> None:
+    subscriber = peer.topic("sales.*").subscriber("sales", after=0, count_excess_rejections=True)
+    subscriber.consume(sales.store, on_late=sales.store, on_gap=report_gap, on_error=end_program)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("database", help="an SQLite file or a postgresql:// URL")
-    parser.add_argument("folder", type=Path, help="the hub's data folder; the token is in RETAIL_TOKEN")
+    commands = parser.add_subparsers(dest="command", required=True)
+    commands.add_parser("init", help="create the table")
+    storing = commands.add_parser("store", help="keep storing sales, with the token in RETAIL_TOKEN")
+    storing.add_argument("folder", type=Path, help="the hub's data folder")
     args = parser.parse_args()
 
-    peer = Peer(args.folder, os.environ.get("RETAIL_TOKEN", ""))
-    peer.consume("sales", "sales.*", Sales(args.database).store, report_gap)
+    sales = Sales(args.database, create=args.command == "init")
+    if args.command == "store":
+        with connect(args.folder) as peer:
+            consume(sales, peer)
 
 
 if __name__ == "__main__":
     try:
         main()
-    except Refused as refused:
-        raise SystemExit(f"sales: {refused}") from None
+    except PeerError as error:
+        raise SystemExit(f"sales: {error}") from None

@@ -23,9 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 25, unit = TimeUnit.MINUTES)
 final class RetailExampleIT {
 
-  /** Debian's packages serve this interpreter, which may not be the first on the path. */
-  private static final String PYTHON = "/usr/bin/python3";
-
+  private static final String PYTHON = PythonPackage.SYSTEM_PYTHON;
   private static final String EXAMPLE = "share/doc/sorcha-peer/examples/retail";
   private static final String PRINT_TOTALS =
       """
@@ -34,6 +32,28 @@ final class RetailExampleIT {
       with psycopg.connect(sys.argv[1]) as db:
           for row in db.execute(query):
               print(*row)
+      """;
+
+  /** Stores two sales in databases of three encodings, as a role that cannot create tables. */
+  private static final String STORE_AS_CLERK =
+      """
+      import psycopg, sys
+      from test_handlers import SALE, Reject, Sales, message
+      server = psycopg.connect(sys.argv[1], autocommit=True)
+      server.execute("CREATE ROLE clerk LOGIN")
+      for encoding in ("utf8", "latin1", "sql_ascii"):
+          server.execute(f"CREATE DATABASE {encoding} ENCODING '{encoding}' TEMPLATE template0")
+          url = sys.argv[1].replace("/postgres?", f"/{encoding}?")
+          owner = Sales(url, create=True).db
+          owner.execute("REVOKE CREATE ON SCHEMA public FROM PUBLIC")
+          owner.execute("GRANT SELECT, INSERT ON retail_sales TO clerk")
+          sales = Sales(url.replace("user=test", "user=clerk"), create=True)
+          for receipt, article in enumerate(("1 " + chr(0x20AC), "tea")):
+              try:
+                  sales.store(message({**SALE, "receipt": str(receipt), "article": article}))
+              except Reject as reason:
+                  print(encoding, reason)
+          print(encoding, ascii([row[2] for row in sales.rows()]))
       """;
 
   @TempDir Path root;
@@ -45,21 +65,33 @@ final class RetailExampleIT {
     for (Path source : sources()) {
       Files.copy(source, example.resolve(source.getFileName()));
     }
+    PythonPackage.copyTo(example.resolve("../../client-python").normalize());
   }
 
   @Test
   void demoPrintsWhatThePageShowsAndPostgresHasEachSaleOnce(@TempDir Path database)
       throws Exception {
-    assumeTrue(PostgresServer.findPrograms().isPresent(), "postgresql is not installed");
-    assumeTrue(
-        new ProcessBuilder(PYTHON, "-c", "import psycopg").start().waitFor() == 0,
-        "python3-psycopg is not installed");
     InstalledProgram.in(root.resolve("bin"));
-    PostgresServer server = PostgresServer.start(database);
+    PostgresServer server = startPostgres(database);
     try {
       assertThat(python("demo.py", server.url())).isEqualTo(blocks("text").getFirst());
       assertThat(python("-c", PRINT_TOTALS, server.url()).lines())
           .containsExactly("shop-1 30 8400", "shop-2 20 4000", "shop-3 10 2700");
+    } finally {
+      server.stop();
+    }
+  }
+
+  @Test
+  void salesAreStoredByALimitedRoleAndInAnyEncoding(@TempDir Path database) throws Exception {
+    PostgresServer server = startPostgres(database);
+    try {
+      assertThat(withPackage("-c", STORE_AS_CLERK, server.url()).lines())
+          .containsExactly(
+              "utf8 ['1 \\u20ac', 'tea']",
+              "latin1 receipt or article: the database's encoding lacks a character; use UTF8",
+              "latin1 ['tea']",
+              "sql_ascii ['1 \\u20ac', 'tea']");
     } finally {
       server.stop();
     }
@@ -75,7 +107,7 @@ final class RetailExampleIT {
 
   @Test
   void handlersPassTheirOwnTestsOnSqlite() throws Exception {
-    python("-m", "unittest");
+    withPackage("-m", "unittest");
 
     assertThat(root.resolve("errors")).content().containsPattern("Ran [1-9]\\d* tests");
   }
@@ -92,6 +124,14 @@ final class RetailExampleIT {
         .allSatisfy(block -> assertThat(code).containsIgnoringWhitespaces(block));
   }
 
+  private static PostgresServer startPostgres(Path folder) throws Exception {
+    assumeTrue(PostgresServer.findPrograms().isPresent(), "postgresql is not installed");
+    assumeTrue(
+        new ProcessBuilder(PYTHON, "-c", "import psycopg").start().waitFor() == 0,
+        "python3-psycopg is not installed");
+    return PostgresServer.start(folder);
+  }
+
   private static List<Path> sources() throws IOException {
     try (Stream<Path> files = Files.list(Checkout.file("examples/retail"))) {
       return files.filter(file -> file.toString().endsWith(".py")).toList();
@@ -106,9 +146,18 @@ final class RetailExampleIT {
         .toList();
   }
 
-  /** Runs Python in the example's folder, expects success, and returns the standard output. */
+  /** Runs a Python that lacks the package, as the demo's users do. */
   private String python(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(PYTHON, "-u"));
+    return run(PYTHON, arguments);
+  }
+
+  private String withPackage(String... arguments) throws IOException, InterruptedException {
+    return run(PythonPackage.installIn(root.resolve("python")).toString(), arguments);
+  }
+
+  /** Runs Python in the example's folder, expects success, and returns the standard output. */
+  private String run(String python, String... arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of(python, "-u"));
     command.addAll(List.of(arguments));
     Path output = root.resolve("output");
     Path errors = root.resolve("errors");
@@ -121,6 +170,7 @@ final class RetailExampleIT {
     builder.environment().put("PeerService__NetworkAddress__StunServers", "[]");
     builder.environment().put("PeerService__NetworkAddress__HttpLookupServices", "[]");
     builder.environment().put("PeerService__NetworkAddress__PortMapping", "false");
+    builder.environment().put("PIP_NO_INDEX", "1");
     Process process = builder.start();
     try {
       boolean succeeded = process.waitFor(20, TimeUnit.MINUTES) && process.exitValue() == 0;
