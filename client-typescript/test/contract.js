@@ -393,41 +393,6 @@ test("workers share messages, and the node keeps the one that they give up on", 
   assert.deepEqual((await stateOf("jobs")).topics, ["jobs"]);
 });
 
-test("publishers and subscribers of a topic continue after a restart", async (t) => {
-  const levels = peer.topic("levels");
-  const seen = [];
-  await consume(t, levels.subscriber("levels"), (message) => seen.push(message.text)).ready();
-  await levels.publish("5");
-  await until(() => seen.length === 1);
-  await caughtUp("levels");
-
-  await control("stop");
-  const published = Promise.all([levels.publish("4"), levels.publish("5")]);
-  await control("start");
-  await published;
-  await until(() => seen.length >= 3);
-  assert.deepEqual(seen, ["5", "4", "5"]);
-});
-
-test("a restart with batches in flight neither loses nor doubles nor reorders", async () => {
-  const sales = peer.topic("sales");
-  const texts = Array.from({ length: 6_000 }, (_, index) => String(index));
-  const receipts = texts.map((each, index) => sales.publish(each, { key: index % 20 < 10 ? each : undefined, wait: Wait.copies(2) }));
-  await receipts[0];
-  await control("stop");
-  await control("start");
-  const envelopes = new Set((await Promise.all(receipts)).map(({ envelope }) => envelope));
-  await sales.publish("end");
-
-  const seen = [];
-  for await (const message of sales.messagesAfter(0)) {
-    if (message.text === "end") break;
-    seen.push(message.text);
-  }
-  assert.deepEqual(seen, texts);
-  assert.ok(envelopes.size < 60, `${envelopes.size} envelopes`);
-});
-
 test("a reader of transactions can leave out envelopes", async (t) => {
   const { start } = await backlog("before an envelope", 1);
   await peer.topic("mixed").publish("a message");

@@ -1,0 +1,155 @@
+package dev.sorcha.peer.node.released;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.sorcha.peer.client.FailurePolicy;
+import dev.sorcha.peer.client.Message;
+import dev.sorcha.peer.client.OutgoingMessage;
+import dev.sorcha.peer.client.PeerClient;
+import dev.sorcha.peer.client.PeerException;
+import dev.sorcha.peer.client.PublishReceipt;
+import dev.sorcha.peer.client.Topic;
+import dev.sorcha.peer.client.TopicSubscriber;
+import dev.sorcha.peer.client.Wait;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Carries out the commands of a {@link Driver} with the Java library. */
+final class JavaDriver {
+
+  private @Nullable PeerClient client;
+
+  private JavaDriver() {}
+
+  static void main() throws IOException {
+    JavaDriver driver = new JavaDriver();
+    var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    for (String line = input.readLine(); line != null; line = input.readLine()) {
+      JsonNode command = JsonMapper.shared().readTree(line);
+      switch (command.required("command").asString()) {
+        case "connect" -> driver.connect(Path.of(command.required("dataFolder").asString()));
+        case "publish" -> driver.publish(command.required("messages"), command.path("wait"));
+        case "subscribe" -> driver.subscribe(command);
+        default -> throw new IllegalArgumentException("unknown command: " + line);
+      }
+      write(Map.of("event", "done"));
+    }
+  }
+
+  private static void write(Map<String, ?> event) {
+    System.out.println(JsonMapper.shared().writeValueAsString(event));
+  }
+
+  private void connect(Path dataFolder) throws IOException {
+    if (client != null) {
+      client.close();
+    }
+    client = PeerClient.builder().dataFolder(dataFolder).patience(Duration.ofMinutes(5)).build();
+  }
+
+  private Topic topic(JsonNode name) {
+    return Objects.requireNonNull(client).topic(name.asString());
+  }
+
+  private void publish(JsonNode messages, JsonNode wait) {
+    Wait copies =
+        wait.isMissingNode()
+            ? Wait.none()
+            : Wait.copies(wait.required("copies").asInt())
+                .strict()
+                .atMost(Duration.ofSeconds(wait.required("seconds").asInt()));
+    Map<Integer, CompletableFuture<PublishReceipt>> receipts = new HashMap<>();
+    for (JsonNode each : messages) {
+      OutgoingMessage plain = OutgoingMessage.of(each.required("data").binaryValue());
+      OutgoingMessage message =
+          each.has("key") ? plain.withKey(each.required("key").asString()) : plain;
+      receipts.put(
+          each.required("id").asInt(),
+          topic(each.required("topic")).withWait(copies).publish(message).toCompletableFuture());
+    }
+    for (JsonNode each : messages) {
+      int id = each.required("id").asInt();
+      var _ =
+          Objects.requireNonNull(receipts.get(id))
+              .whenComplete((receipt, failure) -> {
+                if (each.has("waitsFor")) {
+                  Objects.requireNonNull(receipts.get(each.required("waitsFor").asInt())).join();
+                }
+                if (failure instanceof PeerException refusal) {
+                  write(
+                      Map.of(
+                          "event",
+                          "failure",
+                          "id",
+                          id,
+                          "code",
+                          refusal.code(),
+                          "notSent",
+                          refusal.isNotSent()));
+                } else {
+                  write(
+                      Map.of(
+                          "event",
+                          "receipt",
+                          "id",
+                          id,
+                          "envelope",
+                          receipt.envelope(),
+                          "number",
+                          receipt.number()));
+                }
+              });
+    }
+  }
+
+  private void subscribe(JsonNode command) {
+    Topic topic = topic(command.required("topics"));
+    if (command.has("origins")) {
+      topic =
+          topic.fromOrigins(
+              command
+                  .required("origins")
+                  .valueStream()
+                  .map(JsonNode::asString)
+                  .toArray(String[]::new));
+    }
+    TopicSubscriber subscriber = topic.subscriber(command.required("subscriber").asString());
+    (command.path("countExcess").asBoolean(false) ? subscriber.countExcessRejections() : subscriber)
+        .startAfter(0)
+        .onFailure(FailurePolicy.rejectAfter(1))
+        .onGap(gap -> write(Map.of("event", "gap", "cause", gap.cause())))
+        .consume(JavaDriver::handle);
+  }
+
+  private static void handle(Message message) throws IOException {
+    if (message.text().startsWith("bad")) {
+      throw new IOException("unusable");
+    }
+    write(
+        Map.of(
+            "event",
+            "message",
+            "id",
+            message.id(),
+            "topic",
+            message.topic(),
+            "data",
+            message.bytes(),
+            "origin",
+            message.origin().name(),
+            "envelope",
+            message.envelope(),
+            "number",
+            message.number()));
+  }
+}

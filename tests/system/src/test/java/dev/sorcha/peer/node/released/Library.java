@@ -1,0 +1,30 @@
+package dev.sorcha.peer.node.released;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** The client libraries, each of which has a {@link Driver}. */
+enum Library {
+  JAVA {
+    @Override
+    List<String> prepare(Path folder) {
+      return List.of(
+          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-cp",
+          System.getProperty("java.class.path"),
+          JavaDriver.class.getName());
+    }
+  },
+  TYPESCRIPT {
+    @Override
+    List<String> prepare(Path folder) throws Exception {
+      TypeScriptPackage.buildIn(folder);
+      return List.of("node", folder.resolve("test/driver.js").toString());
+    }
+  };
+
+  /** Builds the library in an empty folder, and returns the command line of its driver. */
+  abstract List<String> prepare(Path folder) throws Exception;
+}
