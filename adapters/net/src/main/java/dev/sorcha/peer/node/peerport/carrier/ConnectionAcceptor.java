@@ -63,7 +63,7 @@ public final class ConnectionAcceptor {
     if (preamble.header == Header.PROXY_PROTOCOL) {
       // The header is mandatory. If it were optional, a front end that sends none would seem to
       // work, while its clients could send their own.
-      channel.pipeline().addFirst(new HAProxyMessageDecoder(MAX_TLV_BYTES));
+      channel.pipeline().addFirst(new ZeroPortRewriter(), new HAProxyMessageDecoder(MAX_TLV_BYTES));
     }
     return true;
   }

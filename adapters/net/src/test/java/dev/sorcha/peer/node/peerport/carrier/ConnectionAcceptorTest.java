@@ -81,6 +81,8 @@ final class ConnectionAcceptorTest {
     return Stream.of(
         Arguments.of(proxyLine("192.0.2.1"), "192.0.2.1"),
         Arguments.of("PROXY TCP6 2001:db8::1 2001:db8::2 4000 443\r\n", "2001:db8::1"),
+        Arguments.of("PROXY TCP4 192.0.2.1 10.0.4.7 0 443\r\n", "192.0.2.1"),
+        Arguments.of("PROXY TCP6 2001:db8::1 :: 0 0\r\n", "2001:db8::1"),
         Arguments.of("PROXY UNKNOWN\r\n", ""),
         Arguments.of(VERSION_2 + "\041\021\0\020\300\0\2\1\12\0\4\7\1\1\1\1\352\0\1x", "192.0.2.1"),
         Arguments.of(VERSION_2 + "\040\0\0\0", ""));
