@@ -3,6 +3,7 @@ import { request as httpsRequest } from "node:https";
 import type { Access, Finder } from "./access.js";
 import { orNull, PeerError } from "./errors.js";
 import { type Gap, gapOf } from "./gap.js";
+import { retryAfterMillis } from "./retry-after.js";
 import { abortable, type CallOptions, onAbort, sleep } from "./signals.js";
 
 /** The node answers within 30 seconds. */
@@ -13,7 +14,17 @@ const LONGEST_PAUSE_MILLIS = 5_000;
 
 /** Returns the pause before a further attempt: the node's wish, or twice as long as before. */
 export function pauseMillis(refusal: PeerError, failures: number): number {
-  return refusal.retryAfterMillis ?? Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS * 2 ** failures);
+  return refusal.retryAfterMillis ?? usualPauseMillis(failures);
+}
+
+function usualPauseMillis(failures: number): number {
+  return Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS * 2 ** failures);
+}
+
+interface RetryOptions extends CallOptions {
+  patienceMillis?: number;
+  /** If the node asks for a pause beyond the patience, go on with the usual pauses instead of failing early. */
+  usesAllTime?: boolean;
 }
 
 interface RequestOptions extends CallOptions {
@@ -113,10 +124,9 @@ export class Api {
       if (status >= 200 && status < 300) {
         return answer;
       }
-      const seconds = Number(answer.headers["retry-after"]);
       // A proxy's error may quote the request.
       const text = (await body(answer, signal)).toString().replaceAll(`Bearer ${access.token}`, "Bearer ***");
-      const error = PeerError.parse(status, text, seconds > 0 ? seconds * 1000 : undefined);
+      const error = PeerError.parse(status, text, retryAfterMillis(answer.headers["retry-after"]));
       if (status !== 401 || refused) {
         throw error;
       }
@@ -129,29 +139,37 @@ export class Api {
   /** Repeats a request until its outcome is known, or the patience is over. */
   async retried<T>(
     request: () => Promise<T>,
-    { signal, patienceMillis = this.patienceMillis }: CallOptions & { patienceMillis?: number } = {},
+    { signal, patienceMillis = this.patienceMillis, usesAllTime = false }: RetryOptions = {},
   ): Promise<T> {
     const deadline = Date.now() + patienceMillis;
     for (let failures = 0; ; failures++) {
       try {
         return await request();
       } catch (failure) {
-        if (failure instanceof PeerError && Date.now() + pauseMillis(failure, failures) > deadline) {
-          throw failure;
+        let pause: number | undefined;
+        if (failure instanceof PeerError) {
+          const leftMillis = deadline - Date.now();
+          pause = pauseMillis(failure, failures);
+          if (usesAllTime && pause > leftMillis && !failure.code.startsWith("HTTP_")) {
+            pause = usualPauseMillis(failures);
+          }
+          if (pause > leftMillis) {
+            throw failure;
+          }
         }
-        await this.backOff(failure, failures, signal);
+        await this.backOff(failure, failures, signal, pause);
       }
     }
   }
 
   /** Pauses before the next attempt after a temporary failure, and throws any other. */
-  async backOff(failure: unknown, failures: number, signal: AbortSignal | undefined): Promise<void> {
+  async backOff(failure: unknown, failures: number, signal: AbortSignal | undefined, pause?: number): Promise<void> {
     signal?.throwIfAborted();
     if (!(failure instanceof PeerError) || !failure.isTemporary) {
       throw failure;
     }
     this.onRetry(failure);
-    await sleep(pauseMillis(failure, failures), signal);
+    await sleep(pause ?? pauseMillis(failure, failures), signal);
   }
 }
 

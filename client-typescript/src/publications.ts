@@ -191,7 +191,8 @@ export class Publications {
       }
     };
     try {
-      await this.#api.retried(next, { signal, patienceMillis: Math.min(this.#api.patienceMillis, MAX_PATIENCE_MILLIS) });
+      const patienceMillis = Math.min(this.#api.patienceMillis, MAX_PATIENCE_MILLIS);
+      await this.#api.retried(next, { signal, patienceMillis, usesAllTime: true });
       batch.queue.end(batch);
     } catch (failure) {
       const awaitsCopies = batch.finalReceipts < batch.receipts.length;

@@ -1,6 +1,7 @@
 import type { Api } from "./api.js";
 import { PeerError } from "./errors.js";
 import type { Outgoing } from "./outgoing.js";
+import { retryAfterMillis } from "./retry-after.js";
 
 /** A message that the node has on its disk. */
 export interface PublishReceipt {
@@ -97,17 +98,26 @@ function encode(batches: readonly Batch[]): Buffer {
   return body.subarray(0, at);
 }
 
+/** What became of one topic of a bulk request. */
+interface BulkEntry {
+  published: { count: number }[];
+  problem?: unknown;
+  retryAfterSeconds?: number;
+}
+
 function outcomesOf(line: string, batches: readonly Batch[]): Outcome[] {
   try {
-    const { topics } = JSON.parse(line) as { topics: { published: { count: number }[]; problem?: unknown }[] };
+    const { topics } = JSON.parse(line) as { topics: BulkEntry[] };
     return batches.map(({ groups }, index) => {
       const sent = groups.reduce((sum, { messages }) => sum + messages.length, 0);
-      const { published = [], problem } = topics[index] ?? {};
+      const { published = [], problem, retryAfterSeconds } = topics[index] ?? {};
       if (published.reduce((sum, { count }) => sum + count, 0) > sent) {
         throw new RangeError("more receipts than messages");
       }
       const receipts = published.flatMap((run) => runOf(receiptOf(run), run.count));
-      return receipts.length === sent ? { receipts } : { receipts, refusal: PeerError.of(problem, 502) };
+      return receipts.length === sent
+        ? { receipts }
+        : { receipts, refusal: PeerError.of(problem, 502, retryAfterMillis(retryAfterSeconds)) };
     });
   } catch (cause) {
     throw new PeerError("HTTP_502", 502, "HTTP_502: the response does not match the request", undefined, { cause });

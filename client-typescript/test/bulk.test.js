@@ -31,6 +31,30 @@ test("keyed messages of several topics share a request, and a refusal stops only
   assert.deepEqual((await all).map(({ reason }) => reason?.code), [undefined, undefined, "KEY_REUSED"]);
 });
 
+test("a refusal within a bulk response has the pause that the node asks for", async (t) => {
+  const problem = { status: 507, code: "DISK_LOW" };
+  const node = await fakeNode(t, (_, response) => response.end(line({ published: [], problem, retryAfterSeconds: 60 })));
+  const stop = new AbortController();
+  const reasons = [];
+  const peer = new PeerClient({ ...node, onRetry: (reason) => reasons.push(reason) });
+
+  const refused = assert.rejects(peer.topic("a").publish("x", { signal: stop.signal }));
+  await until(() => reasons.length > 0);
+  stop.abort();
+  await refused;
+
+  assert.equal(reasons[0].retryAfterMillis, 60_000);
+});
+
+test("a pause beyond the patience does not fail a message early", async (t) => {
+  const { publish, next } = await start(t);
+  const published = publish("a1");
+  (await next()).response.end(line({ published: [], problem: { status: 507, code: "DISK_LOW" }, retryAfterSeconds: 600 }));
+  (await next()).response.end(line(stored(1)));
+
+  assert.equal((await published).number, 1);
+});
+
 test("the next batch waits for the disk but not for copies, and a broken wait is repeated", async (t) => {
   const { publish, next } = await start(t, Wait.copies(2));
   const first = publish("a1");

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import dev.sorcha.peer.client.internal.RetryAfter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -79,9 +80,12 @@ final class HttpTopics {
     }
     return new Transport.Outcome(
         receipts,
-        receipts.size() == sent
-            ? Optional.empty()
-            : Optional.of(Refusal.of(Json.members(json.get("problem")), 502, -1).exception()));
+        receipts.size() == sent ? Optional.empty() : Optional.of(refusalOf(json).exception()));
+  }
+
+  static Refusal refusalOf(Map<?, ?> entry) {
+    long seconds = Math.min(Json.number(entry, "retryAfterSeconds", 0), RetryAfter.MAX.toSeconds());
+    return Refusal.of(Json.members(entry.get("problem")), 502, seconds > 0 ? seconds * 1_000 : -1);
   }
 
   private static PublishReceipt receiptOf(Map<?, ?> json) {

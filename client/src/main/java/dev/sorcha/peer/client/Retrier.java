@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import dev.sorcha.peer.client.internal.FailedAttempt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -63,29 +64,32 @@ final class Retrier {
 
   /** Repeats a call until its outcome is known, the time is over, or the result is cancelled. */
   <T> CompletableFuture<T> retried(Supplier<? extends CompletableFuture<? extends T>> call) {
-    return start(call, timeout);
+    return start(call, timeout, false);
   }
 
-  /** Like {@link #retried(Supplier)}, but for no longer than a limit. */
+  /**
+   * Like {@link #retried(Supplier)}, but for no longer than a limit. If the node asks for a pause
+   * beyond that time, the call goes on with the usual pauses instead of failing early.
+   */
   <T> CompletableFuture<T> retried(
       Supplier<? extends CompletableFuture<? extends T>> call, Duration limit) {
-    return start(call, limit.compareTo(timeout) < 0 ? limit : timeout);
+    return start(call, limit.compareTo(timeout) < 0 ? limit : timeout, true);
   }
 
   /** Makes a call once. */
   <T> CompletableFuture<T> once(Supplier<? extends CompletableFuture<? extends T>> call) {
-    return start(call, Duration.ZERO);
+    return start(call, Duration.ZERO, false);
   }
 
   private <T> CompletableFuture<T> start(
-      Supplier<? extends CompletableFuture<? extends T>> call, Duration time) {
+      Supplier<? extends CompletableFuture<? extends T>> call, Duration time, boolean usesAllTime) {
     CompletableFuture<T> result = new CompletableFuture<>();
     open.add(result);
     var unused = result.whenComplete((value, failure) -> open.remove(result));
     if (closed) {
       result.completeExceptionally(closedError());
     }
-    attempt(call, result, System.nanoTime() + time.toNanos(), 0);
+    attempt(call, result, System.nanoTime() + time.toNanos(), usesAllTime, 0);
     return result;
   }
 
@@ -93,6 +97,7 @@ final class Retrier {
       Supplier<? extends CompletableFuture<? extends T>> call,
       CompletableFuture<T> result,
       long deadlineNanos,
+      boolean usesAllTime,
       int failures) {
     if (result.isDone()) {
       return;
@@ -106,10 +111,16 @@ final class Retrier {
                     return;
                   }
                   PeerException refusal = Api.refusal(failure);
-                  long pause = refusal.attempt().pauseMillis(failures);
-                  if (refusal.isTemporary()
-                      && TimeUnit.MILLISECONDS.toNanos(pause) < deadlineNanos - System.nanoTime()) {
-                    later(pause, () -> attempt(call, result, deadlineNanos, failures + 1));
+                  long leftNanos = deadlineNanos - System.nanoTime();
+                  FailedAttempt failed = refusal.attempt();
+                  if (usesAllTime) {
+                    failed = failed.within(TimeUnit.NANOSECONDS.toMillis(leftNanos));
+                  }
+                  long pause = failed.pauseMillis(failures);
+                  if (refusal.isTemporary() && TimeUnit.MILLISECONDS.toNanos(pause) < leftNanos) {
+                    later(
+                        pause,
+                        () -> attempt(call, result, deadlineNanos, usesAllTime, failures + 1));
                   } else {
                     result.completeExceptionally(refusal);
                   }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,25 @@ final class RefusalTest {
         .hasSize(documented.size() + 1)
         .containsExactlyInAnyOrderElementsOf(
             Arrays.stream(PeerException.class.getClasses()).map(Class::getSimpleName).toList());
+  }
+
+  @Test
+  void bulkRefusalAsksForAPauseThatDoesNotEndThePatienceEarly() throws IOException {
+    String refused =
+        """
+        {"topics":[{"published":[],"problem":{"status":507,"code":"DISK_LOW"},"retryAfterSeconds":600}]}
+        """;
+    String stored = "{\"topics\":[{\"published\":[{\"envelope\":\"ab\",\"count\":1}]}]}\n";
+    AtomicBoolean isLow = new AtomicBoolean(true);
+    try (FakeNode node =
+            new FakeNode((exchange, request) ->
+                FakeNode.say(exchange, 200, isLow.getAndSet(false) ? refused : stored));
+        PeerClient client = node.client().build()) {
+      assertThat(client.topic("orders").publish("tea")).succeedsWithin(Duration.ofMinutes(1));
+      assertThat(node.requests).hasSize(2);
+    }
+    assertThat(HttpTopics.refusalOf(Json.object("{\"retryAfterSeconds\":60}")).retryAfterMillis())
+        .isEqualTo(60_000);
   }
 
   @Test

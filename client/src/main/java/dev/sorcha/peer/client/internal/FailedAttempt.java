@@ -19,6 +19,13 @@ public record FailedAttempt(int status, String code, long retryAfterMillis) {
     return status == 0 || status == 408 || status == 429 || status >= 500;
   }
 
+  /** Drops the pause that the node asks for if it does not fit into a time. A proxy's stays. */
+  public FailedAttempt within(long leftMillis) {
+    return retryAfterMillis < leftMillis || code.startsWith("HTTP_")
+        ? this
+        : new FailedAttempt(status, code, -1);
+  }
+
   /** Returns the pause before a further attempt: what the node asks for, or twice the last one. */
   public long pauseMillis(int earlierFailures) {
     return retryAfterMillis > 0
