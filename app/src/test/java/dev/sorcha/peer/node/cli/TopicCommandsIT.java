@@ -327,6 +327,12 @@ final class TopicCommandsIT {
         .until(() -> run(("topics" + as).split(" ")).exitCode() == 0);
 
     ok("publish orders one" + as);
+    ok("topics waiting" + as);
+    JsonNode stock = json(ok("subscribe stock.* --after 0 --count 1 -o json" + as));
+    String id = stock.path("id").asString();
+    for (String name : List.of(id, id.substring(0, 10), stock.path("envelope").asString())) {
+      ok("topics save " + name + " " + root.resolve(name) + as);
+    }
     assertThat(ok("subscribe stock.* --subscriber shop --since 1h --count 1 --raw" + as).out())
         .isEqualTo("5");
     assertThat(run(("publish orders two --wait custody --timeout 1s" + as).split(" ")).exitCode())

@@ -136,10 +136,22 @@ public sealed interface Input {
    *
    * @param copies 2: this node and one other; 3: custody
    * @param strict whether fewer copies are never enough, however few nodes could have one
+   * @param application its name, or empty
    */
   record CopiesAsked(
-      TxId id, int copies, boolean strict, Duration atMost, ReplyTo<Report.Copies> replyTo)
+      TxId id,
+      int copies,
+      boolean strict,
+      Duration atMost,
+      ReplyTo<Report.Copies> replyTo,
+      String application)
       implements Question {
+
+    /** A wait of an application without a name. */
+    public CopiesAsked(
+        TxId id, int copies, boolean strict, Duration atMost, ReplyTo<Report.Copies> replyTo) {
+      this(id, copies, strict, atMost, replyTo, "");
+    }
 
     /** A wait that is not strict. */
     public CopiesAsked(TxId id, int copies, Duration atMost, ReplyTo<Report.Copies> replyTo) {

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,11 @@ public final class CopyCallers {
 
   /** Callers at a time; further ones are answered at once. As many as questions may wait. */
   static final int MAX = 16_384;
+
+  /** The callers that an application can have although others have reached {@link #MAX}. */
+  static final int SHARE = 512;
+
+  private static final int MAX_WITH_SHARES = MAX + 4 * SHARE;
 
   /** A caller that waits for the copies of one or more submissions. */
   interface Caller {
@@ -34,10 +40,13 @@ public final class CopyCallers {
     void answer(Effects out);
   }
 
-  private record Waiting(Caller caller, Instant until) {}
+  private record Waiting(Caller caller, String application, Instant until) {}
 
   /** Each caller is listed under the one submission that it waits for at present. */
   private final LinkedHashMap<TxId, List<Waiting>> callers = new LinkedHashMap<>();
+
+  /** The number of callers of each application that has any. */
+  private final TreeMap<String, Integer> counts = new TreeMap<>();
 
   private int size;
   private Instant dueAt = Instant.MAX;
@@ -47,16 +56,21 @@ public final class CopyCallers {
     return new Usage(Usage.Resource.COPY_CALLERS, size, MAX);
   }
 
-  void add(Caller caller, Duration timeout, Instant now, Effects out) {
+  void add(Caller caller, String application, Duration timeout, Instant now, Effects out) {
     TxId awaited = caller.awaited(false);
-    if (awaited == null || size == MAX || !timeout.isPositive()) {
+    if (awaited == null || !hasRoom(application) || !timeout.isPositive()) {
       caller.answer(out);
       return;
     }
     Instant until = now.plus(timeout);
-    list(awaited, new Waiting(caller, until));
+    list(awaited, new Waiting(caller, application, until));
     size++;
+    counts.merge(application, 1, Integer::sum);
     arm(until, now, out);
+  }
+
+  private boolean hasRoom(String application) {
+    return size < MAX || (size < MAX_WITH_SHARES && counts.getOrDefault(application, 0) < SHARE);
   }
 
   private void list(TxId id, Waiting waiting) {
@@ -121,6 +135,7 @@ public final class CopyCallers {
 
   private boolean answer(Waiting waiting, Effects out) {
     size--;
+    counts.computeIfPresent(waiting.application(), (_, count) -> count == 1 ? null : count - 1);
     waiting.caller().answer(out);
     return true;
   }

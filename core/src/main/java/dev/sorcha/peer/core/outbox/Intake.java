@@ -387,7 +387,7 @@ final class Intake {
     } else if (unsaved != null && wanted.strict() && wanted.isCustody()) {
       unsaved.strictUntil = Optional.of(until);
     }
-    callers.add(new SingleCaller(asked, wanted), asked.atMost(), now, out);
+    callers.add(new SingleCaller(asked, wanted), asked.application(), asked.atMost(), now, out);
   }
 
   private final class SingleCaller implements CopyCallers.Caller {

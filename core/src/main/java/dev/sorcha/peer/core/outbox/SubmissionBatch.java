@@ -84,7 +84,7 @@ final class SubmissionBatch implements CopyCallers.Caller {
         return;
       }
       if (isUrgent()) {
-        callers.add(this, copyTimeout, now, out);
+        callers.add(this, application, copyTimeout, now, out);
       } else {
         out.tell(replyTo, new Report.Batch(Arrays.asList(outcomes), List.of()));
       }

@@ -78,6 +78,27 @@ final class CopyCallersTest {
   }
 
   @Test
+  void otherApplicationWaitsAboveTheLimitWithinItsShare() {
+    bench.up(A);
+    bench.accepts(t);
+    for (int i = 0; i < CopyCallers.MAX; i++) {
+      asks(3);
+    }
+    var sale = new Input.CopiesAsked(t.id(), 2, false, SECOND, new ReplyTo<>(2), "till");
+
+    for (int i = 0; i < CopyCallers.SHARE; i++) {
+      bench.act(out -> bench.outbox.onCopiesAsked(sale, bench.now, out));
+      assertThat(told()).isEmpty();
+    }
+    bench.act(out -> bench.outbox.onCopiesAsked(sale, bench.now, out));
+    assertThat(told()).containsExactly(copies(false));
+
+    bench.now = bench.now.plus(SECOND);
+    bench.act(this::expires);
+    assertThat(told()).hasSize(CopyCallers.MAX + CopyCallers.SHARE);
+  }
+
+  @Test
   void waitMayBeginBeforeTheFsync() {
     bench.up(A);
     bench.act(out ->

@@ -49,7 +49,7 @@ final class LocalMessages {
       List<Transport.Batch> batches,
       CopyWait wait,
       java.util.function.Consumer<List<Transport.Outcome>> onStored) {
-    BulkPublication bulk = services.publications().bulk(wait);
+    BulkPublication bulk = services.publications().bulk(wait, "");
     for (Transport.Batch batch : batches) {
       bulk.start(
           batch.topic(),

@@ -47,6 +47,11 @@ public final class RawHttp implements AutoCloseable {
     socket.shutdownOutput();
   }
 
+  /** Waits for a character, or for the end of the connection. */
+  public void awaitInput() throws IOException {
+    var _ = in.read();
+  }
+
   /** Returns the next line, or "EOF". */
   public String line() {
     try {

@@ -47,7 +47,9 @@ final class TopicsWaitingCommand extends NodeCommand {
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
-    String path = "/api/v1/topics/waiting?topics=" + NodeClient.encoded(topics) + "&limit=" + limit;
+    // Without a filter, the node lists all topics that the token may read.
+    String filter = topics.equals("*") ? "" : "topics=" + NodeClient.encoded(topics) + "&";
+    String path = "/api/v1/topics/waiting?" + filter + "limit=" + limit;
     Document<WaitJson.WaitList> response = client().get(path, WaitJson.WaitList.class);
     if (output.isJson()) {
       console().print(response);

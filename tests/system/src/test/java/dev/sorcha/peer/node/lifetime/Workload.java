@@ -92,7 +92,7 @@ final class Workload {
       answer = run.submitter.submitUrgently(transaction, "");
       when(
           run.submitter.copies(
-              tracked.id(), new CopyWait(world.random.nextInt(2, 4), false, COPY_WAIT)),
+              tracked.id(), new CopyWait(world.random.nextInt(2, 4), false, COPY_WAIT), ""),
           copies -> ledger.copiesReported(run.node, tracked, copies));
     } else {
       answer = run.submitter.submit(transaction, "");

@@ -4,11 +4,14 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.MessageReader;
+import dev.sorcha.peer.node.api.service.RejectedItems;
+import dev.sorcha.peer.node.api.service.Rejections;
 import dev.sorcha.peer.node.api.service.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.Verdicts;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.facts.SubscriberVerdict;
+import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +21,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -107,6 +111,20 @@ public record Grant(
         : scopes.stream().filter(it -> it.right() == Right.READ).map(TopicRight::topics).toList();
   }
 
+  /** The same topics as patterns that commas separate. */
+  public String readablePatterns() {
+    return readableTopics().stream().map(TopicFilter::toString).collect(Collectors.joining(","));
+  }
+
+  /** Whether the holder may read a rejected message or transaction. */
+  public boolean mayRead(Rejection rejection) {
+    return has(Right.READ)
+        || RejectedItems.rowOf(rejection)
+            .message()
+            .filter(entry -> has(Right.READ, MessageSelection.topicOf(entry.listing())))
+            .isPresent();
+  }
+
   /** Throws an {@link ApiException} with MISSING_RIGHT unless the holder may publish in a topic. */
   public void requirePublish(String topic) {
     if (!has(Right.SUBMIT, topic)) {
@@ -131,6 +149,31 @@ public record Grant(
     if (!has(Right.READ) && !subscribers.find(subscriber).map(this::mayReadTopicsOf).orElse(true)) {
       throw refusal("lacks the right to read what the subscriber '" + subscriber + "' reads");
     }
+  }
+
+  /**
+   * The same for the bytes of a transaction. One that reads only some topics may have their
+   * envelopes. The error does not reveal whether the node has the transaction.
+   */
+  public void requireRead(MessageReader messages, TxId id) {
+    if (!hasForEnvelope(Right.READ, messages, id)) {
+      throw missing(Right.READ.word());
+    }
+  }
+
+  /** The same for replacing a rejection, whose topic its subscriber may no longer read. */
+  public void requireRead(Rejections rejections, String subscriber, long position) {
+    if (!has(Right.READ)
+        && rejections.list(subscriber, Math.max(0, position - 1)).stream()
+            .anyMatch(kept -> kept.position() == position && !mayRead(kept))) {
+      throw refusal("lacks the right to read the item at position " + position);
+    }
+  }
+
+  private boolean hasForEnvelope(Right right, MessageReader messages, TxId id) {
+    return has(right)
+        || (hasForSomeTopics(right)
+            && messages.topicOf(id).filter(topic -> has(right, topic)).isPresent());
   }
 
   private boolean mayReadTopicsOf(Subscriber kept) {
@@ -173,10 +216,15 @@ public record Grant(
    * @throws ApiException with NOT_FOUND, which does not reveal whether the node has the transaction
    */
   public void requireStatus(MessageReader messages, TxId id) {
-    if (!has(Right.READ)
-        && !has(Right.SUBMIT)
-        && messages.topicOf(id).filter(topic -> has(Right.SUBMIT, topic)).isEmpty()) {
+    if (!has(Right.READ) && !hasForEnvelope(Right.SUBMIT, messages, id)) {
       throw ApiException.notFound(id);
+    }
+  }
+
+  /** The same for the IDs of an envelope's messages, which its readers may see too. */
+  public void requireMessageIds(MessageReader messages, TxId id) {
+    if (!hasForEnvelope(Right.READ, messages, id)) {
+      requireStatus(messages, id);
     }
   }
 

@@ -8,9 +8,15 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Dashboard sessions and sign-in links. They are only in memory, so a restart ends all sessions.
@@ -30,10 +36,10 @@ public final class Sessions {
   /** Idle time after which a session ends: a night and a morning. A guess. */
   static final Duration IDLE_TIMEOUT = Duration.ofHours(16);
 
-  /** Most unused links; a further one replaces the oldest. */
+  /** Most unused links; a further one replaces the oldest of the application with the most. */
   static final int MAX_LINKS = 8;
 
-  /** Most open sessions; a further one ends the longest idle one. */
+  /** Most open sessions; a further one ends the longest idle of the application with the most. */
   static final int MAX_SESSIONS = 32;
 
   private static final int RANDOM_BYTES = 32;
@@ -70,8 +76,9 @@ public final class Sessions {
 
   /** Creates a code that signs one browser in, once, within {@link #LINK_TTL}. */
   public synchronized String newCode(Grant grant) {
+    forgetExpiredLinks();
     if (links.size() == MAX_LINKS) {
-      links.removeFirst();
+      makeRoom(links, Link::grant, grant);
     }
     String code = secret();
     links.addLast(new Link(code, grant, clock.instant().plus(LINK_TTL)));
@@ -80,8 +87,7 @@ public final class Sessions {
 
   /** Opens a session in exchange for a code, which expires with this. */
   public synchronized Optional<Session> redeem(String code) {
-    Instant now = clock.instant();
-    links.removeIf(link -> hasEnded(link.until(), LINK_TTL, now));
+    forgetExpiredLinks();
     Optional<Link> found = links.stream().filter(link -> same(link.code(), code)).findFirst();
     found.ifPresent(links::remove);
     return found.map(link -> open(link.grant()));
@@ -91,7 +97,7 @@ public final class Sessions {
   public synchronized Session open(Grant grant) {
     forgetIdle();
     if (sessions.size() == MAX_SESSIONS) {
-      sessions.removeFirst();
+      makeRoom(sessions, Open::grant, grant);
     }
     Session session = new Session(secret(), secret());
     sessions.addLast(new Open(session, grant, clock.instant().plus(IDLE_TIMEOUT)));
@@ -122,6 +128,27 @@ public final class Sessions {
   public synchronized void endUnless(Predicate<Grant> current) {
     links.removeIf(link -> !current.test(link.grant()));
     sessions.removeIf(open -> !current.test(open.grant()));
+  }
+
+  /**
+   * Removes the first entry of the application that would have the most with the new one. Among
+   * equals, an operator's goes last.
+   */
+  private static <T> void makeRoom(Deque<T> entries, Function<T, Grant> grantOf, Grant newcomer) {
+    Map<String, Long> counts =
+        Stream.concat(entries.stream().map(grantOf), Stream.of(newcomer))
+            .collect(Collectors.groupingBy(Grant::name, Collectors.counting()));
+    Comparator<Grant> byExcess =
+        Comparator.<Grant>comparingLong(grant -> counts.getOrDefault(grant.name(), 0L))
+            .thenComparing(grant -> !grant.has(Right.OPERATE));
+    entries.stream()
+        .reduce(BinaryOperator.maxBy(Comparator.comparing(grantOf, byExcess)))
+        .ifPresent(entries::remove);
+  }
+
+  private void forgetExpiredLinks() {
+    Instant now = clock.instant();
+    links.removeIf(link -> hasEnded(link.until(), LINK_TTL, now));
   }
 
   private void forgetIdle() {

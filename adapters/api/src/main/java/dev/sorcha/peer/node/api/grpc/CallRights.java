@@ -61,6 +61,8 @@ public final class CallRights {
   /** Calls for which the right for some topics is enough. Their handlers check which. */
   private static final Set<String> OF_TOPICS =
       Set.of(
+          "Get",
+          "GetParts",
           "Publish",
           "PublishStream",
           "SubscribeMessages",

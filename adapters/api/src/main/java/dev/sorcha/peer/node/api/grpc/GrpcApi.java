@@ -142,7 +142,7 @@ public final class GrpcApi implements AutoCloseable {
                     return NodeRpc.NON_BLOCKING.contains(method) ? null : handlers;
                   }
                 })
-            .intercept(new GrpcAuthorizer(names::get, tokens))
+            .intercept(new GrpcAuthorizer(names::get, tokens, connections))
             .intercept(memory)
             .intercept(new InternalErrors(GrpcErrors.INTERNAL))
             .addStreamTracerFactory(memory)
@@ -206,7 +206,7 @@ public final class GrpcApi implements AutoCloseable {
   /** Limit for open subscriptions. */
   public static final int MAX_STREAMS = OpenStreams.MAX;
 
-  /** Limit for {@link #connections}. */
+  /** The connections that one application can have. */
   public static final int MAX_CONNECTIONS = GrpcConnections.MAX_CONNECTIONS;
 
   /** Returns the number of open subscriptions. */

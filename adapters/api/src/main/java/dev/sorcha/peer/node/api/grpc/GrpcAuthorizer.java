@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Checks every call: the authority that it names, the token, and its right to make this call. */
+/**
+ * Checks every call: the authority that it names, the token, the application's share of
+ * connections, and its right to make this call.
+ */
 final class GrpcAuthorizer implements ServerInterceptor {
 
   private static final Metadata.Key<String> AUTHORIZATION =
@@ -36,13 +39,15 @@ final class GrpcAuthorizer implements ServerInterceptor {
 
   private final Supplier<ListenerNames> names;
   private final Tokens tokens;
+  private final GrpcConnections connections;
 
   /**
    * @param names available after the port is bound
    */
-  GrpcAuthorizer(Supplier<ListenerNames> names, Tokens tokens) {
+  GrpcAuthorizer(Supplier<ListenerNames> names, Tokens tokens, GrpcConnections connections) {
     this.names = names;
     this.tokens = tokens;
+    this.connections = connections;
   }
 
   @Override
@@ -60,6 +65,12 @@ final class GrpcAuthorizer implements ServerInterceptor {
           call,
           ErrorCode.UNAUTHORIZED,
           "authorization (expected: Bearer and the token in api.token in the node's data folder)");
+    }
+    if (!connections.claim(call.getAttributes(), grant.get().shareOwner())) {
+      ServerCall.Listener<Q> refused =
+          refuse(call, ErrorCode.BUSY, "too many connections use this token; share a channel");
+      connections.disconnect(call.getAttributes());
+      return refused;
     }
     MethodDescriptor<Q, A> method = call.getMethodDescriptor();
     // Health and reflection need a token, but no right.

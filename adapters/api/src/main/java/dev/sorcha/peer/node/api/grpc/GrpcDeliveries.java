@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.api.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.ApiException;
@@ -12,7 +13,6 @@ import dev.sorcha.peer.node.api.service.DeliveryReader;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.Feed;
 import dev.sorcha.peer.node.api.service.GapWatch;
-import dev.sorcha.peer.node.api.service.Ids;
 import dev.sorcha.peer.node.api.service.MessageReader;
 import dev.sorcha.peer.node.api.service.Services;
 import dev.sorcha.peer.node.api.service.SharedSubscription;
@@ -216,14 +216,14 @@ final class GrpcDeliveries {
   }
 
   /** Sends the bytes of a transaction in parts, at the caller's pace. */
-  void parts(String hash, StreamObserver<GetResponse> observer) {
+  void parts(TxId id, StreamObserver<GetResponse> observer) {
     var caller = (ServerCallStreamObserver<GetResponse>) observer;
-    GrpcStream.start("parts", caller, () -> writeParts(caller, hash));
+    GrpcStream.start("parts", caller, () -> writeParts(caller, id));
   }
 
-  private void writeParts(ServerCallStreamObserver<GetResponse> caller, String hash)
+  private void writeParts(ServerCallStreamObserver<GetResponse> caller, TxId id)
       throws InterruptedException {
-    DeliveryReader.Parts parts = reader.parts(Ids.transaction(hash));
+    DeliveryReader.Parts parts = reader.parts(id);
     for (int index = 0; index < parts.count(); index++) {
       GrpcStream.awaitReady(caller);
       ByteString data = UnsafeByteOperations.unsafeWrap(parts.part().apply(index));

@@ -110,6 +110,8 @@ final class GrpcTopics {
 
   RejectMessageResponse reject(RejectMessageRequest request) {
     GrpcAuthorizer.grant().requireRead(services.subscribers(), request.getSubscriber());
+    GrpcAuthorizer.grant()
+        .requireRead(services.rejections(), request.getSubscriber(), request.getPosition());
     services
         .rejections()
         .add(request.getSubscriber(), request.getPosition(), request.getReason(), false);

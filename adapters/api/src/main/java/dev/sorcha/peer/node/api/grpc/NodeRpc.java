@@ -252,9 +252,19 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
     return subscriber;
   }
 
+  private TxId readable(GetRequest request) {
+    TxId id = Ids.transaction(request.getHash());
+    GrpcAuthorizer.grant().requireRead(services.messages(), id);
+    return id;
+  }
+
   @Override
   public void getParts(GetRequest request, StreamObserver<GetResponse> caller) {
-    deliveries.parts(request.getHash(), caller);
+    try {
+      deliveries.parts(readable(request), caller);
+    } catch (ApiException refused) {
+      caller.onError(GrpcErrors.status(refused).asException());
+    }
   }
 
   @Override
@@ -348,9 +358,7 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
         caller,
         () ->
             GetResponse.newBuilder()
-                .setData(
-                    DeliveredMessages.data(
-                        reader.get(Ids.transaction(request.getHash()), CallMemory::reserve)))
+                .setData(DeliveredMessages.data(reader.get(readable(request), CallMemory::reserve)))
                 .build());
   }
 

@@ -69,8 +69,8 @@ public final class HttpApi implements AutoCloseable {
   /** Limit for open streams. */
   public static final int MAX_STREAMS = OpenStreams.MAX;
 
-  /** Limit for {@link #connections}. */
-  public static final int MAX_CONNECTIONS = HttpListener.MAX_CONNECTIONS;
+  /** The connections that one application can keep busy. */
+  public static final int MAX_CONNECTIONS = HttpListener.MAX_REQUESTS;
 
   /** Returns the number of open connections. */
   public int connections() {

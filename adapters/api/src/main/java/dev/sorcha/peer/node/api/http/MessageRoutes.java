@@ -38,7 +38,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,7 +126,14 @@ final class MessageRoutes {
             .orElse(Long.MAX_VALUE);
     int limit = Parameter.number(ctx, "limit", DEFAULT_LIMIT, 1, StartPoint.Last.MAX);
     try {
-      var step = search.step(selection, term, before, limit, PreviewJson.MessagePreview::of);
+      var step =
+          search.step(
+              ApiAuthorizer.callerOf(ctx).shareOwner(),
+              selection,
+              term,
+              before,
+              limit,
+              PreviewJson.MessagePreview::of);
       HttpListener.json(ctx, 200, PreviewJson.MessageMatches.of(step));
     } catch (InterruptedException stopping) {
       throw ApiException.interrupted();
@@ -140,11 +146,8 @@ final class MessageRoutes {
     if (ctx.queryParam("topics") != null) {
       return asked;
     }
-    String readable =
-        ApiAuthorizer.callerOf(ctx).readableTopics().stream()
-            .flatMap(filter -> filter.patterns().stream())
-            .collect(Collectors.joining(","));
-    return MessageQuery.select(readable, asked.withStrangers());
+    return MessageQuery.select(
+        ApiAuthorizer.callerOf(ctx).readablePatterns(), asked.withStrangers());
   }
 
   /** Leaves out the messages whose bytes are gone. */

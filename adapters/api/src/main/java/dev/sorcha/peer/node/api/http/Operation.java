@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param id name of the call in generated clients
  * @param right the right that a token needs
- * @param topicRight a right that is enough too, even for only some topics; the handler then checks
+ * @param topicRights rights that are enough too, even for only some topics; the handler then checks
  *     which
  * @param handler selects the method that serves the route
  */
@@ -24,7 +24,7 @@ record Operation(
     String method,
     String path,
     Right right,
-    Optional<Right> topicRight,
+    List<Right> topicRights,
     String summary,
     Function<Handlers, Handler> handler,
     List<Query> query,
@@ -101,7 +101,7 @@ record Operation(
         parts[0],
         parts[1],
         right,
-        Optional.empty(),
+        List.of(),
         summary,
         handler,
         List.of(),
@@ -113,9 +113,9 @@ record Operation(
     return forTopics(right);
   }
 
-  Operation forTopics(Right enough) {
+  Operation forTopics(Right... enough) {
     return new Operation(
-        id, method, path, right, Optional.of(enough), summary, handler, query, body, answers);
+        id, method, path, right, List.of(enough), summary, handler, query, body, answers);
   }
 
   Operation with(Query... parameters) {
@@ -124,7 +124,7 @@ record Operation(
         method,
         path,
         right,
-        topicRight,
+        topicRights,
         summary,
         handler,
         Stream.concat(query.stream(), Stream.of(parameters)).toList(),
@@ -134,7 +134,7 @@ record Operation(
 
   private Operation takes(Body taken) {
     return new Operation(
-        id, method, path, right, topicRight, summary, handler, query, Optional.of(taken), answers);
+        id, method, path, right, topicRights, summary, handler, query, Optional.of(taken), answers);
   }
 
   Operation takes(Content content) {
@@ -169,6 +169,6 @@ record Operation(
     List<Answer> more = new ArrayList<>(answers);
     more.add(answer);
     return new Operation(
-        id, method, path, right, topicRight, summary, handler, query, body, List.copyOf(more));
+        id, method, path, right, topicRights, summary, handler, query, body, List.copyOf(more));
   }
 }

@@ -176,7 +176,7 @@ final class Operations {
   }
 
   private static void authorize(Grant grant, Operation operation, Context ctx) {
-    if (operation.topicRight().filter(grant::hasForSomeTopics).isEmpty()) {
+    if (operation.topicRights().stream().noneMatch(grant::hasForSomeTopics)) {
       grant.require(operation.right());
     }
     if (operation.path().startsWith("/api/v1/subscribers/{name}")) {
@@ -284,6 +284,7 @@ final class Operations {
                 "GET /api/v1/transactions/{hash}",
                 "Read the bytes",
                 on -> on.transactions::bytes)
+            .forTopics()
             .answers(TRANSACTION),
         read(
                 "getTransactionStatus",
@@ -298,7 +299,7 @@ final class Operations {
                 "GET /api/v1/transactions/{hash}/messages",
                 "The IDs of an envelope's messages",
                 on -> on.transactions::messageIds)
-            .forTopics(Right.SUBMIT)
+            .forTopics(Right.READ, Right.SUBMIT)
             .answers(PreviewJson.MessageIds.class),
         read(
                 "getTrace",

@@ -105,7 +105,7 @@ final class PublishRoutes {
   }
 
   private BulkPublication start(Grant caller, byte[] body, CopyWait wait) {
-    BulkPublication bulk = publications.bulk(wait);
+    BulkPublication bulk = publications.bulk(wait, caller.name());
     for (var topic : BulkBody.parse(body, caller.name()).entrySet()) {
       try {
         caller.requirePublish(topic.getKey());
@@ -127,7 +127,12 @@ final class PublishRoutes {
   private static TopicJson.BulkEntry resultOf(BulkPublication.TopicOutcome outcome) {
     return new TopicJson.BulkEntry(
         outcome.runs().stream().map(run -> TopicJson.Published.of(outcome.topic(), run)).toList(),
-        outcome.refusal().map(ProblemDetails::of).orElse(null));
+        outcome.refusal().map(ProblemDetails::of).orElse(null),
+        outcome
+            .refusal()
+            .map(it -> it.code().retryAfterSeconds())
+            .filter(it -> it > 0)
+            .orElse(null));
   }
 
   /** Reads the body, unless the headers are reason enough for a refusal. */

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
@@ -54,12 +55,11 @@ final class RejectionRoutes {
     JsonBody body =
         JsonBody.read(
             ctx, MAX_REQUEST_BYTES, "{\"position\":7,\"reason\":\"…\"}", "position", "reason");
+    long position = JsonBody.required("position", body.number("position"));
+    ApiAuthorizer.callerOf(ctx).requireRead(rejections, name, position);
     boolean isKept =
         rejections.add(
-            name,
-            JsonBody.required("position", body.number("position")),
-            body.text("reason").orElse(""),
-            Parameter.flag(ctx, "countExcess"));
+            name, position, body.text("reason").orElse(""), Parameter.flag(ctx, "countExcess"));
     changed(ctx, isKept ? 1 : 0);
   }
 
@@ -70,7 +70,7 @@ final class RejectionRoutes {
     List<RejectionJson.Row> rows = new ArrayList<>();
     long bytes = 0;
     try (MessageOpener opener = messages.opener()) {
-      for (Rejection rejection : rejections.list(name, after)) {
+      for (Rejection rejection : readable(ApiAuthorizer.callerOf(ctx), name, after)) {
         RejectionJson.Row row = rowOf(rejection, opener);
         rows.add(row);
         bytes +=
@@ -86,6 +86,22 @@ final class RejectionRoutes {
         rejections.counted(name).stream().map(RejectionJson.Counted::of).toList();
     HttpListener.json(
         ctx, 200, new RejectionJson.Page(RejectionJson.Page.SCHEMA, name, rows, counted));
+  }
+
+  /**
+   * Returns the next rejections that the caller may read, and none only at the end. A subscriber
+   * keeps those of topics that it no longer reads.
+   */
+  private List<Rejection> readable(Grant caller, String name, long after) {
+    List<Rejection> page = rejections.list(name, after);
+    while (!page.isEmpty()) {
+      List<Rejection> shown = page.stream().filter(caller::mayRead).toList();
+      if (!shown.isEmpty()) {
+        return shown;
+      }
+      page = rejections.list(name, page.getLast().position());
+    }
+    return page;
   }
 
   /** A message above 1 MiB is listed without its payload. */

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api.http;
 
+import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
@@ -42,8 +43,9 @@ final class TopicRoutes {
   }
 
   void waiting(Context ctx) {
-    MessageSelection selection = waitsIn(text(ctx, "topics", "*"));
-    ApiAuthorizer.callerOf(ctx).requireRead(selection.topics());
+    Grant caller = ApiAuthorizer.callerOf(ctx);
+    MessageSelection selection = waitsIn(text(ctx, "topics", caller.readablePatterns()));
+    caller.requireRead(selection.topics());
     int limit = Parameter.number(ctx, "limit", TopicWaits.DEFAULT_LIMIT, 1, TopicWaits.MAX_LIMIT);
     HttpListener.json(ctx, 200, WaitJson.WaitList.of(waits.list(selection, limit + 1), limit));
   }

@@ -58,6 +58,7 @@ final class TransactionRoutes {
   /** Returns the bytes, a large body in chunks. */
   void bytes(Context ctx) throws IOException {
     TxId id = Ids.transaction(ctx.pathParam("hash"));
+    ApiAuthorizer.callerOf(ctx).requireRead(messages, id);
     DeliveryReader.Parts parts = reader.parts(id);
     ctx.contentType("application/octet-stream");
     ctx.res().setContentLengthLong(parts.sizeBytes());
@@ -73,7 +74,7 @@ final class TransactionRoutes {
     Grant grant = ApiAuthorizer.callerOf(ctx);
     grant.requireStatus(messages, id);
     if (wait.isWanted()) {
-      submitter.awaitCopies(id, wait);
+      submitter.awaitCopies(id, wait, grant.name());
     }
     HttpListener.json(
         ctx, 200, StatusJson.of(submitter.status(id), grant.readableVerdicts(verdicts, id)));
@@ -82,7 +83,7 @@ final class TransactionRoutes {
   /** Names the messages of an envelope, also for a token that may only publish them. */
   void messageIds(Context ctx) {
     TxId id = Ids.transaction(ctx.pathParam("hash"));
-    ApiAuthorizer.callerOf(ctx).requireStatus(messages, id);
+    ApiAuthorizer.callerOf(ctx).requireMessageIds(messages, id);
     try {
       HttpListener.json(ctx, 200, PreviewJson.MessageIds.of(messages.awaitEntry(id)));
     } catch (InterruptedException stopping) {

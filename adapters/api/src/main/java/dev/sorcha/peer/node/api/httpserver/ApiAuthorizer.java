@@ -6,6 +6,7 @@ import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.listener.ListenerNames;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.SubmissionSource;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import io.javalin.http.Context;
 import java.util.Locale;
 import java.util.Optional;
@@ -95,6 +96,13 @@ public final class ApiAuthorizer {
   /** Returns the grant of a request; empty if its route needs none. */
   public static Optional<Grant> grantOf(Context ctx) {
     return Optional.ofNullable((Grant) ctx.req().getAttribute(GRANT));
+  }
+
+  /** Returns whose share an authorised request uses. Those without a token have one together. */
+  static ShareOwner shareOwnerOf(Request request) {
+    return request.getAttribute(GRANT) instanceof Grant grant
+        ? grant.shareOwner()
+        : new ShareOwner("", false);
   }
 
   /** Returns the grant of a request for data of the node, which always has one. */

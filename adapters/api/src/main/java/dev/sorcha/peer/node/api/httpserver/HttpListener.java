@@ -51,11 +51,16 @@ public final class HttpListener implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(HttpListener.class);
 
+  /** Open requests of one application. The shares of others come on top. */
+  public static final int MAX_REQUESTS = 256;
+
   /**
-   * Connections per listener. Idle ones are closed earlier, see {@link IdleConnectionEvictor}. If
-   * all are in use, further ones wait in the system's queue.
+   * Connections per listener: more than all requests that {@link RequestShares} lets last. Idle
+   * ones are closed earlier, see {@link IdleConnectionEvictor}. If all are in use, further ones
+   * wait in the system's queue.
    */
-  public static final int MAX_CONNECTIONS = 256;
+  static final int MAX_CONNECTIONS =
+      (int) RequestShares.LIMIT.max() + RequestShares.MAX_QUEUED + 32;
 
   /** Content type of server-sent events. */
   public static final String EVENTS_TYPE = "text/event-stream";
@@ -69,7 +74,9 @@ public final class HttpListener implements AutoCloseable {
   /** Attribute of a request through a reverse proxy, with the path that was before its own. */
   static final String PREFIX = "path-prefix";
 
-  private static final int MAX_WAITING = 64;
+  /** The system's queue. Beyond it, a client repeats its attempt only after a second or more. */
+  private static final int MAX_WAITING = 1_024;
+
   private static final int HEADER_BYTES = 8 << 10;
 
   /**
@@ -115,8 +122,8 @@ public final class HttpListener implements AutoCloseable {
       RequestFilter filter =
           new RequestFilter(names, authorizer.apply(names), binding.pathPrefix());
       Javalin server =
-          Javalin.create(config ->
-                  configure(config, connector(binding, socket, filter), handlers, filter, routes))
+          Javalin.create(
+                  config -> configure(config, connector(binding, socket), handlers, filter, routes))
               .start();
       return new HttpListener(bound, handlers, server);
     } catch (UncheckedIOException failed) {
@@ -213,7 +220,7 @@ public final class HttpListener implements AutoCloseable {
   }
 
   private static BiFunction<Server, HttpConfiguration, Connector> connector(
-      Binding binding, ServerSocketChannel socket, RequestFilter filter) {
+      Binding binding, ServerSocketChannel socket) {
     return (server, http) -> {
       // The filter checks names. Jetty would refuse those that the certificate lacks, such as the
       // address of a load balancer.
@@ -231,8 +238,7 @@ public final class HttpListener implements AutoCloseable {
                         new SslConnectionFactory(secured(context), plain.getProtocol()), plain
                       })
                   .orElse(new ConnectionFactory[] {plain})),
-          socket,
-          filter);
+          socket);
     };
   }
 
@@ -242,12 +248,11 @@ public final class HttpListener implements AutoCloseable {
     return factory;
   }
 
-  private static ServerConnector open(
-      ServerConnector connector, ServerSocketChannel socket, RequestFilter filter) {
+  private static ServerConnector open(ServerConnector connector, ServerSocketChannel socket) {
     connector.setIdleTimeout(IDLE_MILLIS);
     connector.setShutdownIdleTimeout(STOP_MILLIS / 8);
     connector.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, connector));
-    connector.addBean(new IdleConnectionEvictor(connector, filter::isBusy));
+    connector.addBean(new IdleConnectionEvictor(connector));
     try {
       connector.open(socket);
     } catch (IOException failed) {

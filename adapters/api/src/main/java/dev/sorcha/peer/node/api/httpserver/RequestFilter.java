@@ -3,17 +3,16 @@ package dev.sorcha.peer.node.api.httpserver;
 import dev.sorcha.peer.node.api.listener.ListenerNames;
 import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.ErrorCode;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpURI;
-import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -22,16 +21,15 @@ import org.eclipse.jetty.util.Callback;
 /**
  * First handler of a listener. It checks host, origin and authorisation in this order, so that a
  * foreign page learns nothing about tokens. Every answer, refusals included, forbids browsers to
- * frame it, to guess its type and to cache it.
+ * frame it, to guess its type and to cache it. An authorised request then needs a slot of its
+ * application in {@link RequestShares}.
  */
 final class RequestFilter extends Handler.Wrapper {
 
   private final ListenerNames names;
   private final Optional<ApiAuthorizer> authorizer;
   private final String prefix;
-
-  /** Connections with a request that is not answered completely. */
-  private final Set<Connection> busy = ConcurrentHashMap.newKeySet();
+  private final RequestShares shares = new RequestShares();
 
   /**
    * @param authorizer authorisation; empty if the listener serves no secrets
@@ -47,9 +45,6 @@ final class RequestFilter extends Handler.Wrapper {
   public boolean handle(Request arrived, Response response, Callback end) throws Exception {
     DrainingRequest request = new DrainingRequest(arrived, response);
     Callback callback = request.before(end);
-    Connection connection = request.getConnectionMetaData().getConnection();
-    busy.add(connection);
-    Request.addCompletionListener(request, failure -> busy.remove(connection));
     protect(response);
     List<String> hosts = request.getHeaders().getValuesList(HttpHeader.HOST);
     String target = request.getHttpURI().getAuthority();
@@ -72,19 +67,38 @@ final class RequestFilter extends Handler.Wrapper {
       }
     }
     Request asked = withoutPrefix(request);
-    Optional<ApiAuthorizer.Refusal> refusal = authorizer.flatMap(rules -> rules.refusal(asked));
+    Optional<ApiAuthorizer.Refusal> refusal = authorize(asked).or(() -> admit(asked, response));
     if (refusal.isPresent()) {
-      if (refusal.get().code() == ErrorCode.UNAUTHORIZED) {
-        response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
-      }
       return refuse(request, response, callback, refusal.get().code(), refusal.get().detail());
     }
     return super.handle(served(asked), response, callback);
   }
 
-  /** Whether a request or stream uses the connection. */
-  boolean isBusy(Connection connection) {
-    return busy.contains(connection);
+  private Optional<ApiAuthorizer.Refusal> authorize(Request request) {
+    return authorizer.flatMap(rules -> rules.refusal(request));
+  }
+
+  /** Takes a slot until the response is complete. Empty if the request may pass. */
+  private Optional<ApiAuthorizer.Refusal> admit(Request request, Response response) {
+    ShareOwner owner = ApiAuthorizer.shareOwnerOf(request);
+    IdleConnectionEvictor.keepOpen(request, response);
+    try {
+      boolean mustWait = !shares.tryEnter(owner);
+      if (mustWait && !shares.awaitTurn(owner)) {
+        response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
+        return Optional.of(
+            new ApiAuthorizer.Refusal(
+                ErrorCode.BUSY,
+                "too many requests with this token are open, so this one was not carried out"));
+      }
+      Request.addCompletionListener(request, _ -> shares.leave(owner));
+      // The token may have been revoked during the wait.
+      return mustWait ? authorize(request) : Optional.empty();
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      return Optional.of(
+          new ApiAuthorizer.Refusal(ErrorCode.SHUTTING_DOWN, "the node is shutting down"));
+    }
   }
 
   /**
@@ -139,6 +153,9 @@ final class RequestFilter extends Handler.Wrapper {
 
   private static boolean refuse(
       Request request, Response response, Callback callback, ErrorCode code, String detail) {
+    if (code == ErrorCode.UNAUTHORIZED) {
+      response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
+    }
     request.consumeAvailable();
     write(response, callback, code.httpStatus(), code, detail);
     return true;
@@ -172,6 +189,9 @@ final class RequestFilter extends Handler.Wrapper {
   private static void write(
       Response response, Callback callback, int status, ErrorCode code, String detail) {
     response.setStatus(status);
+    if (code.retryAfterSeconds() > 0) {
+      response.getHeaders().put(HttpHeader.RETRY_AFTER, code.retryAfterSeconds());
+    }
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, ApiJson.PROBLEM_TYPE);
     response.write(true, ByteBuffer.wrap(ProblemDetails.bytes(status, code, detail)), callback);
   }

@@ -187,9 +187,13 @@ public final class TopicJson {
    *
    * @param published its first messages, in order
    * @param problem only if those are not all: why the next one failed
+   * @param retryAfterSeconds the Retry-After of that problem, if it has one
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  public record BulkEntry(List<Published> published, @Nullable ProblemJson problem) {}
+  public record BulkEntry(
+      List<Published> published,
+      @Nullable ProblemJson problem,
+      @Nullable Integer retryAfterSeconds) {}
 
   /**
    * Published messages. They have consecutive numbers.

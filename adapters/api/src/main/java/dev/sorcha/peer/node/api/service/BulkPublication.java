@@ -35,13 +35,15 @@ public final class BulkPublication {
   private final Submitter submitter;
   private final Topics topics;
   private final CopyWait wait;
+  private final String application;
   private final List<Started> started = new ArrayList<>();
   private final Map<TxId, CompletableFuture<Report.Copies>> copies = new ConcurrentHashMap<>();
 
-  BulkPublication(Submitter submitter, Topics topics, CopyWait wait) {
+  BulkPublication(Submitter submitter, Topics topics, CopyWait wait, String application) {
     this.submitter = submitter;
     this.topics = topics;
     this.wait = wait;
+    this.application = application;
   }
 
   /** Starts to publish in a further topic, without blocking. */
@@ -69,7 +71,8 @@ public final class BulkPublication {
   }
 
   private CompletableFuture<Report.Copies> copiesOf(PublishResult.Published published) {
-    return copies.computeIfAbsent(published.envelope(), id -> submitter.copies(id, wait));
+    return copies.computeIfAbsent(
+        published.envelope(), id -> submitter.copies(id, wait, application));
   }
 
   /** Blocks until every topic is on this node's disk or has failed. */
@@ -127,7 +130,7 @@ public final class BulkPublication {
   private void renewCopies(PublishResult.Published published) {
     try {
       if (submitter.resubmitIfForgotten(published)) {
-        copies.put(published.envelope(), submitter.copies(published.envelope(), wait));
+        copies.put(published.envelope(), submitter.copies(published.envelope(), wait, application));
       }
     } catch (ApiException busy) {
       // The first answer stands: the messages are stored, and no copy is known.

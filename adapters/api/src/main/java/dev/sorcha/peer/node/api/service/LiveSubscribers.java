@@ -112,7 +112,7 @@ public final class LiveSubscribers {
           of.stream = Optional.of(feed);
           of.shared = Optional.empty();
           return of.retries.mixedInto(
-              feed, ChronoUnit.FOREVER.getDuration(), opening.source()::trusts, opening.mark());
+              feed, ChronoUnit.FOREVER.getDuration(), opening.source()::selects, opening.mark());
         });
   }
 
@@ -129,7 +129,7 @@ public final class LiveSubscribers {
                   .orElseGet(() -> new SharedSubscription(backend, opening.kept(), opening.rows()));
           of.shared = Optional.of(shared);
           return of.retries.mixedInto(
-              shared.join(terms), terms.ackTime(), opening.source()::trusts, opening.mark());
+              shared.join(terms), terms.ackTime(), opening.source()::selects, opening.mark());
         });
   }
 

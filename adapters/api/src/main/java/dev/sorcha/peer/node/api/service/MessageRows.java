@@ -1,7 +1,6 @@
 package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.node.facts.Subscriber;
-import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import java.util.Optional;
@@ -41,10 +40,8 @@ final class MessageRows extends RowSource {
   }
 
   @Override
-  boolean trusts(Delivered row) {
-    return index.selects(
-        new MessageSelection(TopicFilter.ALL, true, selection.signers()),
-        row.message().orElseThrow());
+  boolean selects(Delivered row) {
+    return row.message().filter(entry -> index.selects(selection, entry)).isPresent();
   }
 
   @Override

@@ -96,29 +96,36 @@ public final class Publications {
     CompletableFuture<Report.Copies> copies =
         result.thenCompose(it ->
             wait.isWanted() && it instanceof PublishResult.Published published
-                ? submitter.copies(published.envelope(), wait)
+                ? submitter.copies(published.envelope(), wait, application)
                 : new CompletableFuture<>());
     return new Pending(
         result,
         () ->
-            outcomeOf(await(submitter.backend(), result, Backend.TIMEOUT.toNanos()), copies, wait));
+            outcomeOf(
+                await(submitter.backend(), result, Backend.TIMEOUT.toNanos()),
+                copies,
+                wait,
+                application));
   }
 
   private Outcome outcomeOf(
-      PublishResult.Published published, CompletableFuture<Report.Copies> asked, CopyWait wait) {
+      PublishResult.Published published,
+      CompletableFuture<Report.Copies> asked,
+      CopyWait wait,
+      String application) {
     if (!wait.isWanted()) {
       return new Outcome(published, Optional.empty());
     }
     CompletableFuture<Report.Copies> copies =
         submitter.resubmitIfForgotten(published)
-            ? submitter.copies(published.envelope(), wait)
+            ? submitter.copies(published.envelope(), wait, application)
             : asked;
     return new Outcome(published, Optional.of(submitter.await(copies, wait)));
   }
 
   /** Begins a request that may span topics and keys. */
-  public BulkPublication bulk(CopyWait wait) {
-    return new BulkPublication(submitter, topics, wait);
+  public BulkPublication bulk(CopyWait wait, String application) {
+    return new BulkPublication(submitter, topics, wait, application);
   }
 
   /**

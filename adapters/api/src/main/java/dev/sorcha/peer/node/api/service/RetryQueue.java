@@ -125,15 +125,15 @@ final class RetryQueue {
    * Returns a stream that has the retries between its own rows.
    *
    * @param ackTimeout the time after which another stream may get an unacknowledged item
-   * @param isTrusted whether the subscriber may get a retry; others stay rejected
+   * @param isSelected whether the subscriber may get a retry; others stay rejected
    * @param marker adds to each row what is known about it for this subscriber
    */
   Feed mixedInto(
       Feed rows,
       Duration ackTimeout,
-      Predicate<Delivered> isTrusted,
+      Predicate<Delivered> isSelected,
       UnaryOperator<Delivered> marker) {
-    return new MixedFeed(rows, ackTimeout, isTrusted, marker);
+    return new MixedFeed(rows, ackTimeout, isSelected, marker);
   }
 
   private Optional<Delivered> take(Feed stream, Duration ackTimeout) {
@@ -185,17 +185,17 @@ final class RetryQueue {
   private final class MixedFeed implements Feed {
     private final Feed rows;
     private final Duration ackTimeout;
-    private final Predicate<Delivered> isTrusted;
+    private final Predicate<Delivered> isSelected;
     private final UnaryOperator<Delivered> marker;
 
     MixedFeed(
         Feed rows,
         Duration ackTimeout,
-        Predicate<Delivered> isTrusted,
+        Predicate<Delivered> isSelected,
         UnaryOperator<Delivered> marker) {
       this.rows = rows;
       this.ackTimeout = ackTimeout;
-      this.isTrusted = isTrusted;
+      this.isSelected = isSelected;
       this.marker = marker;
     }
 
@@ -206,10 +206,11 @@ final class RetryQueue {
         Optional<Delivered> retry = take(this, ackTimeout);
         if (retry.isPresent()) {
           rows.requireOpen();
-          if (isTrusted.test(retry.get())) {
+          if (isSelected.test(retry.get())) {
             return List.of(marker.apply(retry.get()));
           }
-          keepRejected(retry.get(), "it cannot be retried, because the filter excludes its signer");
+          keepRejected(
+              retry.get(), "it cannot be retried, because the filter excludes its signer or topic");
           continue;
         }
         boolean isBusy = sent.filter(it -> it.age().compareTo(POLL_INTERVAL) < 0).isPresent();

@@ -10,10 +10,10 @@ public abstract sealed class RowSource permits LogRows, MessageRows {
   abstract String topics();
 
   /**
-   * Whether the reader accepts the signer of a row, which it may have rejected under another
-   * filter.
+   * Whether the reader's filter covers a row, which it may have rejected under another filter. The
+   * rights of its streams were checked only for the present one.
    */
-  boolean trusts(Delivered row) {
+  boolean selects(Delivered row) {
     return true;
   }
 

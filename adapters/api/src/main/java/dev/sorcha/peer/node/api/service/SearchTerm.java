@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.api.service;
 import dev.sorcha.peer.node.topics.envelope.Payload;
 import java.text.Normalizer;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** What a person searches for: an ID, an envelope's hash, or text in a message. Case is ignored. */
 public final class SearchTerm {
@@ -15,6 +16,18 @@ public final class SearchTerm {
    * Windows overlap by the longest term in decomposed UTF-8, so that each match lies within one.
    */
   private static final int OVERLAP_BYTES = 12 * MAX_LENGTH;
+
+  /**
+   * Normalisation sorts a run of accents in quadratic time, so longer runs are split. No language
+   * needs more than this (Unicode Standard Annex 15, Stream-Safe Text Format).
+   */
+  private static final int MAX_ACCENTS = 30;
+
+  enum Result {
+    MATCH,
+    NO_MATCH,
+    UNFINISHED
+  }
 
   private final String folded;
   private final Optional<HashPrefix> prefix;
@@ -34,20 +47,29 @@ public final class SearchTerm {
     this.prefix = HashPrefix.parse(folded);
   }
 
-  boolean matches(OpenedMessage message) {
-    return folded.isEmpty()
-        || prefix.filter(it -> it.matches(message.entry(), message.row().sequence())).isPresent()
-        || message.content().headers().values().stream().anyMatch(this::isIn)
-        || isIn(message.content().payload());
+  /**
+   * @param givesUp is asked between the parts of a large payload
+   */
+  Result test(OpenedMessage message, BooleanSupplier givesUp) {
+    boolean isFound =
+        folded.isEmpty()
+            || prefix
+                .filter(it -> it.matches(message.entry(), message.row().sequence()))
+                .isPresent()
+            || message.content().headers().values().stream().anyMatch(this::isIn);
+    return isFound ? Result.MATCH : test(message.content().payload(), givesUp);
   }
 
-  private boolean isIn(Payload payload) {
+  private Result test(Payload payload, BooleanSupplier givesUp) {
     for (int offset = 0; offset < payload.size(); offset += WINDOW_BYTES) {
+      if (offset > 0 && givesUp.getAsBoolean()) {
+        return Result.UNFINISHED;
+      }
       if (isIn(payload.read(offset, WINDOW_BYTES + OVERLAP_BYTES).toStringUtf8())) {
-        return true;
+        return Result.MATCH;
       }
     }
-    return false;
+    return Result.NO_MATCH;
   }
 
   private boolean isIn(String text) {
@@ -58,11 +80,32 @@ public final class SearchTerm {
    * Unlike {@link String#toLowerCase}, this treats a letter alike wherever it stands, and however
    * its accents are encoded.
    */
-  private static String fold(String text) {
+  static String fold(String text) {
     StringBuilder result = new StringBuilder(text.length());
+    int start = 0;
+    int accents = 0;
+    for (int index = 0; index < text.length(); ) {
+      int codePoint = text.codePointAt(index);
+      accents = isAccent(codePoint) ? accents + 1 : 0;
+      if (accents > MAX_ACCENTS) {
+        appendFolded(text.substring(start, index), result);
+        start = index;
+        accents = 1;
+      }
+      index += Character.charCount(codePoint);
+    }
+    appendFolded(text.substring(start), result);
+    return result.toString();
+  }
+
+  private static boolean isAccent(int codePoint) {
+    int type = Character.getType(codePoint);
+    return type == Character.NON_SPACING_MARK || type == Character.COMBINING_SPACING_MARK;
+  }
+
+  private static void appendFolded(String text, StringBuilder result) {
     Normalizer.normalize(text, Normalizer.Form.NFC)
         .codePoints()
         .forEach(it -> result.appendCodePoint(Character.toLowerCase(Character.toUpperCase(it))));
-    return result.toString();
   }
 }

@@ -105,9 +105,10 @@ public final class Submitter {
    * Completes when enough nodes have a submission on disk, when the time is over, or when no peer
    * takes it. It may be called before the submission is accepted.
    */
-  public CompletableFuture<Report.Copies> copies(TxId id, CopyWait wait) {
-    return backend.ask(
-        replyTo -> new Input.CopiesAsked(id, wait.copies(), wait.strict(), wait.atMost(), replyTo));
+  public CompletableFuture<Report.Copies> copies(TxId id, CopyWait wait, String application) {
+    return backend.ask(replyTo ->
+        new Input.CopiesAsked(
+            id, wait.copies(), wait.strict(), wait.atMost(), replyTo, application));
   }
 
   /**
@@ -130,7 +131,7 @@ public final class Submitter {
       return () -> new SubmitResult(awaitAccepted(outcome), Optional.empty());
     }
     // Asking before the fsync lets the caller's thread wake only once.
-    CompletableFuture<Report.Copies> copies = copies(transaction.id(), wait);
+    CompletableFuture<Report.Copies> copies = copies(transaction.id(), wait, source.application());
     return () -> {
       SubmitResult.Copies reached = await(copies, wait);
       return new SubmitResult(awaitAccepted(outcome), Optional.of(reached));
@@ -234,8 +235,8 @@ public final class Submitter {
   }
 
   /** Waits until enough nodes have an accepted submission on disk, or the time is over. */
-  public SubmitResult.Copies awaitCopies(TxId id, CopyWait wait) {
-    return await(copies(id, wait), wait);
+  public SubmitResult.Copies awaitCopies(TxId id, CopyWait wait, String application) {
+    return await(copies(id, wait, application), wait);
   }
 
   /**

@@ -156,7 +156,7 @@ public final class Upload implements AutoCloseable {
     return new SubmitResult(
         accepted,
         wait.isWanted()
-            ? Optional.of(submitter.awaitCopies(accepted.id(), wait))
+            ? Optional.of(submitter.awaitCopies(accepted.id(), wait, source.application()))
             : Optional.empty());
   }
 

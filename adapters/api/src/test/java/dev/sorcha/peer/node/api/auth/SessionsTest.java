@@ -110,6 +110,38 @@ final class SessionsTest {
   }
 
   @Test
+  void signInsReplaceOnlyThoseOfTheirOwnToken() {
+    Grant other = new Grant("other", Set.of(Right.READ), "o".repeat(43));
+    Sessions.Session kept = sessions.open(other);
+    String keptCode = sessions.newCode(other);
+    Sessions.Session own = sessions.open(GRANT);
+    String ownCode = sessions.newCode(GRANT);
+
+    for (int i = 0; i < 2 * Sessions.MAX_SESSIONS; i++) {
+      sessions.open(GRANT);
+      sessions.newCode(GRANT);
+    }
+
+    assertThat(sessions.grant(kept.cookie(), kept.key())).isPresent();
+    assertThat(sessions.redeem(keptCode)).isPresent();
+    assertThat(sessions.grant(own.cookie(), own.key())).isEmpty();
+    assertThat(sessions.redeem(ownCode)).isEmpty();
+  }
+
+  @Test
+  void operatorKeepsASessionAmongManyTokens() {
+    Sessions.Session operator = sessions.open(Grant.of("admin", "operate", "a".repeat(43)));
+    Sessions.Session reader = sessions.open(GRANT);
+
+    for (int i = 0; i < Sessions.MAX_SESSIONS; i++) {
+      sessions.open(Grant.of("reader-" + i, "read", "r".repeat(43)));
+    }
+
+    assertThat(sessions.grant(operator.cookie(), operator.key())).isPresent();
+    assertThat(sessions.grant(reader.cookie(), reader.key())).isEmpty();
+  }
+
+  @Test
   void secretsAreNotPrinted() {
     Sessions.Session session = sessions.open(GRANT);
 

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.api.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiTestNode;
@@ -20,10 +21,12 @@ import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
 import dev.sorcha.peer.node.store.delivery.SubscriberRows;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
+import dev.sorcha.peer.wire.node.v1.GetRequest;
 import dev.sorcha.peer.wire.node.v1.GetStatusRequest;
 import dev.sorcha.peer.wire.node.v1.JudgeRequest;
 import dev.sorcha.peer.wire.node.v1.ListSubscribersRequest;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
+import dev.sorcha.peer.wire.node.v1.RejectMessageRequest;
 import dev.sorcha.peer.wire.node.v1.ResumeSubscriberRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeMessagesRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
@@ -38,8 +41,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +66,7 @@ final class SharesIT {
   private static final String OK = "ok";
   private static final String REFUSED = "MISSING_RIGHT";
   private static final String BILLING = "/subscribers/billing";
+  private static final int WAGES = 201;
   private static final byte[] ORDER = "order".getBytes(UTF_8);
   private static final String HASH = TxId.hash(ORDER).hex();
   private static final Map<String, String> RIGHTS =
@@ -75,6 +81,8 @@ final class SharesIT {
           "operate",
           "till",
           "read:prices,publish:sales",
+          "display",
+          "read:prices",
           "bound",
           "read,submit,subscriber:own,subscriber:job-*");
 
@@ -363,6 +371,89 @@ final class SharesIT {
           .hasMessageContaining("NOT_FOUND");
       assertThat(get("producer", "/transactions/" + hash + "/status")).isEqualTo(OK);
     }
+  }
+
+  /** Publishes a message, waits until it can be read, and returns its envelope's hash. */
+  private String publish(String topic, String text) throws Exception {
+    long before = node.services().messages().lastPosition();
+    String hash = member(send("admin", "POST", "/topics/" + topic + "/messages", text), "envelope");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> node.services().messages().lastPosition() > before);
+    return hash;
+  }
+
+  @Test
+  void readerGetsOnlyTheEnvelopesOfItsTopics() throws Exception {
+    String own = publish("prices", "tea 2.50");
+    String foreign = publish("layoffs", "x");
+    var ownRequest = GetRequest.newBuilder().setHash(own).build();
+
+    assertThat(send("display", "GET", "/transactions/" + own, "").body()).contains("tea 2.50");
+    assertThat(get("display", "/transactions/" + own + "/messages")).isEqualTo(OK);
+    assertThat(stub("display").getParts(ownRequest).next().getData())
+        .isEqualTo(stub("display").get(ownRequest).getData());
+    for (String hash : List.of(foreign, HASH, "f".repeat(64))) {
+      var request = GetRequest.newBuilder().setHash(hash).build();
+      assertThat(get("display", "/transactions/" + hash)).isEqualTo(REFUSED);
+      assertThat(get("display", "/transactions/" + hash + "/messages")).isEqualTo("NOT_FOUND");
+      assertThatThrownBy(() -> stub("display").get(request)).hasMessageContaining(REFUSED);
+      assertThatThrownBy(() -> stub("display").getParts(request).next())
+          .hasMessageContaining(REFUSED);
+    }
+    assertThat(get("till", "/transactions/" + publish("sales", "x"))).isEqualTo(REFUSED);
+  }
+
+  /**
+   * Rejects more wages than fit into a page, then a price, and narrows the subscriber to prices.
+   */
+  private void rejectWagesAndAPrice() throws Exception {
+    stream("erp", "subscriber=billing&topics=prices,wages");
+    String wages = String.join(",", Collections.nCopies(WAGES, "{'text':'secret'}"));
+    post("admin", "/topics/wages/batch", "{'messages':[" + wages + "]}");
+    publish("prices", "tea");
+    streams.getLast().lineFrom("id: " + (WAGES + 1));
+    streams.getLast().lineFrom("data: ");
+    for (int position = 1; position <= WAGES + 1; position++) {
+      assertThat(post("erp", BILLING + "/rejections", "{'position':" + position + "}"))
+          .isEqualTo(OK);
+    }
+    assertThat(post("erp", BILLING + "/ack", "{'sequence':" + (WAGES + 1) + "}")).isEqualTo(OK);
+    assertThat(post("admin", BILLING + "/topics", "{'topics':['prices']}")).isEqualTo(OK);
+  }
+
+  @Test
+  void rejectionsOfAWithdrawnTopicAreListedOnlyForItsReaders() throws Exception {
+    rejectWagesAndAPrice();
+
+    assertThat(send("till", "GET", BILLING + "/rejections", "").body())
+        .contains("tea")
+        .doesNotContain("secret", "wages");
+    assertThat(send("erp", "GET", BILLING + "/rejections", "").body()).contains("secret");
+  }
+
+  @Test
+  void rejectionOfAWithdrawnTopicIsReplacedOnlyByItsReaders() throws Exception {
+    rejectWagesAndAPrice();
+    var request = RejectMessageRequest.newBuilder().setSubscriber("billing").setPosition(1).build();
+
+    assertThat(post("till", BILLING + "/rejections", "{'position':1}")).isEqualTo(REFUSED);
+    assertThatThrownBy(() -> stub("till").rejectMessage(request)).hasMessageContaining(REFUSED);
+    assertThat(post("erp", BILLING + "/rejections", "{'position':1}")).isEqualTo(OK);
+  }
+
+  @Test
+  void rejectionOfAWithdrawnTopicIsRetriedOnlyAfterTheTopicReturns() throws Exception {
+    rejectWagesAndAPrice();
+
+    post("admin", BILLING + "/rejections/retry", "{'positions':[1," + (WAGES + 1) + "]}");
+    stream("till", "subscriber=billing");
+    assertThat(streams.getLast().lineFrom("data: ")).contains("tea");
+
+    post("admin", BILLING + "/topics", "{'topics':['prices','wages']}");
+    post("admin", BILLING + "/rejections/retry", "{'positions':[1]}");
+    stream("erp", "subscriber=billing");
+    assertThat(streams.getLast().lineFrom("data: ")).contains("secret");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
@@ -329,7 +330,8 @@ final class TopicsIT {
     token = SHOP_TOKEN;
     assertThat(get("/topics/waiting?topics=stock.*").findValuesAsString("name"))
         .containsExactly("farm");
-    assertThat(codeOf(get("/topics/waiting"))).isEqualTo("MISSING_RIGHT");
+    assertThat(get("/topics/waiting").findValuesAsString("name")).containsExactly("farm");
+    assertThat(codeOf(get("/topics/waiting?topics=*"))).isEqualTo("MISSING_RIGHT");
     assertThat(codeOf(post("/topics/release", request))).isEqualTo("MISSING_RIGHT");
   }
 
@@ -413,7 +415,9 @@ final class TopicsIT {
 
     List<String> found = new ArrayList<>();
     for (long before = Long.MAX_VALUE; before > 0; ) {
-      var step = hurried.step(all, new SearchTerm("tea"), before, 100, it -> it.id().hex());
+      var step =
+          hurried.step(
+              ShareOwner.EMBEDDED, all, new SearchTerm("tea"), before, 100, it -> it.id().hex());
       assertThat(step.matches()).hasSizeLessThan(2);
       found.addAll(step.matches());
       before = step.next().orElse(0);
@@ -1062,6 +1066,18 @@ final class TopicsIT {
     assertThat(topics.at("/0/published")).isEmpty();
     assertThat(codeOf(topics.at("/0/problem"))).isEqualTo("MISSING_RIGHT");
     assertThat(topics.at("/1/published")).hasSize(1);
+  }
+
+  @Test
+  void bulkResponseSaysWhenToRetryATemporaryRefusal() throws Exception {
+    token = SHOP_TOKEN;
+    node.refuse(Report.Refusal.DISK_LOW);
+
+    JsonNode topics = post("/messages", bulk("stock", "a1") + bulk("orders", "a1")).path("topics");
+
+    assertThat(topics.path(0).has("retryAfterSeconds")).isFalse();
+    assertThat(codeOf(topics.at("/1/problem"))).isEqualTo("DISK_LOW");
+    assertThat(topics.at("/1/retryAfterSeconds").asInt()).isEqualTo(60);
   }
 
   @Test

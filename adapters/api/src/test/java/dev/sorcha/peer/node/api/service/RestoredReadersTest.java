@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiTestNode;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.sequence.RestoredHistory;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
@@ -90,7 +91,7 @@ final class RestoredReadersTest {
   void searchByContentFindsBothMessages() throws Exception {
     var step =
         new MessageSearch(messages, Duration.ofMinutes(1))
-            .step(ALL, new SearchTerm("order"), Long.MAX_VALUE, 10, _ -> true);
+            .step(ShareOwner.EMBEDDED, ALL, new SearchTerm("order"), Long.MAX_VALUE, 10, _ -> true);
 
     assertThat(step.matches()).hasSize(2);
     assertThat(step.next()).isEmpty();

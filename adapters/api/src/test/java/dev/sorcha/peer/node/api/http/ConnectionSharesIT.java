@@ -1,0 +1,205 @@
+package dev.sorcha.peer.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.node.api.ApiTestNode;
+import dev.sorcha.peer.node.api.RawHttp;
+import dev.sorcha.peer.node.api.auth.ApiToken;
+import dev.sorcha.peer.node.api.auth.Grant;
+import dev.sorcha.peer.node.api.auth.TokenFile;
+import dev.sorcha.peer.node.api.auth.Tokens;
+import dev.sorcha.peer.node.api.grpc.GrpcApi;
+import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.wire.node.v1.ListTopicsRequest;
+import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that one application's connections lock nobody else out. A caller with the same token is
+ * the control.
+ */
+@Timeout(180)
+@Tag("system")
+final class ConnectionSharesIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final String ORDER = "POST /api/v1/topics/orders/messages";
+  private static final String WAITING_ORDER = ORDER + "?wait=custody";
+
+  /** More than either API has connections. */
+  private static final int TOO_MANY = 700;
+
+  @AutoClose private final ApiTestNode node = new ApiTestNode();
+  private final List<Input.CopiesAsked> waits = new CopyOnWriteArrayList<>();
+  private final List<RawHttp> sockets = new ArrayList<>();
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private volatile boolean isLineUp;
+  private HttpApi http;
+  private GrpcApi grpc;
+
+  @BeforeEach
+  void open(@TempDir Path dataDir) throws IOException {
+    Path file = dataDir.resolve(TokenFile.NAME);
+    TokenFile.add(file, Grant.of("web", "read,submit", tokenOf("web")));
+    TokenFile.add(file, Grant.of("till", "read,submit", tokenOf("till")));
+    TokenFile.add(file, Grant.of("admin", "operate", tokenOf("admin")));
+    Tokens tokens = Tokens.load(dataDir, ApiToken.loadOrCreate(dataDir), Optional.empty());
+    BodyMemory memory = new BodyMemory(1 << 20);
+    http = HttpApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory);
+    grpc = GrpcApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory, () -> true);
+    node.core.withhold(
+        Input.CopiesAsked.class,
+        asked -> {
+          waits.add(asked);
+          if (isLineUp) {
+            confirm(asked);
+          }
+        });
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    restoreLine();
+    for (RawHttp socket : sockets) {
+      socket.close();
+    }
+    channels.forEach(ManagedChannel::shutdownNow);
+    grpc.close();
+    http.close();
+  }
+
+  private static String tokenOf(String application) {
+    return application + "-".repeat(32);
+  }
+
+  private void confirm(Input.CopiesAsked asked) {
+    node.core.reply(asked, new Report.Copies(asked.id(), true, List.of()));
+  }
+
+  private void restoreLine() {
+    isLineUp = true;
+    waits.forEach(this::confirm);
+  }
+
+  private RawHttp connect(int port) throws IOException {
+    sockets.add(new RawHttp(port));
+    return sockets.getLast();
+  }
+
+  /** Sends a request on a new connection, which stays open. */
+  private RawHttp send(String application, String route) throws IOException {
+    RawHttp socket = connect(http.port());
+    socket.send(
+        "%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nContent-Length: 0\r\n\r\n"
+            .formatted(route, http.port(), tokenOf(application)));
+    return socket;
+  }
+
+  private void assertOperatorIsServed() throws IOException {
+    try (RawHttp operator = send("admin", "GET /api/v1/log-level")) {
+      assertThat(operator.line()).contains(" 200 ");
+    }
+  }
+
+  private List<RawHttp> startWorkers(int count) throws IOException {
+    List<RawHttp> workers = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      workers.add(send("web", WAITING_ORDER));
+      if (i % 8 == 0) {
+        assertOperatorIsServed();
+      }
+    }
+    await().atMost(PATIENCE).until(() -> waits.size() >= HttpApi.MAX_CONNECTIONS);
+    return workers;
+  }
+
+  @Test
+  void waitsForCopiesBlockOnlyTheirOwnToken() throws Exception {
+    startWorkers(TOO_MANY);
+
+    assertOperatorIsServed();
+    RawHttp sale = send("till", WAITING_ORDER);
+    await().atMost(PATIENCE).until(() -> waits.getLast().application().equals("till"));
+    confirm(waits.getLast());
+    assertThat(sale.line()).contains(" 202 ");
+    assertThat(send("web", ORDER).rest()).contains(" 503 ", "Retry-After: 1", "BUSY");
+  }
+
+  @Test
+  void requestsBeyondTheLimitWaitForTheirTurn() throws Exception {
+    List<RawHttp> workers = startWorkers(HttpApi.MAX_CONNECTIONS + 64);
+    assertThat(waits).hasSize(HttpApi.MAX_CONNECTIONS);
+
+    restoreLine();
+
+    assertThat(workers).map(RawHttp::line).containsOnly("HTTP/1.1 202 Accepted");
+  }
+
+  @Test
+  void silentConnectionsGiveWayInBothApis() throws Exception {
+    for (int i = 0; i < TOO_MANY; i++) {
+      connect(http.port());
+    }
+    assertThat(send("till", ORDER).line()).contains(" 202 ");
+
+    for (int i = 0; i < GrpcApi.MAX_CONNECTIONS + 128; i++) {
+      // The server's first frame shows that it has accepted the connection.
+      connect(grpc.port()).awaitInput();
+    }
+    call("till", newChannel());
+  }
+
+  private ManagedChannel newChannel() {
+    channels.add(NettyChannelBuilder.forAddress("127.0.0.1", grpc.port()).usePlaintext().build());
+    return channels.getLast();
+  }
+
+  private static void call(String application, ManagedChannel channel) {
+    Metadata headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+        "Bearer " + tokenOf(application));
+    var _ =
+        NodeServiceGrpc.newBlockingStub(channel)
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .listTopics(ListTopicsRequest.getDefaultInstance());
+  }
+
+  @Test
+  void grpcConnectionsBlockOnlyTheirOwnToken() {
+    for (int i = 0; i < GrpcApi.MAX_CONNECTIONS; i++) {
+      call("web", newChannel());
+    }
+
+    call("till", newChannel());
+    call("admin", newChannel());
+    ManagedChannel surplus = newChannel();
+    assertThatThrownBy(() -> call("web", surplus)).hasMessageContaining("UNAVAILABLE: BUSY");
+    await().atMost(PATIENCE).until(() -> surplus.getState(false) == ConnectivityState.IDLE);
+
+    channels.getFirst().shutdownNow();
+    await().atMost(PATIENCE).until(() -> grpc.connections() == GrpcApi.MAX_CONNECTIONS + 1);
+    call("web", surplus);
+  }
+}
