@@ -112,10 +112,15 @@ final class GrpcTopics {
     GrpcAuthorizer.grant().requireRead(services.subscribers(), request.getSubscriber());
     GrpcAuthorizer.grant()
         .requireRead(services.rejections(), request.getSubscriber(), request.getPosition());
-    services
-        .rejections()
-        .add(request.getSubscriber(), request.getPosition(), request.getReason(), false);
-    return RejectMessageResponse.getDefaultInstance();
+    boolean isKept =
+        services
+            .rejections()
+            .add(
+                request.getSubscriber(),
+                request.getPosition(),
+                request.getReason(),
+                request.getCountExcess());
+    return RejectMessageResponse.newBuilder().setOnlyCounted(!isKept).build();
   }
 
   ChangeSubscriberTopicsResponse changeTopics(ChangeSubscriberTopicsRequest request) {

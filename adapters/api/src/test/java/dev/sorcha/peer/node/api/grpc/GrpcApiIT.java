@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.api.grpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +15,9 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.delivery.Rejection;
+import dev.sorcha.peer.node.store.delivery.RejectionRows;
 import dev.sorcha.peer.wire.node.v1.ChangeDeadLettersRequest;
 import dev.sorcha.peer.wire.node.v1.GetNodeRequest;
 import dev.sorcha.peer.wire.node.v1.GetRequest;
@@ -21,9 +25,11 @@ import dev.sorcha.peer.wire.node.v1.GetStatusRequest;
 import dev.sorcha.peer.wire.node.v1.ListDeadLettersRequest;
 import dev.sorcha.peer.wire.node.v1.ListPeersRequest;
 import dev.sorcha.peer.wire.node.v1.ListQueueRequest;
+import dev.sorcha.peer.wire.node.v1.ListSubscribersRequest;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.Peer;
 import dev.sorcha.peer.wire.node.v1.RefreshPeersRequest;
+import dev.sorcha.peer.wire.node.v1.RejectMessageRequest;
 import dev.sorcha.peer.wire.node.v1.RemovePeerRequest;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import dev.sorcha.peer.wire.node.v1.SubmitResponse;
@@ -110,6 +116,24 @@ final class GrpcApiIT {
     assertThat(first.getAlready()).isFalse();
     assertThat(again.getSequence()).isEqualTo(1);
     assertThat(again.getAlready()).isTrue();
+  }
+
+  @Test
+  void rejectionWithoutRoomIsRefusedUnlessItMayBeCounted() {
+    node.store.subscribers().open("shop", 0).join();
+    long position = client.submit(submission("one")).getSequence();
+    var large =
+        new Delivery(
+            99, new TxId(1, 0, 0, 0), RejectionRows.MAX_BYTES, Instant.EPOCH, Optional.empty());
+    var filler = new Rejection("shop", large, new byte[0], "", 1, false);
+    node.store.rejections().add(filler, List.of(), Rejection.Cause.SET_ASIDE).join();
+    var request = RejectMessageRequest.newBuilder().setSubscriber("shop").setPosition(position);
+
+    assertThatThrownBy(() -> client.rejectMessage(request.build())).hasMessageContaining("no room");
+    assertThat(client.rejectMessage(request.setCountExcess(true).build()).getOnlyCounted())
+        .isTrue();
+    var listed = client.listSubscribers(ListSubscribersRequest.getDefaultInstance());
+    assertThat(listed.getSubscribers(0).getRejectedWithoutCopy()).isEqualTo(1);
   }
 
   /** Field 1 should be bytes, but this message has an unclosed group. */
