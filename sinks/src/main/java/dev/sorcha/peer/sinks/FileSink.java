@@ -7,10 +7,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -19,13 +20,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Files with one transaction or message per line, as JSON. The newest file grows until it has the
- * wanted size. Each write ends with an fsync. A line that a crash cut off is removed at the next
- * start.
+ * wanted size or its period ends. Each write ends with an fsync, and counts only if the file still
+ * has its name afterwards. A line that a crash cut off is removed at the next start.
  */
 final class FileSink implements Sink {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FileSink.class);
 
   private static final Pattern HEAD =
       Pattern.compile(
@@ -34,28 +39,45 @@ final class FileSink implements Sink {
   /** Longer than the members with sequence, hash and rewind. */
   private static final int HEAD_BYTES = 160;
 
+  /** The number of files that may disappear during one write. */
+  private static final int MAX_ATTEMPTS = 3;
+
   private final Path folder;
   private final String prefix;
   private final long fileSizeBytes;
-  private final FileChannel lock;
+  private final Optional<Duration> period;
+  private final InstantSource clock;
   private final Written written;
-  private FileChannel file;
+  private OutputFile lock;
+  private OutputFile file;
   private long number;
+  private Instant lastWrite;
+
+  /** Opens a sink that rotates only by size. */
+  FileSink(Path folder, String prefix, long fileSizeBytes) throws IOException {
+    this(folder, prefix, fileSizeBytes, Optional.empty(), InstantSource.system());
+  }
 
   /**
    * @param prefix the word with which the names of the files begin
    * @param fileSizeBytes size from which a new file is begun
+   * @param period a file with lines is finished at each multiple of this time since the epoch
    */
-  FileSink(Path folder, String prefix, long fileSizeBytes) throws IOException {
-    this.folder = Files.createDirectories(folder);
+  FileSink(
+      Path folder,
+      String prefix,
+      long fileSizeBytes,
+      Optional<Duration> period,
+      InstantSource clock)
+      throws IOException {
+    this.folder = folder;
     this.prefix = prefix;
     this.fileSizeBytes = fileSizeBytes;
-    this.lock = open(folder.resolve("lock"));
+    this.period = period;
+    this.clock = clock;
+    this.lock = lock(folder);
     try {
-      if (lock.tryLock() == null) {
-        throw new IOException("another program writes to " + folder);
-      }
-      List<Long> numbers = numbers();
+      List<Long> numbers = numbers("");
       Written.Builder marks = new Written.Builder();
       long complete = 0;
       // The newest file may have few lines.
@@ -63,25 +85,47 @@ final class FileSink implements Sink {
         complete = readMarks(path(each), marks);
       }
       this.written = marks.build();
-      this.number = numbers.isEmpty() ? 1 : numbers.getLast();
-      this.file = open(path(number));
-      file.truncate(complete);
+      long highest = highestNumber();
+      boolean continues = !numbers.isEmpty() && numbers.getLast() == highest;
+      this.number = continues ? highest : highest + 1;
+      this.lastWrite =
+          continues ? Files.getLastModifiedTime(path(number)).toInstant() : clock.instant();
+      this.file = OutputFile.open(path(number));
+      if (continues) {
+        file.channel().truncate(complete);
+      }
     } catch (IOException | RuntimeException failure) {
       lock.close();
       throw failure;
     }
   }
 
-  private static FileChannel open(Path path) throws IOException {
-    return FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  private static OutputFile lock(Path folder) throws IOException {
+    OutputFile lock = OutputFile.open(Files.createDirectories(folder).resolve("lock"));
+    try {
+      if (lock.channel().tryLock() == null) {
+        throw new IOException("another program writes to " + folder);
+      }
+      return lock;
+    } catch (IOException | RuntimeException failure) {
+      lock.close();
+      throw failure;
+    }
   }
 
   private Path path(long number) {
     return folder.resolve(String.format(Locale.ROOT, "%s-%08d.jsonl", prefix, number));
   }
 
-  private List<Long> numbers() throws IOException {
-    Pattern pattern = Pattern.compile(prefix + "-(\\d{1,18})\\.jsonl");
+  /** Compressed files count, so that their names are not used again. */
+  private long highestNumber() throws IOException {
+    List<Long> all = numbers("(?:\\..+)?");
+    return all.isEmpty() ? 0 : all.getLast();
+  }
+
+  /** Returns the sorted numbers of the files whose names end with a regular expression. */
+  private List<Long> numbers(String suffix) throws IOException {
+    Pattern pattern = Pattern.compile(prefix + "-(\\d{1,18})\\.jsonl" + suffix);
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .map(file -> pattern.matcher(file.getFileName().toString()))
@@ -130,14 +174,49 @@ final class FileSink implements Sink {
   }
 
   @Override
+  public void maintain() throws IOException {
+    if (!lock.isInPlace()) {
+      lock.close();
+      lock = lock(folder);
+    }
+    if (!file.isInPlace()) {
+      LOG.warn("{} was deleted, moved or replaced, so a new file begins", file.path());
+      beginFile();
+    } else if (hasPeriodEnded() && file.channel().size() > 0) {
+      beginFile();
+    }
+  }
+
+  private boolean hasPeriodEnded() {
+    return period
+        .map(Duration::toMillis)
+        .filter(millis -> clock.millis() / millis != lastWrite.toEpochMilli() / millis)
+        .isPresent();
+  }
+
+  private void beginFile() throws IOException {
+    file.close();
+    number = Math.max(number, highestNumber()) + 1;
+    file = OutputFile.open(path(number));
+  }
+
+  @Override
   public void write(List<Item> transactions, Written after) throws IOException {
-    if (file.size() >= fileSizeBytes) {
-      file.close();
-      file = open(path(++number));
-      try (FileChannel names = FileChannel.open(folder)) {
-        names.force(true);
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      maintain();
+      if (file.channel().size() >= fileSizeBytes) {
+        beginFile();
+      }
+      lastWrite = clock.instant();
+      append(transactions);
+      if (file.isInPlace()) {
+        return;
       }
     }
+    throw new IOException("another program keeps removing the newest file in " + folder);
+  }
+
+  private void append(List<Item> transactions) throws IOException {
     List<ByteBuffer> lines = new ArrayList<>();
     for (Item each : transactions) {
       String gap = each.gapJson().map(json -> "\"gap\":" + json + ",").orElse("");
@@ -148,9 +227,9 @@ final class FileSink implements Sink {
     }
     ByteBuffer[] rest = lines.toArray(ByteBuffer[]::new);
     while (rest[rest.length - 1].hasRemaining()) {
-      file.write(rest);
+      file.channel().write(rest);
     }
-    file.force(false);
+    file.channel().force(false);
   }
 
   /** Returns the first members of a line, without the closing brace. */
@@ -173,7 +252,7 @@ final class FileSink implements Sink {
 
   @Override
   public void close() {
-    try (lock) {
+    try (OutputFile _ = lock) {
       file.close();
     } catch (IOException failure) {
       // Acknowledged transactions are on the disk.

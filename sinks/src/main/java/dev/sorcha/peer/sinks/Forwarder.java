@@ -175,6 +175,7 @@ final class Forwarder {
             acknowledge(next.getLast(), inbox);
           }
         }
+        sink.maintain();
         report();
       }
     }

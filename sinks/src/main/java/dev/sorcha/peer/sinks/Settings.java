@@ -11,6 +11,9 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -21,6 +24,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +75,15 @@ record Settings(
   private static final int DEFAULT_ATTEMPTS = 5;
   private static final int DEFAULT_CONSECUTIVE_REJECTIONS = 3;
 
+  private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+  private static final Map<String, ChronoUnit> UNITS =
+      Map.of(
+          "ms", ChronoUnit.MILLIS,
+          "s", ChronoUnit.SECONDS,
+          "m", ChronoUnit.MINUTES,
+          "h", ChronoUnit.HOURS,
+          "d", ChronoUnit.DAYS);
+
   /** Section of one kind of sink. */
   interface SinkSettings {
     /**
@@ -82,8 +96,9 @@ record Settings(
 
   /**
    * @param fileSize bytes from which a new file is begun; by default 64 MiB
+   * @param rotateEvery the period at whose end a file is finished; null to rotate only by size
    */
-  record FileSettings(@Nullable Path folder, @Nullable Long fileSize) implements SinkSettings {
+  record FileSettings(@Nullable Path folder, @Nullable Long fileSize, @Nullable String rotateEvery) implements SinkSettings {
 
     private static final long DEFAULT_SIZE = 64 << 20;
 
@@ -94,7 +109,12 @@ record Settings(
         throw invalid("file.folder", "a folder, not a file");
       }
       long size = fileSize == null ? DEFAULT_SIZE : fileSize;
-      return () -> new FileSink(target, readsTopics ? "messages" : "transactions", size);
+      Optional<Duration> period =
+          rotateEvery == null
+              ? Optional.empty()
+              : Optional.of(duration(rotateEvery, "file.rotate-every", "1m", "365d"));
+      String prefix = readsTopics ? "messages" : "transactions";
+      return () -> new FileSink(target, prefix, size, period, InstantSource.system());
     }
   }
 
@@ -235,6 +255,21 @@ record Settings(
       throw new ConfigException(name, "missing (expected: " + expected + ")");
     }
     return value;
+  }
+
+  /** Parses a time such as {@code 500ms}, within limits of the same form. */
+  static Duration duration(String text, String key, String min, String max) throws ConfigException {
+    return parseDuration(text)
+        .filter(time -> time.compareTo(parseDuration(min).orElseThrow()) >= 0)
+        .filter(time -> time.compareTo(parseDuration(max).orElseThrow()) <= 0)
+        .orElseThrow(() -> invalid(key, min + " to " + max + ", with the unit ms, s, m, h or d"));
+  }
+
+  private static Optional<Duration> parseDuration(String text) {
+    Matcher parts = DURATION.matcher(text);
+    return parts.matches()
+        ? Optional.of(Duration.of(Long.parseLong(parts.group(1)), UNITS.get(parts.group(2))))
+        : Optional.empty();
   }
 
   private static void requireHttp(URI url, String key) throws ConfigException {

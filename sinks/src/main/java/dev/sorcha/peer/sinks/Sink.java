@@ -41,6 +41,9 @@ interface Sink extends AutoCloseable {
    */
   void write(List<Item> transactions, Written after) throws Exception;
 
+  /** Does what is due with time. It is called about once a second, also without transactions. */
+  default void maintain() throws Exception {}
+
   @Override
   void close();
 }

@@ -64,7 +64,7 @@ final class SettingsFileTest {
         read("token: '${SECRET}'\nsubscriber: x${EMPTY}y\nfile: {folder: '${NONE:-/tmp}/a'}");
     assertThat(settings.token()).isEqualTo("a # b");
     assertThat(settings.subscriber()).isEqualTo("xy");
-    assertThat(settings.file()).isEqualTo(new Settings.FileSettings(Path.of("/tmp/a"), null));
+    assertThat(settings.file()).isEqualTo(new Settings.FileSettings(Path.of("/tmp/a"), null, null));
   }
 
   @ParameterizedTest
@@ -104,6 +104,8 @@ final class SettingsFileTest {
         "subscriber: a~file: {folder: a}~api: b:5002~token: c | 3: api: not valid",
         "subscriber: a~file: {folder: a}~api: http://b~token: hunter2 é | 4: token: not valid",
         "subscriber: a~file: {folder: a}~data-dir: b~api-ca: none.pem | 4: api-ca: cannot be read",
+        "subscriber: a~file:~  folder: a~  rotate-every: 24 | 4: file.rotate-every: not valid",
+        "subscriber: a~file:~  folder: a~  rotate-every: 0s | 4: file.rotate-every: not valid",
         "subscriber: a~file:~  file-size: 1 | 2: file.folder: missing",
         "subscriber: a~webhook:~  url: http://u:hunter2 @b | 3: webhook.url: not valid",
         "subscriber: a~webhook:~  url: http://b:70000 | 3: webhook.url: not valid",
