@@ -59,6 +59,7 @@ need_system_tools() {
   need npm npm
   need chromium chromium
   need_unpacked nats-server nats-server
+  need_mosquitto
   need_unpacked promtool prometheus
   need_unpacked prometheus prometheus
   need_unpacked tinyproxy tinyproxy-bin
@@ -178,6 +179,8 @@ part_packages() {
   need runc runc
   need npm npm
   need unzip unzip
+  need openssl openssl
+  need_mosquitto
   build/test-packages
   deploy/helm/check
 }

@@ -23,6 +23,14 @@ need_from_conda() {
   fetch install_from_conda "$1" "$1"
 }
 
+# Unpacks Debian's MQTT broker and its commands.
+need_mosquitto() {
+  need_unpacked mosquitto mosquitto
+  need_unpacked mosquitto_passwd mosquitto
+  need_unpacked mosquitto_pub mosquitto-clients
+  need_unpacked mosquitto_sub mosquitto-clients
+}
+
 # Unpacks Debian's PostgreSQL unless it is installed, and installs its driver for Debian's Python.
 need_postgresql() {
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || [ -d "$tools/postgresql" ] ||

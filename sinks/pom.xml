@@ -12,13 +12,14 @@
   <!-- A program that writes a node's transactions to files, webhooks, NATS or Kafka. No application needs it as a library. -->
   <artifactId>sorcha-peer-sinks</artifactId>
   <name>Sorcha Peer: sinks</name>
-  <description>Copies transactions or messages of a Sorcha Peer node to files, webhooks, NATS JetStream and Kafka.</description>
+  <description>Copies transactions or messages of a Sorcha Peer node to files, webhooks, NATS JetStream and Kafka, and bridges MQTT brokers.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <version.kafka>4.4.0</version.kafka>
     <version.jnats>2.26.4</version.jnats>
+    <version.hivemq>1.4.2</version.hivemq>
     <version.cloudevents>5.1.0</version.cloudevents>
   </properties>
 
@@ -48,6 +49,23 @@
           <artifactId>bcprov-lts8on</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-mqtt-client</artifactId>
+      <version>${version.hivemq}</version>
+      <exclusions>
+        <!-- In Netty 4.2 it only adds codecs that MQTT does not use to netty-codec-base. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- The bridge pauses the reading of its sockets. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport</artifactId>
     </dependency>
     <!-- For the keys of NATS accounts. -->
     <dependency>

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +36,6 @@ final class Forwarder {
 
   private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
-  private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final long MAX_PAUSE_MILLIS = 30_000;
   private static final Duration REPORTS = Duration.ofMinutes(1);
 
   private final NamedSubscriber subscriber;
@@ -49,8 +46,8 @@ final class Forwarder {
   private final int maxRejections;
   private final Secrets secrets;
   private final WrittenRuns runs = new WrittenRuns();
+  private final Backoff backoff = new Backoff();
 
-  private volatile boolean stopping;
   private volatile long acknowledged;
   private CompletableFuture<Void> lastAcknowledgement = CompletableFuture.completedFuture(null);
   private boolean hasReceived;
@@ -67,8 +64,6 @@ final class Forwarder {
   /** The rejections since the last transaction that was written. */
   private int rejections;
 
-  private int failures;
-  private long failingSince;
   private long count;
   private long reported = System.nanoTime();
 
@@ -103,7 +98,7 @@ final class Forwarder {
    * @throws DestinationException if the destination wants no more transactions
    */
   void run() throws InterruptedException, DestinationException {
-    while (!stopping) {
+    while (!backoff.isStopped()) {
       try (Sink sink = opener.open()) {
         written = sink.written().orElse(written);
         write(sink);
@@ -127,10 +122,7 @@ final class Forwarder {
 
   /** Ends {@link #run} after the transactions that are being written. */
   void stop() {
-    stopping = true;
-    synchronized (this) {
-      notifyAll();
-    }
+    backoff.stop();
   }
 
   /**
@@ -146,7 +138,7 @@ final class Forwarder {
     try (Inbox inbox = new Inbox()) {
       deliveries.subscribe(inbox);
       long position = 0;
-      while (!stopping) {
+      while (!backoff.isStopped()) {
         List<Delivery> next = inbox.take(position < singlyThrough ? 1 : sink.maxBatchSize());
         if (!next.isEmpty()) {
           hasReceived = true;
@@ -168,7 +160,7 @@ final class Forwarder {
               reject(next.getFirst(), refusal);
               return;
             }
-            var _ = subscriber.reportFailure(next.getFirst(), text(failure));
+            var _ = subscriber.reportFailure(next.getFirst(), secrets.describe(failure));
             throw failure;
           }
           if (!inbox.hasMoved()) {
@@ -221,10 +213,7 @@ final class Forwarder {
     openGap = batch.openGap();
     count += batch.items().size();
     rejections = 0;
-    if (failures > 0) {
-      LOG.info("writing again after {} s", secondsSince(failingSince));
-      failures = 0;
-    }
+    backoff.reset().ifPresent(seconds -> LOG.info("writing again after {} s", seconds));
   }
 
   /** This says nothing about the destination, so it does not count as a rejection in a row. */
@@ -280,7 +269,7 @@ final class Forwarder {
    * record, and a rejected one cannot come again after later ones were written.
    */
   private void reject(Delivery delivery, DestinationException refusal) throws Exception {
-    String reason = text(refusal).replaceAll("\\p{Cc}", " ");
+    String reason = secrets.describe(refusal).replaceAll("\\p{Cc}", " ");
     recordRejection(delivery, reason);
     LOG.warn(
         "rejected {} with sequence {} after {} attempts: {}",
@@ -300,8 +289,8 @@ final class Forwarder {
     acknowledged = Math.max(acknowledged, delivery.sequence());
     // The next transaction that is written carries the gap of this one.
     openGap = Batch.of(List.of(delivery), Written.NONE, openGap).items().getFirst().gap();
-    failures = 0;
-    sleep(refusal.retryAfter().toMillis());
+    backoff.reset();
+    backoff.sleep(refusal.retryAfter().toMillis());
   }
 
   /** The client limits the wait. */
@@ -331,36 +320,9 @@ final class Forwarder {
   }
 
   private void pause(String what, Exception failure, Duration atLeast) throws InterruptedException {
-    long backoff = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(failures, 16));
-    long millis =
-        Math.max(
-            atLeast.toMillis(), ThreadLocalRandom.current().nextLong(backoff / 2, backoff + 1));
-    if (failures++ == 0) {
-      failingSince = System.nanoTime();
-    }
-    LOG.warn("{}, trying again in {} ms: {}", what, millis, text(failure));
-    sleep(millis);
-  }
-
-  /** Returns early at the stop. */
-  private void sleep(long millis) throws InterruptedException {
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-    synchronized (this) {
-      for (long left = millis; left > 0 && !stopping; ) {
-        wait(left);
-        left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-      }
-    }
-  }
-
-  /** Returns the message of a failure, and of its cause if that says more, without secrets. */
-  private String text(Throwable failure) {
-    String message = Optional.ofNullable(failure.getMessage()).orElse(failure.toString());
-    Throwable cause = failure.getCause();
-    return secrets.mask(
-        cause == null || cause.getMessage() == null || message.contains(cause.getMessage())
-            ? message
-            : message + ": " + cause.getMessage());
+    long millis = backoff.onFailure(atLeast);
+    LOG.warn("{}, trying again in {} ms: {}", what, millis, secrets.describe(failure));
+    backoff.sleep(millis);
   }
 
   private void report() {

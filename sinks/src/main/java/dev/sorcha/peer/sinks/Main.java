@@ -4,12 +4,16 @@ import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.sinks.Settings.ConfigException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one sink until the process is told to end. */
+/** Runs one sink or MQTT bridge until the process is told to end. */
 final class Main {
 
   /** As those of the node's commands. */
@@ -22,7 +26,7 @@ final class Main {
   private static final long LAST_WRITE_SECONDS = 20;
 
   private static final String HELP =
-      "usage: sorcha-peer-sink FILE    runs the sink that FILE describes (see"
+      "usage: sorcha-peer-sink FILE    runs the sink or MQTT bridge that FILE describes (see"
           + " docs/develop/sinks.md)";
 
   private Main() {}
@@ -51,21 +55,40 @@ final class Main {
       // This also covers the log lines of libraries, and uncaught exceptions.
       System.setErr(secrets.masking(System.err));
       String name = settings.subscriberName();
-      Sink.Opener opener = settings.opener();
+      Optional<Sink.Opener> opener =
+          settings.hasSink() ? Optional.of(settings.opener()) : Optional.empty();
       try (PeerClient client = settings.client()) {
-        Forwarder transfer =
-            new Forwarder(
-                settings.reading(client, client.subscriber(name)),
-                settings.selection(),
-                settings.start(),
-                opener,
-                settings.rejectAfter(),
-                settings.rejectionLimit(),
-                secrets);
+        Optional<Forwarder> forwarder =
+            opener.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                    new Forwarder(
+                        settings.reading(client, client.subscriber(name)),
+                        settings.selection(),
+                        settings.start(),
+                        opener.get(),
+                        settings.rejectAfter(),
+                        settings.rejectionLimit(),
+                        secrets));
+        List<MqttImporter> importers = settings.importers(client, secrets);
         settings.warnings().forEach(warning -> log.warn(file.describe(warning)));
-        stopAtExit(transfer, ended);
-        log.info("reading as subscriber '{}'", name);
-        transfer.run();
+        Runnable stop =
+            () -> {
+              forwarder.ifPresent(Forwarder::stop);
+              importers.forEach(MqttImporter::stop);
+            };
+        stopAtExit(stop, ended);
+        try (ExecutorService routes = Executors.newCachedThreadPool()) {
+          importers.forEach(routes::execute);
+          if (forwarder.isPresent()) {
+            log.info("reading as subscriber '{}'", name);
+            try {
+              forwarder.get().run();
+            } finally {
+              stop.run();
+            }
+          }
+        }
       }
       return 0;
     } catch (ConfigException mistake) {
@@ -83,10 +106,10 @@ final class Main {
   }
 
   /** SIGTERM and ^C let the current write end. */
-  private static void stopAtExit(Forwarder transfer, CountDownLatch ended) {
-    Thread stop =
+  private static void stopAtExit(Runnable stop, CountDownLatch ended) {
+    Thread hook =
         new Thread(() -> {
-          transfer.stop();
+          stop.run();
           try {
             if (!ended.await(LAST_WRITE_SECONDS, TimeUnit.SECONDS)) {
               System.err.println("the last write did not end; the node sends it again");
@@ -95,6 +118,6 @@ final class Main {
             Thread.currentThread().interrupt();
           }
         });
-    Runtime.getRuntime().addShutdownHook(stop);
+    Runtime.getRuntime().addShutdownHook(hook);
   }
 }

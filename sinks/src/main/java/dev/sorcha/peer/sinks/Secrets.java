@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,9 @@ final class Secrets {
     }
     if (settings.kafka() != null) {
       addProperties(settings.kafka().properties(), found);
+    }
+    if (settings.mqtt() != null) {
+      add(settings.mqtt().password(), found);
     }
     return new Secrets(found);
   }
@@ -119,6 +123,16 @@ final class Secrets {
       masked = masked.replace(secret, MASK);
     }
     return USER_INFO.matcher(masked).replaceAll(MASK);
+  }
+
+  /** Returns the message of a failure, and of its cause if that says more, without secrets. */
+  String describe(Throwable failure) {
+    String message = Optional.ofNullable(failure.getMessage()).orElse(failure.toString());
+    Throwable cause = failure.getCause();
+    return mask(
+        cause == null || cause.getMessage() == null || message.contains(cause.getMessage())
+            ? message
+            : message + ": " + cause.getMessage());
   }
 
   /** Returns a stream that masks each line before it passes it on. */

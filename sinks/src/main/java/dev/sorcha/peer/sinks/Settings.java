@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param validKeysOnly whether the key of a message must have been valid on arrival
  * @param onLate {@code reject} or {@code forward}, for late and reused messages
  * @param skipEnvelopes whether a sink of transactions leaves out those that carry messages
- * @param onFailure {@code retry} or {@code reject}
+ * @param onFailure {@code retry} or {@code reject}, which is the default only for MQTT
  * @param maxAttempts the number of refusals after which a transaction is rejected
  * @param maxConsecutiveRejections the number of rejections in a row after which the sink only
  *     retries
@@ -70,7 +70,8 @@ record Settings(
     @Nullable FileSettings file,
     @Nullable WebhookSettings webhook,
     @Nullable NatsSettings nats,
-    @Nullable KafkaSettings kafka) {
+    @Nullable KafkaSettings kafka,
+    @Nullable MqttSettings mqtt) {
 
   private static final int DEFAULT_ATTEMPTS = 5;
   private static final int DEFAULT_CONSECUTIVE_REJECTIONS = 3;
@@ -98,7 +99,8 @@ record Settings(
    * @param fileSize bytes from which a new file is begun; by default 64 MiB
    * @param rotateEvery the period at whose end a file is finished; null to rotate only by size
    */
-  record FileSettings(@Nullable Path folder, @Nullable Long fileSize, @Nullable String rotateEvery) implements SinkSettings {
+  record FileSettings(@Nullable Path folder, @Nullable Long fileSize, @Nullable String rotateEvery)
+      implements SinkSettings {
 
     private static final long DEFAULT_SIZE = 64 << 20;
 
@@ -245,12 +247,11 @@ record Settings(
   }
 
   /** The value is left out, because it may be a secret. */
-  private static ConfigException invalid(String key, String expected) {
+  static ConfigException invalid(String key, String expected) {
     return new ConfigException(key, "not valid (expected: " + expected + ")");
   }
 
-  private static <T> T require(@Nullable T value, String name, String expected)
-      throws ConfigException {
+  static <T> T require(@Nullable T value, String name, String expected) throws ConfigException {
     if (value == null) {
       throw new ConfigException(name, "missing (expected: " + expected + ")");
     }
@@ -368,7 +369,7 @@ record Settings(
     if (maxAttempts != null && maxAttempts < 1) {
       throw invalid("max-attempts", "1 or more");
     }
-    return switch (Objects.requireNonNullElse(onFailure, "retry")) {
+    return switch (Objects.requireNonNullElse(onFailure, mqtt == null ? "retry" : "reject")) {
       case "retry" -> OptionalInt.empty();
       case "reject" -> OptionalInt.of(Objects.requireNonNullElse(maxAttempts, DEFAULT_ATTEMPTS));
       default -> throw invalid("on-failure", "retry or reject");
@@ -445,14 +446,30 @@ record Settings(
 
   /** Returns what opens the one sink that is set. */
   Sink.Opener opener() throws ConfigException {
+    return section().opener(subscriberName(), topics != null);
+  }
+
+  /** Whether it reads from the node, which only a bridge without that direction does not. */
+  boolean hasSink() throws ConfigException {
+    return !(section() instanceof MqttSettings bridge)
+        || bridge.toBroker() != null
+        || topics != null;
+  }
+
+  /** Returns the routes from an MQTT broker into the node. */
+  List<MqttImporter> importers(Peer peer, Secrets secrets) throws ConfigException {
+    return mqtt == null ? List.of() : mqtt.importers(subscriberName(), peer, secrets);
+  }
+
+  private SinkSettings section() throws ConfigException {
     List<SinkSettings> set =
-        Stream.<@Nullable SinkSettings>of(file, webhook, nats, kafka)
+        Stream.<@Nullable SinkSettings>of(file, webhook, nats, kafka, mqtt)
             .filter(Objects::nonNull)
             .toList();
     if (set.size() != 1) {
       throw new ConfigException(
-          "", set.size() + " sinks (expected: one of file, webhook, nats, kafka)");
+          "", set.size() + " sinks (expected: one of file, webhook, nats, kafka, mqtt)");
     }
-    return set.getFirst().opener(subscriberName(), topics != null);
+    return set.getFirst();
   }
 }

@@ -151,9 +151,9 @@ final class SettingsFile {
 
   private static String keyOf(JacksonException mistake) {
     return mistake.getPath().stream()
-        .map(JacksonException.Reference::getPropertyName)
-        .filter(Objects::nonNull)
-        .collect(Collectors.joining("."));
+        .map(step -> Objects.toString(step.getPropertyName(), Integer.toString(step.getIndex())))
+        .collect(Collectors.joining("."))
+        .replaceFirst("(^|\\.)-?\\d+$", "");
   }
 
   private static String expected(@Nullable Class<?> type) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** A program in a process of its own, which a test can kill. Its output is in a file. */
@@ -119,11 +120,29 @@ final class Program implements AutoCloseable {
 
   /** Waits until a line was printed so many times. Otherwise it kills the program and fails. */
   void awaitOutput(String line, int times) throws IOException {
+    awaitLines(line::equals, line, times);
+  }
+
+  /** Waits in the same way for lines that contain a text. */
+  void awaitText(String text, long times) throws IOException {
+    awaitLines(line -> line.contains(text), text, times);
+  }
+
+  /** Returns the number of lines that contain a text. */
+  long count(String text) throws IOException {
+    return output().lines().filter(line -> line.contains(text)).count();
+  }
+
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
+  private void awaitLines(Predicate<String> wanted, String line, long times) throws IOException {
     try {
       await()
           .atMost(3, TimeUnit.MINUTES)
           .failFast(() -> !process.isAlive())
-          .until(() -> output().lines().filter(line::equals).count() >= times);
+          .until(() -> output().lines().filter(wanted).count() >= times);
     } catch (RuntimeException failure) {
       close();
       throw new AssertionError("the program did not print '" + line + "':\n" + output(), failure);

@@ -40,10 +40,13 @@ final class SettingsFileTest {
             () -> {
               settings.start();
               settings.rejectAfter();
-              settings.opener();
+              if (settings.hasSink()) {
+                settings.opener();
+              }
               settings.selection();
               try (PeerClient client = settings.client()) {
                 settings.reading(client, client.subscriber("a"));
+                settings.importers(client, Secrets.of(settings));
               }
             });
     return Secrets.of(settings).mask(file.describe(mistake));
@@ -133,6 +136,37 @@ final class SettingsFileTest {
 
     assertThat(mistake(text + "~    " + name + ": " + value + others))
         .contains("sink.yaml:6: kafka.properties." + name + ": ")
+        .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "url: mqtt://b | 3: mqtt: has no direction",
+        "url: mqtt://b~topics: a | 3: mqtt.to-broker: missing",
+        "url: mqtt://b~  to-broker: a | 5: mqtt.to-broker: needs 'topics'",
+        "url: mqtt://b~  to-broker: a/+~topics: a | 5: mqtt.to-broker: not valid",
+        "url: tcp://b~  to-broker: a~topics: a | 4: mqtt.url: not valid",
+        "url: mqtt://u:hunter2@b~  to-broker: a~topics: a | 4: mqtt.url: not valid",
+        "url: mqtt://b~  ca: a.pem~  to-broker: a~topics: a | 5: mqtt.ca: needs a URL with mqtts",
+        "url: mqtts://b~  ca: a.pem~  to-broker: a~topics: a | 5: mqtt.ca: cannot be read",
+        "url: mqtt://b~  password: hunter2~  to-broker: a~topics: a | 5: mqtt.password: needs",
+        "url: mqtt://b~  from-broker:~  - | 5: mqtt.from-broker.0: missing",
+        "url: mqtt://b~  from-broker:~  - {filter: a} | 6: mqtt.from-broker.0.filter: unknown key",
+        "url: mqtt://b~  from-broker:~  - {filters: a+, topic: a} | 6: mqtt.from-broker.0.filters:",
+        "url: mqtt://b~  from-broker:~  - {filters: $share/a/b, topic: a} | 6:"
+            + " mqtt.from-broker.0.f",
+        "url: mqtt://b~  from-broker:~  - {filters: a, topic: a/b} | 6: mqtt.from-broker.0.topic:",
+        "url: mqtt://b~  from-broker:~  - {filters: a, topic: a.*} | 6: mqtt.from-broker.0.topic:",
+        "url: mqtt://b~  from-broker:~  - {filters: a, topic: a, linger: 2h} | 6:"
+            + " mqtt.from-broker.0.l",
+        "url: mqtt://b~  from-broker:~  - {filters: a, topic: a}~  - {filters: b, topic: a} | 7:"
+            + " mqtt.from-broker.1.topic: has two routes",
+      })
+  void mistakeOfABridgeIsReportedWithItsLine(String lines, String message) throws Exception {
+    assertThat(mistake("subscriber: a~data-dir: a~mqtt:~  " + lines))
+        .contains("sink.yaml:" + message)
         .doesNotContain("hunter2");
   }
 

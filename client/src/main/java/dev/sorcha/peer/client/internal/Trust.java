@@ -25,6 +25,11 @@ public final class Trust {
    * Accepts certificates for the name in the address that are in the file or signed by one there.
    */
   public static SSLContext authorities(Path file) throws IOException {
+    return context(managers(file).getTrustManagers());
+  }
+
+  /** Returns the same decision for a library that creates its own context. */
+  public static TrustManagerFactory managers(Path file) throws IOException {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -35,7 +40,7 @@ public final class Trust {
       TrustManagerFactory managers =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       managers.init(store);
-      return context(managers.getTrustManagers());
+      return managers;
     } catch (GeneralSecurityException unusable) {
       throw new IOException(file + " cannot be used: " + unusable.getMessage(), unusable);
     }

@@ -1,0 +1,168 @@
+package dev.sorcha.peer.sinks;
+
+import static dev.sorcha.peer.sinks.Settings.invalid;
+import static dev.sorcha.peer.sinks.Settings.require;
+
+import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
+import dev.sorcha.peer.client.Peer;
+import dev.sorcha.peer.client.internal.Trust;
+import dev.sorcha.peer.sinks.Settings.ConfigException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Section of the MQTT bridge, which has one direction or both.
+ *
+ * @param ca file with the certificates that may sign the broker's; null for those of the runtime
+ * @param fromBroker the routes into the node
+ * @param toBroker the {@link MqttTemplate} for the messages of the node
+ */
+record MqttSettings(
+    @Nullable URI url,
+    @Nullable String username,
+    @Nullable String password,
+    @Nullable Path ca,
+    @Nullable List<@Nullable Route> fromBroker,
+    @Nullable String toBroker)
+    implements Settings.SinkSettings {
+
+  /** Each has a thread, a connection and up to a few megabytes of messages. */
+  private static final int MAX_ROUTES = 32;
+
+  private static final int PLAIN_PORT = 1883;
+  private static final int TLS_PORT = 8883;
+
+  /**
+   * @param filters the MQTT topic filters
+   * @param topic the topic of the node in which their messages are published
+   * @param linger the time for which messages gather, so that they share an envelope
+   */
+  record Route(
+      @Nullable List<@Nullable String> filters, @Nullable String topic, @Nullable String linger) {}
+
+  @Override
+  public Sink.Opener opener(String subscriber, boolean readsTopics) throws ConfigException {
+    String text = require(toBroker, "mqtt.to-broker", "a topic such as fleet/{origin}/{name}");
+    if (!readsTopics) {
+      throw new ConfigException("mqtt.to-broker", "needs 'topics', which selects the messages");
+    }
+    MqttTemplate template =
+        MqttTemplate.parse(text)
+            .orElseThrow(() ->
+                invalid(
+                    "mqtt.to-broker",
+                    "a topic such as fleet/{origin}/{name} with a fixed first level and no"
+                        + " wildcard, in which {origin}, {topic} and a final {name} are levels"));
+    MqttBroker broker = broker();
+    return () -> new MqttSink(broker, clientId(subscriber), template);
+  }
+
+  /** Returns an importer for each route. None of them runs yet. */
+  List<MqttImporter> importers(String subscriber, Peer peer, Secrets secrets)
+      throws ConfigException {
+    List<@Nullable Route> routes = Objects.requireNonNullElse(fromBroker, List.of());
+    if (routes.isEmpty() && toBroker == null) {
+      throw new ConfigException("mqtt", "has no direction (expected: from-broker or to-broker)");
+    }
+    if (routes.size() > MAX_ROUTES) {
+      throw invalid("mqtt.from-broker", "at most " + MAX_ROUTES + " routes");
+    }
+    MqttBroker broker = broker();
+    List<MqttImporter> importers = new ArrayList<>();
+    Set<String> topics = new HashSet<>();
+    for (Route each : routes) {
+      String key = "mqtt.from-broker." + importers.size();
+      Route route = require(each, key, "filters and a topic");
+      String topic = topic(route, key + ".topic", peer);
+      if (!topics.add(topic)) {
+        throw new ConfigException(key + ".topic", "has two routes (list its filters in one)");
+      }
+      List<MqttTopicFilter> filters = filters(route, key + ".filters");
+      Duration linger =
+          route.linger() == null
+              ? Duration.ZERO
+              : Settings.duration(route.linger(), key + ".linger", "0s", "1h");
+      String clientId = clientId(subscriber) + ":" + topic;
+      importers.add(
+          new MqttImporter(
+              new MqttImporter.Route(clientId, filters, topic, linger), broker, peer, secrets));
+    }
+    return importers;
+  }
+
+  private static String clientId(String subscriber) {
+    return "sorcha-" + subscriber;
+  }
+
+  private static String topic(Route route, String key, Peer peer) throws ConfigException {
+    String topic = require(route.topic(), key, "a topic of the node");
+    try {
+      if (topic.matches("[^*,\\s]+")) {
+        var _ = peer.topic(topic);
+        return topic;
+      }
+    } catch (IllegalArgumentException malformed) {
+      // It is reported like a pattern.
+    }
+    throw invalid(key, "one name such as readings.aurora");
+  }
+
+  private static List<MqttTopicFilter> filters(Route route, String key) throws ConfigException {
+    String expected = "MQTT filters such as sensors/#, without $share";
+    List<MqttTopicFilter> filters = new ArrayList<>();
+    for (String text : require(route.filters(), key, expected)) {
+      try {
+        filters.add(MqttTopicFilter.of(Objects.toString(text, "")));
+      } catch (IllegalArgumentException malformed) {
+        throw invalid(key, expected);
+      }
+    }
+    // A shared subscription has neither an order nor the option No Local.
+    if (filters.isEmpty() || filters.stream().anyMatch(MqttTopicFilter::isShared)) {
+      throw invalid(key, expected);
+    }
+    return filters;
+  }
+
+  private MqttBroker broker() throws ConfigException {
+    String expected = "mqtt://HOST[:PORT] or mqtts://HOST[:PORT], without a user";
+    URI address = require(url, "mqtt.url", expected);
+    if (!address.toString().matches("(?i)mqtts?://[^/@?#]+/?")
+        || address.getHost() == null
+        || address.getPort() == 0
+        || address.getPort() > 65_535) {
+      throw invalid("mqtt.url", expected);
+    }
+    boolean isTls = "mqtts".equalsIgnoreCase(address.getScheme());
+    if (ca != null && !isTls) {
+      throw new ConfigException("mqtt.ca", "needs a URL with mqtts://, because mqtt:// has no TLS");
+    }
+    if (password != null && username == null) {
+      throw new ConfigException("mqtt.password", "needs 'username'");
+    }
+    Optional<TrustManagerFactory> authorities;
+    try {
+      authorities = ca == null ? Optional.empty() : Optional.of(Trust.managers(ca));
+    } catch (IOException unreadable) {
+      throw new ConfigException("mqtt.ca", "cannot be read: " + unreadable.getMessage());
+    }
+    int defaultPort = isTls ? TLS_PORT : PLAIN_PORT;
+    return new MqttBroker(
+        address.getHost().replaceAll("[\\[\\]]", ""),
+        address.getPort() < 0 ? defaultPort : address.getPort(),
+        isTls,
+        authorities,
+        Optional.ofNullable(username),
+        Optional.ofNullable(password));
+  }
+}

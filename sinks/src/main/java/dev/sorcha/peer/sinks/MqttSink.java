@@ -1,0 +1,143 @@
+package dev.sorcha.peer.sinks;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
+import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
+import dev.sorcha.peer.client.Message;
+import io.reactivex.Flowable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Publishes messages at an MQTT broker with QoS 1. The node keeps the cursor, so the connection has
+ * no lasting session, and a write fails as soon as it breaks.
+ */
+final class MqttSink implements Sink {
+
+  /** The user property that every message of this sink has, and that keeps it from a loop. */
+  private static final String MARK = "sorcha-id";
+
+  private static final long TIMEOUT_SECONDS = 60;
+
+  /** Above the fixed header, the packet ID and the lengths of topic and properties. */
+  private static final int FRAMING_BYTES = 16;
+
+  /** The ID of a user property, and the lengths of its name and value. */
+  private static final int PROPERTY_BYTES = 5;
+
+  private static final Set<Mqtt5PubAckReasonCode> REFUSALS =
+      Set.of(
+          Mqtt5PubAckReasonCode.NOT_AUTHORIZED,
+          Mqtt5PubAckReasonCode.TOPIC_NAME_INVALID,
+          Mqtt5PubAckReasonCode.PAYLOAD_FORMAT_INVALID);
+
+  private final MqttTemplate template;
+  private final Mqtt5AsyncClient client;
+  private final int maxPacketBytes;
+
+  MqttSink(MqttBroker broker, String clientId, MqttTemplate template)
+      throws IOException, InterruptedException {
+    this.template = template;
+    this.client = broker.client(clientId).buildAsync();
+    Mqtt5ConnAck response = broker.connect(client, Mqtt5Connect.builder());
+    this.maxPacketBytes = response.getRestrictions().getMaximumPacketSize();
+  }
+
+  /** Whether any bridge has written the message. */
+  static boolean isMarked(Mqtt5Publish message) {
+    return message.getUserProperties().asList().stream()
+        .anyMatch(property -> property.getName().toString().equals(MARK));
+  }
+
+  @Override
+  public int maxBatchSize() {
+    return Written.MAX;
+  }
+
+  @Override
+  public void write(List<Item> messages, Written after) throws IOException, InterruptedException {
+    List<Mqtt5Publish> packets = new ArrayList<>();
+    for (Item each : messages) {
+      packets.add(requireFits(packet(each)));
+    }
+    // Unlike separate calls, one flow keeps its order while it waits for the broker's quota.
+    Future<List<Mqtt5PublishResult>> results =
+        client.toRx().publish(Flowable.fromIterable(packets)).toList().toFuture();
+    try {
+      for (Mqtt5PublishResult result : results.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        if (result.getError().isPresent()) {
+          throw failure(result.getError().get());
+        }
+      }
+    } catch (ExecutionException failed) {
+      throw failure(failed);
+    } catch (TimeoutException silent) {
+      throw new IOException("the broker acknowledged no batch within " + TIMEOUT_SECONDS + " s");
+    }
+  }
+
+  private Mqtt5Publish packet(Item item) {
+    Message message = item.message().orElseThrow();
+    Map<String, String> headers = item.headers();
+    headers.putAll(MessageFormat.brokerHeaders(message));
+    Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      String value = MqttTemplate.FORBIDDEN.matcher(header.getValue()).replaceAll("\uFFFD");
+      properties = properties.add(header.getKey(), value);
+    }
+    return Mqtt5Publish.builder()
+        .topic(template.topicOf(message))
+        .qos(MqttQos.AT_LEAST_ONCE)
+        .payload(item.bytes())
+        .userProperties(properties.build())
+        .build();
+  }
+
+  /** The library would make a packet fit by dropping its user properties, and so the mark. */
+  private Mqtt5Publish requireFits(Mqtt5Publish packet) throws DestinationException {
+    int bytes =
+        FRAMING_BYTES
+            + packet.getTopic().toByteBuffer().remaining()
+            + packet.getPayload().map(ByteBuffer::remaining).orElse(0)
+            + packet.getUserProperties().asList().stream()
+                .mapToInt(it ->
+                    PROPERTY_BYTES
+                        + it.getName().toByteBuffer().remaining()
+                        + it.getValue().toByteBuffer().remaining())
+                .sum();
+    if (bytes > maxPacketBytes) {
+      throw DestinationException.refused(
+          "packet of %s bytes (the broker takes at most %s)".formatted(bytes, maxPacketBytes));
+    }
+    return packet;
+  }
+
+  private static IOException failure(Throwable error) {
+    if (error instanceof Mqtt5PubAckException answered) {
+      Mqtt5PubAckReasonCode code = answered.getMqttMessage().getReasonCode();
+      String text = "the broker answered " + code;
+      return REFUSALS.contains(code) ? DestinationException.refused(text) : new IOException(text);
+    }
+    return new IOException("cannot publish at the broker: " + MqttBroker.reason(error));
+  }
+
+  @Override
+  public void close() {
+    MqttBroker.disconnect(client, () -> {});
+  }
+}
