@@ -1,12 +1,14 @@
 package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.ports.Ports;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of the tutorial or the walk-through in one shell and compares their output with
- * the page. Only the ports are replaced, by free ones.
+ * Runs the commands of the tutorial, the walk-through or the vessel in one shell and compares their
+ * output with the page. Only the ports are replaced, by free ones.
  */
 @Tag("system")
 final class TutorialPageIT {
@@ -38,20 +40,50 @@ final class TutorialPageIT {
   @Test
   @Timeout(value = 6, unit = TimeUnit.MINUTES)
   void commandsPrintWhatThePageShows() throws Exception {
-    follow("tutorial");
+    follow("tutorial", 6);
   }
 
   @Test
   @Tag("long")
   @Timeout(value = 6, unit = TimeUnit.MINUTES)
   void walkthroughPrintsWhatThePageShows() throws Exception {
-    follow("walkthrough");
+    follow("walkthrough", 6);
   }
 
-  /** Follows a page, which works in a folder of the same name. */
-  private void follow(String page) throws Exception {
+  @Test
+  @Timeout(value = 6, unit = TimeUnit.MINUTES)
+  void vesselPrintsWhatThePageShows() throws Exception {
+    Path jar = Checkout.file("sinks/target/sorcha-peer-sinks-" + Checkout.version() + ".jar");
+    assumeTrue(Files.exists(jar), jar + " is made by Maven's phase 'package'");
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", "command -v mosquitto && command -v mosquitto_sub")
+                .start()
+                .waitFor()
+            == 0,
+        "Mosquitto is not installed");
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    install(
+        "sorcha-peer-sink", "'%s' -XX:TieredStopAtLevel=1 -Xmx128m -jar '%s'".formatted(java, jar));
+    install("python3", "'" + PythonPackage.installIn(root.resolve("python")) + "'");
+    Files.createSymbolicLink(root.resolve("deploy"), Checkout.file("deploy"));
+
+    String printed = follow("vessel", 4);
+
+    assertThat(printed).doesNotContain("valve open");
+  }
+
+  /** Writes a script into the folder that the pages put on the path. */
+  private void install(String name, String command) throws IOException {
+    Path script = Files.writeString(root.resolve(name), "#!/bin/sh\nexec " + command + " \"$@\"\n");
+    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  /** Follows a page, which works in a folder of the same name, and returns all output. */
+  private String follow(String page, int minOutputs) throws Exception {
     List<Step> steps = steps(withFreePorts(Checkout.read("docs/start/" + page + ".md")));
-    assertThat(steps).filteredOn(step -> !step.expected().isEmpty()).hasSizeGreaterThan(5);
+    assertThat(steps)
+        .filteredOn(step -> !step.expected().isEmpty())
+        .hasSizeGreaterThanOrEqualTo(minOutputs);
 
     String[] outputs = run(steps).split(END_OF_STEP, -1);
 
@@ -62,6 +94,7 @@ final class TutorialPageIT {
           .isEmpty();
     }
     assertThat(root.resolve(page)).doesNotExist();
+    return String.join("", outputs);
   }
 
   @Test
