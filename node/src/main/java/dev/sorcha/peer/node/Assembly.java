@@ -42,6 +42,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.Topics;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import dev.sorcha.peer.node.trust.TrustMaintenance;
 import java.io.IOException;
@@ -65,6 +66,7 @@ final class Assembly {
   private final StopSignal stop = new StopSignal();
   private final DeliveryListeners deliveries = new DeliveryListeners();
   private final ListenerFiles listenerFiles = new ListenerFiles();
+  private final KnownSignatures signatures = new KnownSignatures();
   private final long startNanos = System.nanoTime();
 
   /** The locked data folder, and who its node is. */
@@ -210,7 +212,7 @@ final class Assembly {
             .withLimits(inForce.limits());
     EventLoop loop =
         engine.loop(
-            engine.newCore(config, self.setup().rules().network()),
+            engine.newCore(config, self.setup().rules().network(), signatures),
             network.port(),
             addresses::lookUp,
             observer,
@@ -258,6 +260,7 @@ final class Assembly {
             adapters.store(),
             trust,
             adapters.keys(),
+            signatures,
             deliveries,
             adapters.engine().leaves(),
             () -> summaries.sizeLimit(core.status().get()));

@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import dev.sorcha.peer.node.trust.TrustMaintenance;
 import dev.sorcha.peer.node.worker.WorkerThread;
@@ -41,6 +42,7 @@ final class TopicWiring {
       TransactionStore store,
       TrustMaintenance trust,
       KeyDirectory keys,
+      KnownSignatures signatures,
       DeliveryListeners deliveries,
       LeafService leaves,
       IntSupplier sizeLimit) {
@@ -57,7 +59,8 @@ final class TopicWiring {
         new TopicContext(
             dataDir,
             store,
-            new EnvelopeSigner(new KeyPair(identity.certificate().getPublicKey(), identity.key())),
+            new EnvelopeSigner(
+                new KeyPair(identity.certificate().getPublicKey(), identity.key()), signatures),
             setup.rules().network(),
             networks,
             context.settings().gossip().maxTransactionBytes(),

@@ -39,6 +39,7 @@ import dev.sorcha.peer.node.store.RetentionLimits;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.NetworkEnvelopes;
 import dev.sorcha.peer.node.worker.SharedThreads;
 import dev.sorcha.peer.node.worker.WorkerRunner;
@@ -239,8 +240,8 @@ public final class Engine {
   }
 
   /** Creates the core, which takes from leaves only envelopes that name this network. */
-  public PeerCore newCore(NodeConfig config, String network) {
-    return new PeerCore(config, new NetworkEnvelopes(network), host.random());
+  public PeerCore newCore(NodeConfig config, String network, KnownSignatures verified) {
+    return new PeerCore(config, new NetworkEnvelopes(network, verified), host.random());
   }
 
   /** Creates the event loop, which does nothing before it is started. */

@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.peerport.PeerTransport;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.worker.WorkerRunner;
 import java.time.Instant;
 import java.util.List;
@@ -63,7 +64,8 @@ public final class SteppedNode {
     this.core =
         engine.newCore(
             scaled.apply(engine.coreConfig(id, settings.port(), settings.roles())),
-            /* network= */ "");
+            /* network= */ "",
+            new KnownSignatures());
     engine
         .loop(
             core,

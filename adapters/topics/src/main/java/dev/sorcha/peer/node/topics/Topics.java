@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /** The topics of one node. Any thread may use it. */
@@ -300,9 +301,18 @@ public final class Topics implements AutoCloseable {
         after.firstSequence());
   }
 
-  /** See {@link TopicIndex#countAfter}. Does not block. */
+  /** See {@link TopicIndex#countAfter}. Blocks neither the caller nor the indexer. */
   public CompletableFuture<Map<Long, EnvelopeCount>> countAfter(Collection<Long> sequences) {
-    return indexer.request(_ -> index.countAfter(sequences));
+    return index()
+        .thenApplyAsync(
+            opened -> {
+              try {
+                return opened.countAfter(sequences);
+              } catch (StoreException failure) {
+                throw new CompletionException(failure);
+              }
+            },
+            Thread::startVirtualThread);
   }
 
   /** See {@link TopicIndex#countAt}. Does not block. */

@@ -31,11 +31,12 @@ final class IndexInvariantTest {
 
   private static String changeThatBreaks(IndexInvariant invariant) {
     return switch (invariant) {
+      case POSTINGS_MATCH_THE_ROWS -> "UPDATE postings SET bits = 2";
       case EACH_POSITION_HAS_ONE_USE ->
           "INSERT INTO pruned (last, listing) SELECT last, listing FROM entries";
       case EACH_ENVELOPE_HAS_AT_MOST_ONE_ENTRY -> "UPDATE entries SET identity = x'01'";
       case HOLDS_COVER_THEIR_ENVELOPES -> "UPDATE entries SET needs_from = sequence + 1";
-      case LISTINGS_COVER_THEIR_ENTRIES -> "UPDATE listings SET total = 1";
+      case MILESTONES_COVER_EARLIER_ROWS -> "INSERT INTO milestones VALUES (1, 2, 1, 0, NULL)";
       case SUMMARIES_ADD_UP_THE_ENTRIES -> "UPDATE summaries SET messages = 3";
       case ORIGINS_COUNT_THEIR_STREAMS -> "UPDATE origins SET streams = 2";
       case WAITS_MATCH_THE_WAITING_ENVELOPES -> "UPDATE waiting SET wait = wait + 1";

@@ -111,7 +111,7 @@ final class OriginFilterTest {
     assertThat(backlog("stock,origin:mill", 0).prunedThrough()).isEqualTo(3);
     assertThat(backlog("stock,origin:mill,key:valid", 0).prunedThrough()).isEqualTo(2);
     node.stop();
-    assertThat(update("DELETE FROM pruned")).as("one row for each signer").isEqualTo(3);
+    assertThat(update("UPDATE pruned SET last = last")).as("one row for each signer").isEqualTo(3);
     node.start();
   }
 

@@ -108,9 +108,10 @@ final class TopicIndexTest {
     publishOrders(150);
     assertThat(node.index().backlog("erp", orders, 11).messages()).isEqualTo(140);
     node.pruneThrough(101);
-    var expected = new TopicBacklog(50, 150, 102, 101, 102);
-    assertThat(node.index().backlog("erp", orders, 11)).isEqualTo(expected);
-    assertThat(node.index().backlog("new", orders, 11)).isEqualTo(expected);
+    assertThat(node.index().backlog("erp", orders, 11))
+        .isEqualTo(new TopicBacklog(50, 150, 102, 101, 102));
+    assertThat(node.index().backlog("new", orders, 11))
+        .isEqualTo(new TopicBacklog(50, 50, 102, 101, 102));
   }
 
   @Test
@@ -191,7 +192,8 @@ final class TopicIndexTest {
         "DELETE FROM entries WHERE last = 1",
         "DELETE FROM entries WHERE last = 2",
         "DELETE FROM entries WHERE last = 3",
-        "UPDATE listings SET listing = 'stoch'",
+        "UPDATE postings SET bits = bits & ~4",
+        "DELETE FROM postings WHERE scope = (SELECT max(scope) FROM postings)",
         "UPDATE streams SET listing = 'stoch'"
       })
   void damageIsFoundWithoutAReaderAndLeadsToARebuild(String damage) throws Exception {

@@ -114,7 +114,7 @@ final class TopicSabotage {
         continue;
       }
       if (bug == Messaging.Bug.DISCARDS_AS_PRUNED) {
-        writer.delete(entry, true);
+        writer.delete(List.of(entry), true);
       } else {
         writer.addNotice(Gap.Cause.ABSENT, run.wallTime().toEpochMilli());
       }

@@ -9,7 +9,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.Signature;
-import java.util.LinkedHashSet;
 import org.bouncycastle.crypto.digests.NullDigest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
@@ -25,12 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EnvelopeSigner {
 
-  /** An index that is further behind verifies this node's envelopes like any others. */
-  private static final int MAX_REMEMBERED = 4_096;
-
-  /** The newest envelopes that the index has not asked about. Guarded by this. */
-  private final LinkedHashSet<TxId> signed = new LinkedHashSet<>();
-
+  private final KnownSignatures known;
   private final PrivateKey key;
   private final ByteString publicKey;
 
@@ -38,6 +32,14 @@ public final class EnvelopeSigner {
   private @Nullable AsymmetricKeyParameter parsed;
 
   public EnvelopeSigner(KeyPair pair) {
+    this(pair, new KnownSignatures());
+  }
+
+  /**
+   * @param known gets the envelopes that it signs
+   */
+  public EnvelopeSigner(KeyPair pair, KnownSignatures known) {
+    this.known = known;
     this.key = pair.getPrivate();
     this.publicKey = ByteString.copyFrom(pair.getPublic().getEncoded());
   }
@@ -54,20 +56,13 @@ public final class EnvelopeSigner {
   /** Appends the signature. */
   Transaction sign(Transaction unsigned) {
     Transaction envelope = unsigned.followedBy(signatureOf(unsigned));
-    remember(envelope.id());
+    known.add(envelope);
     return envelope;
   }
 
-  private synchronized void remember(TxId envelope) {
-    signed.add(envelope);
-    if (signed.size() > MAX_REMEMBERED) {
-      signed.removeFirst();
-    }
-  }
-
-  /** Returns whether this signer has just made exactly these bytes, and forgets them. */
-  public synchronized boolean takeSigned(Transaction envelope) {
-    return signed.remove(envelope.id());
+  /** The signatures that this node has made, or has checked on their arrival. */
+  public KnownSignatures knownSignatures() {
+    return known;
   }
 
   private byte[] signatureOf(Transaction unsigned) {

@@ -59,8 +59,8 @@ public final class EnvelopeVerifier {
     throw new InvalidEnvelopeException("its signature is wrong");
   }
 
-  /** Returns the identity of an envelope that this process has signed, if peers accept its key. */
-  public TxId verifyOwn(Envelope envelope) throws InvalidEnvelopeException {
+  /** Returns the identity of an envelope whose signature is known, if peers accept its key. */
+  public TxId verifyKnown(Envelope envelope) throws InvalidEnvelopeException {
     var _ = cachedCheckOf(envelope);
     return envelope.identity();
   }

@@ -10,7 +10,13 @@ public final class NetworkEnvelopes implements Envelopes {
   private final String network;
   private final EnvelopeVerifier verifier = new EnvelopeVerifier();
 
-  public NetworkEnvelopes(String network) {
+  private final KnownSignatures known;
+
+  /**
+   * @param known gets the envelopes that pass
+   */
+  public NetworkEnvelopes(String network, KnownSignatures known) {
+    this.known = known;
     this.network = network;
   }
 
@@ -19,15 +25,16 @@ public final class NetworkEnvelopes implements Envelopes {
     try {
       return Optional.of(Envelope.parse(transaction))
           .filter(it -> it.network().equals(network))
-          .map(it -> new Parsed(it.key(), it.header().topic(), () -> isSigned(it)));
+          .map(it -> new Parsed(it.key(), it.header().topic(), () -> isSigned(it, transaction)));
     } catch (InvalidEnvelopeException invalid) {
       return Optional.empty();
     }
   }
 
-  private boolean isSigned(Envelope envelope) {
+  private boolean isSigned(Envelope envelope, Transaction transaction) {
     try {
       verifier.verify(envelope);
+      known.add(transaction);
       return true;
     } catch (InvalidEnvelopeException invalid) {
       return false;

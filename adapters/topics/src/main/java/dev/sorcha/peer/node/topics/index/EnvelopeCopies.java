@@ -3,7 +3,10 @@ package dev.sorcha.peer.node.topics.index;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.StoreException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Copies of waiting envelopes that pruning is about to reach. Only the indexer's thread uses it.
@@ -46,11 +49,15 @@ public final class EnvelopeCopies {
   }
 
   public boolean has(long sequence) throws StoreException {
-    return bytes > 0 && file.query(on -> has(on, sequence));
+    return bytes > 0 && !file.query(on -> among(on, List.of(sequence))).isEmpty();
   }
 
-  static boolean has(IndexConnection on, long sequence) throws SQLException {
-    return on.number("SELECT count(*) FROM copies WHERE sequence = ?", sequence) > 0;
+  /** Returns those of some sequences that have a copy. */
+  static Set<Long> among(IndexConnection on, List<Long> sequences) throws SQLException {
+    String query = "SELECT sequence FROM copies WHERE sequence IN (SELECT value FROM json_each(?))";
+    return on.rows(query, sequences.toString()).stream()
+        .map(row -> row.number(0))
+        .collect(Collectors.toSet());
   }
 
   public void add(long sequence, Transaction envelope) throws StoreException {

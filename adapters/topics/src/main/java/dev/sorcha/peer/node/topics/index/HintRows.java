@@ -2,9 +2,15 @@ package dev.sorcha.peer.node.topics.index;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
 
 /** Finds the envelopes of priority topics. It reads no row of another topic. */
 public final class HintRows {
@@ -31,29 +37,54 @@ public final class HintRows {
 
   /** The first entries of a range, up to a position, that are small enough to have priority. */
   public List<IndexEntry> first(Range range, long through, int max) throws StoreException {
-    return file.query(on -> select(on, priority, range, through, max));
+    List<String> patterns = common(priority.patterns(), range.patterns());
+    patterns.addAll(common(range.patterns(), priority.patterns()));
+    // Each list has at most the limit of a filter, but what they have in common can have more.
+    List<IndexEntry> found = new ArrayList<>();
+    for (List<String> some :
+        patterns.stream().gather(Gatherers.windowFixed(TopicFilter.MAX_PATTERNS)).toList()) {
+      found.addAll(file.query(on -> select(on, LeafRows.selectionOf(some), range, through, max)));
+    }
+    return found.stream()
+        .distinct()
+        .sorted(Comparator.comparingLong(IndexEntry::last))
+        .limit(max)
+        .toList();
   }
 
-  static List<IndexEntry> select(
-      IndexConnection on, PriorityTopics priority, Range range, long through, int max)
+  /** Returns the patterns that others include. */
+  private static List<String> common(List<String> patterns, List<String> others) {
+    return new ArrayList<>(
+        patterns.stream().filter(it -> TopicPatterns.matches(others, it)).toList());
+  }
+
+  private static List<IndexEntry> select(
+      IndexConnection on, MessageSelection topics, Range range, long through, int max)
       throws SQLException {
     String clauses =
-        "INDEXED BY entries_by_listing WHERE listing IN (SELECT listing FROM listings WHERE last >"
-            + " ?1 AND "
-            + SelectedRows.conditionOf(LeafRows.selectionOf(priority.patterns()))
-            + " AND "
-            + SelectedRows.conditionOf(LeafRows.selectionOf(range.patterns()))
-            + ") AND last > ?1 AND last <= ?2 AND sequence >= ?3 AND received_at >= ?4"
-            + " AND origin <> unhex(?5) AND size <= ?6 ORDER BY last LIMIT ?7";
-    return IndexRows.select(
-        on,
-        clauses,
-        range.after(),
-        through,
-        range.firstSequence(),
-        range.since(),
-        range.receiver().hex(),
-        PriorityTopics.MAX_ENVELOPE_BYTES,
-        max);
+        "NOT INDEXED WHERE "
+            + IndexRows.AT_POSITIONS
+            + " AND sequence >= ?2 AND received_at >= ?3 AND origin <> unhex(?4) AND size <= ?5"
+            + " ORDER BY last";
+    long start =
+        Math.max(
+            Milestones.beforeSequence(on, range.firstSequence()),
+            Milestones.beforeTime(on, range.since()));
+    return new SelectedRows(on, topics)
+        .find(
+            Scopes.Table.ENTRIES,
+            Math.max(range.after(), start),
+            through,
+            max,
+            Optional.empty(),
+            positions ->
+                IndexRows.select(
+                    on,
+                    clauses,
+                    positions.toString(),
+                    range.firstSequence(),
+                    range.since(),
+                    range.receiver().hex(),
+                    PriorityTopics.MAX_ENVELOPE_BYTES));
   }
 }

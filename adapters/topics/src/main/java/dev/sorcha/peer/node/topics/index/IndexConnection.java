@@ -13,15 +13,27 @@ import java.util.Optional;
 
 /** A connection that keeps its statements prepared, because each envelope runs several. */
 final class IndexConnection implements AutoCloseable {
-  private static final int MAX_STATEMENTS = 96;
+  private static final int MAX_STATEMENTS = 128;
 
   private final Connection connection;
 
   /** The least recently used first. */
   private final LinkedHashMap<String, PreparedStatement> statements = new LinkedHashMap<>();
 
+  /** Their unwritten changes belong to the open transaction, and end with this connection. */
+  private final Postings postings = new Postings(this);
+
   IndexConnection(Connection connection) {
     this.connection = connection;
+  }
+
+  Postings postings() {
+    return postings;
+  }
+
+  /** The driver's connection, on which tests count SQLite's steps. */
+  Connection jdbc() {
+    return connection;
   }
 
   void execute(String sql) throws SQLException {
@@ -40,8 +52,9 @@ final class IndexConnection implements AutoCloseable {
   List<Row> rows(String sql, Object... values) throws SQLException {
     List<Row> rows = new ArrayList<>();
     try (ResultSet result = bind(sql, values).executeQuery()) {
+      int columns = result.getMetaData().getColumnCount();
       while (result.next()) {
-        rows.add(new Row(result, result.getMetaData().getColumnCount()));
+        rows.add(new Row(result, columns));
       }
     }
     return rows;

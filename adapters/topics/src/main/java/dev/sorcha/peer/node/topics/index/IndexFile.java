@@ -19,6 +19,9 @@ import org.sqlite.SQLiteErrorCode;
  * <p>All changes go into one open transaction, in which readers see them at once. {@link #commit}
  * ends it. Any error undoes it, and the indexer then begins again from the last commit, as it does
  * after a crash.
+ *
+ * <p>A reader holds the connection for one slice of bounded work at a time. The indexer takes it
+ * once for each {@linkplain #batch batch}, so it waits for at most one slice of each reader.
  */
 public final class IndexFile implements AutoCloseable {
 
@@ -35,6 +38,11 @@ public final class IndexFile implements AutoCloseable {
   /** Statements without a result. */
   interface Work {
     void on(IndexConnection connection) throws SQLException;
+  }
+
+  /** Several steps on the index. */
+  public interface Batch<T> {
+    T run() throws StoreException;
   }
 
   private final Database database;
@@ -86,6 +94,18 @@ public final class IndexFile implements AutoCloseable {
     }
   }
 
+  /**
+   * Runs steps without giving way to readers between them. They must not wait for other threads.
+   */
+  public <T> T batch(Batch<T> steps) throws StoreException {
+    lock.lock();
+    try {
+      return steps.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private StoreException beingRebuilt(Exception cause) {
     return StoreException.temporary(
         "the topic index is damaged (" + damage + ") and is being rebuilt; try again", cause);
@@ -121,6 +141,7 @@ public final class IndexFile implements AutoCloseable {
     change(
         "NORMAL",
         on -> {
+          on.postings().write();
           progress.write(on);
           on.execute("COMMIT");
           hasChanges = false;

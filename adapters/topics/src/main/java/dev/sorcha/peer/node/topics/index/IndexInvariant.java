@@ -1,15 +1,18 @@
 package dev.sorcha.peer.node.topics.index;
 
 import dev.sorcha.peer.node.store.StoreException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * What holds for the tables of the index between two turns of the indexer, and therefore at every
- * commit. Each invariant has a query that finds the rows that break it. The queries read whole
+ * commit. Most invariants have a query that finds the rows that break it. The checks read whole
  * tables, so only tests run them.
  */
 public enum IndexInvariant {
+  /** Every search by topic or origin relies on them. */
+  POSTINGS_MATCH_THE_ROWS((on, _) -> PostingCheck.isExact(on)),
   EACH_POSITION_HAS_ONE_USE(
       """
       SELECT 1 FROM (
@@ -23,11 +26,18 @@ public enum IndexInvariant {
       "SELECT 1 FROM entries GROUP BY identity HAVING count(*) > 1"),
   /** A reader's hold on retention begins at {@code needs_from}. */
   HOLDS_COVER_THEIR_ENVELOPES("SELECT 1 FROM entries WHERE needs_from > sequence"),
-  /** Backlogs are differences between these running totals. */
-  LISTINGS_COVER_THEIR_ENTRIES(
+  /** A search by time or sequence skips what precedes a milestone. */
+  MILESTONES_COVER_EARLIER_ROWS(
       """
-      SELECT 1 FROM entries LEFT JOIN listings USING (listing)
-      WHERE total IS NULL OR earlier + count > total OR entries.last > listings.last
+      SELECT 1 FROM (
+        SELECT is_milestone, sequence, received_at,
+          max(sequence) OVER earlier AS highest, max(received_at) OVER earlier AS latest
+        FROM (
+          SELECT last, 0 AS is_milestone, sequence, received_at FROM entries
+          UNION ALL SELECT last, 0, 0, received_at FROM pruned
+          UNION ALL SELECT position, 1, sequence, received_at FROM milestones)
+        WINDOW earlier AS (ORDER BY last))
+      WHERE is_milestone AND (sequence < highest OR received_at < latest)
       """),
   SUMMARIES_ADD_UP_THE_ENTRIES(
       differences(
@@ -57,10 +67,19 @@ public enum IndexInvariant {
       "WITH memory (last_position, stream_count, wait_count, waiting_count, copied_bytes)"
           + " AS (VALUES (?, ?, ?, ?, ?)) ";
 
-  private final String violations;
+  private interface Check {
+    boolean holds(IndexConnection on, Object[] memory) throws SQLException;
+  }
+
+  @SuppressWarnings("ImmutableEnumChecker") // The checks have no state.
+  private final Check check;
+
+  IndexInvariant(Check check) {
+    this.check = check;
+  }
 
   IndexInvariant(String violations) {
-    this.violations = violations;
+    this((on, memory) -> on.first(WITH_MEMORY + violations, memory).isEmpty());
   }
 
   private static String differences(String one, String other) {
@@ -80,7 +99,7 @@ public enum IndexInvariant {
     };
     List<IndexInvariant> broken = new ArrayList<>();
     for (IndexInvariant invariant : values()) {
-      if (file.query(on -> on.first(WITH_MEMORY + invariant.violations, memory)).isPresent()) {
+      if (!file.query(on -> invariant.check.holds(on, memory))) {
         broken.add(invariant);
       }
     }

@@ -8,21 +8,17 @@ import dev.sorcha.peer.node.topics.order.Placement;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The statements on entries, and on the tables that are derived from them. */
 final class IndexRows {
 
-  /** Among the pruned positions, this listing stands for those that the index has forgotten. */
-  static final String FORGOTTEN = "";
-
-  /** The same for the listings of strangers, which concern no leaf. */
-  private static final String FORGOTTEN_STRANGERS = MessageSelection.listing(FORGOTTEN, false);
-
-  /** The limit for a signer's pruned rows between two entries of a listing. */
-  private static final int MAX_BRANCHES = 8;
+  /** A condition on a list of positions, which the first parameter has as JSON. */
+  static final String AT_POSITIONS = "last IN (SELECT value FROM json_each(?1))";
 
   private static final int RANGE_BYTES = 3 * Long.BYTES;
   private static final String INSERT = "INSERT INTO entries VALUES (?" + ", ?".repeat(20) + ")";
@@ -30,13 +26,8 @@ final class IndexRows {
   private IndexRows() {}
 
   static void insert(IndexConnection on, IndexEntry entry) throws SQLException {
-    long earlier = on.number("SELECT total FROM listings WHERE listing = ?", entry.listing());
-    on.update(INSERT, valuesOf(entry, earlier));
-    on.update(
-        "REPLACE INTO listings VALUES (?, ?, ?)",
-        entry.listing(),
-        earlier + entry.count(),
-        entry.last());
+    on.update(INSERT, valuesOf(entry));
+    on.postings().add(memberOf(entry));
     on.update(
         "INSERT INTO summaries VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE"
             + " SET messages = messages + ?3, bytes = bytes + ?4, last_at = ?5",
@@ -47,156 +38,55 @@ final class IndexRows {
         entry.receivedAt());
   }
 
-  static void delete(IndexConnection on, IndexEntry entry) throws SQLException {
-    on.update("DELETE FROM entries WHERE last = ?", entry.last());
-    on.update(
-        "UPDATE summaries SET messages = messages - ?, bytes = bytes - ?"
-            + " WHERE listing = ? AND origin = ?",
-        entry.count(),
-        entry.sizeBytes(),
-        entry.listing(),
-        entry.origin().hex());
-    on.update(
-        "DELETE FROM summaries WHERE listing = ? AND origin = ? AND messages <= 0",
-        entry.listing(),
-        entry.origin().hex());
+  /** Deletes entries, with one statement for the summary of each stream. */
+  static void delete(IndexConnection on, List<IndexEntry> entries) throws SQLException {
+    String positions = entries.stream().map(IndexEntry::last).toList().toString();
+    on.update("DELETE FROM entries WHERE " + AT_POSITIONS, positions);
+    for (IndexEntry entry : entries) {
+      on.postings().remove(memberOf(entry));
+    }
+    for (List<IndexEntry> stream : byStream(entries)) {
+      String listing = stream.getFirst().listing();
+      String origin = stream.getFirst().origin().hex();
+      String where = " WHERE listing = ?1 AND origin = ?2";
+      long messages = stream.stream().mapToLong(IndexEntry::count).sum();
+      long bytes = stream.stream().mapToLong(IndexEntry::sizeBytes).sum();
+      String reduce = "UPDATE summaries SET messages = messages - ?3, bytes = bytes - ?4";
+      if (on.update(reduce + where + " AND messages > ?3", listing, origin, messages, bytes) == 0) {
+        on.update("DELETE FROM summaries" + where, listing, origin);
+      }
+    }
   }
 
-  /**
-   * Records a deleted entry as pruned. Between two entries of a listing, one such row stays for
-   * each signer, so that no reader is stopped by the loss of messages that it does not want.
-   * Branches stay apart, because a leaf that has the end of one may lack another. An envelope that
-   * was out of order is a branch of its own.
-   */
-  static void markPruned(IndexConnection on, IndexEntry entry) throws SQLException {
-    on.update(
-        "REPLACE INTO pruned VALUES (?, ?, unhex(?), ?, ?, ?, ?)",
+  static Collection<List<IndexEntry>> byStream(List<IndexEntry> entries) {
+    return entries.stream()
+        .collect(
+            Collectors.groupingBy(
+                it -> MessageSelection.streamOf(it.origin(), it.listing()),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values();
+  }
+
+  private static Postings.Member memberOf(IndexEntry entry) {
+    boolean isKeyValid = entry.keyStatus() == KeyStatus.VALID;
+    return new Postings.Member(
+        Scopes.ofRow(Scopes.Table.ENTRIES, entry.listing(), entry.origin().hex(), isKeyValid),
         entry.last(),
-        entry.listing(),
-        entry.origin().hex(),
-        entry.keyStatus().name(),
-        entry.receivedAt(),
-        entry.hash().toBytes(),
-        entry.placement().kind() == Placement.Kind.NEXT
-            ? entry.placement().branch()
-            : entry.sequence());
-    PrunedRun run = PrunedRun.around(on, entry.listing(), entry.last());
-    String signers =
-        "SELECT DISTINCT origin, key_status FROM pruned INDEXED BY pruned_by_listing"
-            + " WHERE listing = ? AND last >= ? AND last < ?";
-    for (Row signer : on.rows(signers, entry.listing(), entry.last(), run.before())) {
-      run.keepLast(on, signer.bytes(0), signer.text(1));
-    }
+        entry.count());
   }
 
-  /** The positions between two neighbouring entries of a listing. */
-  private record PrunedRun(String listing, long after, long before) {
-
-    static PrunedRun around(IndexConnection on, String listing, long position) throws SQLException {
-      long previous =
-          on.number(
-              "SELECT max(last) FROM entries WHERE listing = ? AND last < ?", listing, position);
-      long next =
-          on.number(
-              "SELECT min(last) FROM entries WHERE listing = ? AND last > ?", listing, position);
-      return new PrunedRun(listing, previous, next == 0 ? Long.MAX_VALUE : next);
+  /** Returns the entries at positions that the postings have named, in ascending order. */
+  static List<IndexEntry> allAt(IndexConnection on, List<Long> positions) throws SQLException {
+    if (positions.isEmpty()) {
+      return List.of();
     }
-
-    void keepLast(IndexConnection on, byte[] origin, String keyStatus) throws SQLException {
-      List<Row> rows =
-          prunedRows(
-              on,
-              "listing = ? AND origin = ? AND key_status = ? AND last > ? AND last < ?",
-              listing,
-              origin,
-              keyStatus,
-              after,
-              before);
-      // In the order of their ends.
-      LinkedHashMap<Long, List<Row>> branches = new LinkedHashMap<>();
-      for (Row row : rows) {
-        long branch = origin.length == 0 ? 0 : row.number(2);
-        List<Row> ofBranch = branches.getOrDefault(branch, new ArrayList<>());
-        ofBranch.add(row);
-        branches.putLast(branch, ofBranch);
-      }
-      if (branches.size() > MAX_BRANCHES) {
-        List<Row> oldest = new ArrayList<>();
-        while (branches.size() >= MAX_BRANCHES) {
-          oldest.addAll(branches.pollFirstEntry().getValue());
-        }
-        mergePruned(on, oldest);
-        on.update(
-            "UPDATE pruned SET hash = x'', branch = -1 WHERE last = ?", oldest.getLast().number(0));
-      }
-      for (List<Row> branch : branches.values()) {
-        mergePruned(on, branch);
-      }
+    List<IndexEntry> entries =
+        select(on, "WHERE " + AT_POSITIONS + " ORDER BY last", positions.toString());
+    if (entries.size() < positions.size()) {
+      throw new IllegalStateException("an entry is missing");
     }
-  }
-
-  /**
-   * Forgets which pruned rows were an origin's once it has no stream in their listing. The limit of
-   * streams thus also limits those rows.
-   */
-  static void forgetIfUnused(IndexConnection on, String listing, String origin)
-      throws SQLException {
-    if (on.number("SELECT count(*) FROM streams WHERE origin = ? AND listing = ?", origin, listing)
-        > 0) {
-      return;
-    }
-    String own = "SELECT last, key_status FROM pruned WHERE listing = ? AND origin = unhex(?)";
-    for (Row row : on.rows(own, listing, origin)) {
-      on.update("UPDATE pruned SET origin = x'' WHERE last = ?", row.number(0));
-      PrunedRun.around(on, listing, row.number(0)).keepLast(on, new byte[0], row.text(1));
-    }
-    forgetIfUnused(on, listing);
-  }
-
-  /** Forgets a listing if it has no entries, and no origin has a stream in it. */
-  private static void forgetIfUnused(IndexConnection on, String listing) throws SQLException {
-    String uses =
-        "SELECT EXISTS (SELECT 1 FROM entries WHERE listing = ?1)"
-            + " OR EXISTS (SELECT 1 FROM streams WHERE listing = ?1)";
-    if (on.number(uses, listing) == 0) {
-      on.update("DELETE FROM listings WHERE listing = ?", listing);
-      String replacement =
-          MessageSelection.isOfStrangers(listing) ? FORGOTTEN_STRANGERS : FORGOTTEN;
-      on.update("UPDATE pruned SET listing = ? WHERE listing = ?", replacement, listing);
-      mergePruned(on, prunedRows(on, "listing = ?", replacement));
-    }
-  }
-
-  private static List<Row> prunedRows(IndexConnection on, String condition, Object... values)
-      throws SQLException {
-    return on.rows(
-        "SELECT last, received_at, branch FROM pruned WHERE " + condition + " ORDER BY last",
-        values);
-  }
-
-  /** Keeps only the last of some pruned rows, with the latest of their times. */
-  private static void mergePruned(IndexConnection on, List<Row> rows) throws SQLException {
-    long latest = rows.stream().mapToLong(row -> row.number(1)).max().orElse(0);
-    for (Row row : rows) {
-      if (row != rows.getLast()) {
-        on.update("DELETE FROM pruned WHERE last = ?", row.number(0));
-      } else if (row.number(1) < latest) {
-        on.update("UPDATE pruned SET received_at = ? WHERE last = ?", latest, row.number(0));
-      }
-    }
-  }
-
-  /** The last pruned position whose topic is no longer known. */
-  static long forgottenThrough(IndexConnection on) throws SQLException {
-    return on.number(
-        "SELECT max(last) FROM pruned WHERE listing IN (?, ?)", FORGOTTEN, FORGOTTEN_STRANGERS);
-  }
-
-  /** Counts the entries in a range of the log's sequences. */
-  static EnvelopeCount count(IndexConnection on, long after, long through) throws SQLException {
-    String sums = "SELECT count(*), sum(count) FROM entries WHERE sequence > ? AND sequence <= ?";
-    Row row = on.rows(sums, after, through).getFirst();
-    return new EnvelopeCount(row.number(0), row.number(1));
+    return entries;
   }
 
   static List<IndexEntry> select(IndexConnection on, String clauses, Object... values)
@@ -206,7 +96,7 @@ final class IndexRows {
         .toList();
   }
 
-  private static Object[] valuesOf(IndexEntry entry, long earlier) {
+  private static Object[] valuesOf(IndexEntry entry) {
     Placement placement = entry.placement();
     ByteBuffer missing = ByteBuffer.allocate(placement.missing().size() * RANGE_BYTES);
     placement
@@ -229,7 +119,7 @@ final class IndexRows {
         entry.receivedAt(),
         new byte[0], // Only version 1 kept requests here.
         entry.identity().a(),
-        earlier,
+        0, // Only versions 1 and 2 counted the earlier messages of the listing here.
         placement.beganEarlier() ? 1 : 0,
         entry.keyStatus().name(),
         placement.branch());

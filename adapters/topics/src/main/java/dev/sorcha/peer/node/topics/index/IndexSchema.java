@@ -179,6 +179,32 @@ final class IndexSchema {
                 position INTEGER NOT NULL,
                 checksum INTEGER NOT NULL
               ) STRICT;
+              """,
+              """
+              -- Postings takes their place. New entries have 0 in the column "earlier".
+              DROP INDEX entries_by_listing;
+              DROP TABLE listings;
+              CREATE TABLE postings (
+                scope BLOB NOT NULL,
+                block INTEGER NOT NULL,
+                bits INTEGER NOT NULL,
+                messages INTEGER NOT NULL,
+                PRIMARY KEY (scope, block)
+              ) STRICT, WITHOUT ROWID;
+              CREATE TABLE milestones (
+                id INTEGER PRIMARY KEY,
+                position INTEGER NOT NULL,
+                sequence INTEGER NOT NULL,
+                received_at INTEGER NOT NULL,
+                checksum INTEGER
+              ) STRICT;
+              CREATE INDEX milestones_by_sequence ON milestones (sequence);
+              CREATE INDEX milestones_by_time ON milestones (received_at);
+              -- The positions that PostingBackfill has yet to read.
+              CREATE TABLE posting_backfill (after INTEGER NOT NULL, through INTEGER NOT NULL) STRICT;
+              INSERT INTO posting_backfill SELECT 0, max(
+                (SELECT coalesce(max(last), 0) FROM entries),
+                (SELECT coalesce(max(last), 0) FROM pruned));
               """));
 
   private IndexSchema() {}

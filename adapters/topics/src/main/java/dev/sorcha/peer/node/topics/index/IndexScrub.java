@@ -18,30 +18,16 @@ import java.util.Optional;
  */
 public final class IndexScrub {
   private static final int ROWS_AT_ONCE = 256;
-  private static final List<String> TABLES = List.of("entries", "streams", "waiting");
+  private static final List<String> TABLES = List.of("entries", "pruned", "streams", "waiting");
 
-  /**
-   * Counts the entries that an index lacks, or whose neighbours in their listing are neither there
-   * nor pruned. A stranger's entry may also have become a member's.
-   */
-  private static final String INCONSISTENT =
+  /** The first version with checksums. */
+  private static final int CHECKED_VERSION = 2;
+
+  private static final String NOT_BY_SEQUENCE =
       """
-      SELECT count(*) FROM entries AS e LEFT JOIN listings AS l USING (listing)
-      WHERE e.last > ? AND e.last <= ? AND NOT coalesce(
-        l.last >= e.last
-        AND EXISTS (SELECT 1 FROM entries INDEXED BY entries_by_listing
-          WHERE listing = e.listing AND last = e.last)
-        AND EXISTS (SELECT 1 FROM entries INDEXED BY entries_by_sequence
-          WHERE sequence = e.sequence AND last = e.last)
-        AND (e.listing LIKE '?%'
-          OR EXISTS (SELECT 1 FROM pruned WHERE listing = e.listing AND last > e.last)
-          OR e.earlier + e.count = coalesce(
-            (SELECT earlier FROM entries INDEXED BY entries_by_listing
-              WHERE listing = e.listing AND last > e.last ORDER BY last LIMIT 1), l.total))
-        AND (e.listing LIKE '?%'
-          OR EXISTS (SELECT 1 FROM pruned WHERE listing = e.listing)
-          OR 0 = (SELECT earlier FROM entries INDEXED BY entries_by_listing
-            WHERE listing = e.listing ORDER BY last LIMIT 1)), 0)
+      SELECT count(*) FROM entries AS e WHERE last > ? AND last <= ? AND NOT EXISTS (
+        SELECT 1 FROM entries INDEXED BY entries_by_sequence
+        WHERE sequence = e.sequence AND last = e.last)
       """;
 
   private int table;
@@ -52,10 +38,10 @@ public final class IndexScrub {
 
   /** Checks the next rows, and returns whether the pass goes on. */
   public boolean step(IndexFile file) throws StoreException {
-    return file.query(this::step);
+    return file.query(on -> step(on, true));
   }
 
-  private boolean step(IndexConnection on) throws SQLException {
+  private boolean step(IndexConnection on, boolean hasPostings) throws SQLException {
     String name = TABLES.get(table);
     end = cursor == 0 ? on.number("SELECT max(rowid) FROM " + name) : end;
     long through =
@@ -65,14 +51,27 @@ public final class IndexScrub {
                 ROWS_AT_ONCE)
             .map(row -> row.number(0))
             .orElse(end);
-    on.rows("SELECT * FROM " + name + " WHERE rowid > ? AND rowid <= ?", cursor, through)
-        .forEach(Row::checked);
-    if (table == 0 && on.number(INCONSISTENT, cursor, through) > 0) {
+    if (!name.equals("pruned")) {
+      on.rows("SELECT * FROM " + name + " WHERE rowid > ? AND rowid <= ?", cursor, through)
+          .forEach(Row::checked);
+    }
+    if (hasPostings && !isFindable(on, name, through)) {
       throw new IllegalStateException("an entry is missing, or cannot be found by its topic");
     }
     cursor = through < end ? through : 0;
     table = through < end ? table : (table + 1) % TABLES.size();
     return table > 0 || cursor > 0;
+  }
+
+  private boolean isFindable(IndexConnection on, String name, long through) throws SQLException {
+    return switch (name) {
+      case "entries" ->
+          on.number(NOT_BY_SEQUENCE, cursor, through) == 0
+              && PostingCheck.lacksNoEntry(on, cursor, ROWS_AT_ONCE + 2)
+              && PostingCheck.covers(on, Scopes.Table.ENTRIES, cursor, through);
+      case "pruned" -> PostingCheck.covers(on, Scopes.Table.PRUNED, cursor, through);
+      default -> true;
+    };
   }
 
   /** Checks a folder's whole index without changing it, and describes its damage if it has any. */
@@ -84,9 +83,12 @@ public final class IndexScrub {
     try (var on = new IndexConnection(connect(file))) {
       on.execute("BEGIN");
       String verdict = on.first("PRAGMA integrity_check(1)").orElseThrow().text(0);
-      boolean hasMore = on.number("PRAGMA user_version") == IndexSchema.SCHEMA.version();
+      long version = on.number("PRAGMA user_version");
+      boolean hasPostings =
+          version == IndexSchema.SCHEMA.version() && !PostingBackfill.isPending(on);
+      boolean hasMore = version >= CHECKED_VERSION && version <= IndexSchema.SCHEMA.version();
       for (IndexScrub scrub = new IndexScrub(); hasMore; ) {
-        hasMore = scrub.step(on);
+        hasMore = scrub.step(on, hasPostings);
       }
       return Optional.of(verdict).filter(it -> !it.equals("ok"));
     } catch (SQLException | RuntimeException damage) {

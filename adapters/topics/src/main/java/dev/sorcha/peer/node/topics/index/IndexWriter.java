@@ -24,6 +24,7 @@ public final class IndexWriter {
   private final Function<PeerId, Origin> origins;
   private final OriginTotals totals;
   private long last;
+  private long sinceMilestone;
 
   /** After an error, readers see only what is saved. Each retry would otherwise repeat messages. */
   private boolean hidesUnsaved;
@@ -45,6 +46,7 @@ public final class IndexWriter {
             + " UNION SELECT max(last) FROM pruned UNION SELECT max(position) FROM notices)";
     last = Math.max(assigned, file.query(on -> on.number(newest)));
     totals = new OriginTotals(file, last);
+    sinceMilestone = file.query(Milestones::entriesSinceNewest);
     index.setNotices(file.query(IndexWriter::notices));
     index.tail.dropThrough(last);
     index.tail.show(last);
@@ -100,9 +102,17 @@ public final class IndexWriter {
             envelope.row().sizeBytes(),
             envelope.receivedAt(),
             key);
+    add(entry);
+  }
+
+  void add(IndexEntry entry) throws StoreException {
     file.write(on -> {
       IndexRows.insert(on, entry);
       index.backlogs.onAdded(entry);
+      if (++sinceMilestone >= Milestones.INTERVAL) {
+        Milestones.add(on, entry.last());
+        sinceMilestone = 0;
+      }
     });
     totals.onAdded(entry);
     index.tail.add(entry);
@@ -132,21 +142,24 @@ public final class IndexWriter {
   }
 
   /**
-   * Deletes an entry.
+   * Deletes entries.
    *
-   * @param isPruned whether the readers before it get a gap; otherwise it gets a new position
+   * @param arePruned whether the readers before them get a gap; otherwise they get new positions
    */
-  public void delete(IndexEntry entry, boolean isPruned) throws StoreException {
-    index.tail.dropThrough(entry.last());
+  public void delete(List<IndexEntry> entries, boolean arePruned) throws StoreException {
+    index.tail.dropThrough(entries.stream().mapToLong(IndexEntry::last).max().orElseThrow());
     file.write(on -> {
-      IndexRows.delete(on, entry);
-      if (isPruned) {
-        IndexRows.markPruned(on, entry);
-        IndexRows.forgetIfUnused(on, entry.listing(), entry.origin().hex());
+      IndexRows.delete(on, entries);
+      if (arePruned) {
+        PrunedRows pruned = new PrunedRows(on);
+        pruned.add(entries);
+        for (List<IndexEntry> stream : IndexRows.byStream(entries)) {
+          pruned.forgetIfUnused(stream.getFirst().listing(), stream.getFirst().origin().hex());
+        }
       }
-      index.backlogs.onDeleted(entry, isPruned);
+      entries.forEach(entry -> index.backlogs.onDeleted(entry, arePruned));
     });
-    totals.onDeleted(entry);
+    entries.forEach(totals::onDeleted);
   }
 
   public Optional<IndexEntry> find(TxId identity) throws StoreException {

@@ -3,25 +3,25 @@ package dev.sorcha.peer.node.topics.index;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.topics.index.Scopes.Table;
 import dev.sorcha.peer.node.topics.order.StreamKey;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The queries that serve leaves. Their cost follows a leaf's topics, and not the other traffic. */
 public final class LeafRows {
 
   /** A leaf that was away for more starts compares the index from its beginning. */
   private static final int MAX_RUNS = 256;
-
-  private static final String OF_STREAM =
-      "INDEXED BY entries_by_listing WHERE listing = ? AND origin = unhex(?)";
 
   /** Something at a position that concerns a leaf. Times are Unix milliseconds. */
   public sealed interface Item {
@@ -46,9 +46,11 @@ public final class LeafRows {
   public record Unknown(long position, long time) implements Item {}
 
   private final IndexFile file;
+  private final TopicIndex index;
 
-  public LeafRows(IndexFile file) {
+  public LeafRows(IndexFile file, TopicIndex index) {
     this.file = file;
+    this.index = index;
   }
 
   /**
@@ -68,58 +70,91 @@ public final class LeafRows {
     return first.isEmpty() ? end : first.getFirst().position() - 1;
   }
 
-  /** An upper bound for the messages after a position. It costs one look-up for each topic. */
-  public long messagesAfter(List<String> patterns, long position) throws StoreException {
-    String query =
-        "SELECT sum(total - (SELECT earlier FROM entries INDEXED BY entries_by_listing"
-            + " WHERE listing = listings.listing AND last > ?1 ORDER BY last LIMIT 1))"
-            + " FROM listings WHERE last > ?1 AND "
-            + SelectedRows.conditionOf(selectionOf(patterns));
-    return file.query(on -> on.number(query, position));
-  }
-
   private List<Item> items(
       List<String> patterns, List<String> except, long after, long through, long since, int max)
       throws StoreException {
     if (patterns.isEmpty()) {
       return List.of();
     }
-    String listings =
-        "SELECT listing FROM listings WHERE last > ?1 AND "
-            + SelectedRows.conditionOf(selectionOf(patterns))
-            + except.stream()
-                .map(it -> " AND NOT " + SelectedRows.conditionOf(selectionOf(List.of(it))))
-                .collect(Collectors.joining());
-    String range = " AND last > ?1 AND last <= ?2 AND received_at >= ?3 ORDER BY last LIMIT ?4";
-    String entries = "INDEXED BY entries_by_listing WHERE listing IN (" + listings + ")" + range;
-    String pruned =
-        "SELECT last, received_at, hash, origin, listing FROM pruned INDEXED BY pruned_by_listing"
-            + " WHERE listing IN (%s UNION ALL SELECT '%s')"
-                .formatted(listings, IndexRows.FORGOTTEN)
-            + range;
-    String notices =
-        "SELECT position, noticed_at FROM notices"
-            + " WHERE position > ? AND position <= ? AND noticed_at >= ?";
-    return file.query(on -> {
-      List<Item> items = new ArrayList<>();
-      for (IndexEntry entry : IndexRows.select(on, entries, after, through, since, max)) {
-        items.add(
-            new Stored(
-                entry.last(),
-                entry.receivedAt(),
-                entry.listing(),
-                new Announcement(entry.hash(), entry.sizeBytes())));
-      }
-      on.rows(pruned, after, through, since, max).forEach(row -> items.add(prunedOf(row)));
-      on.rows(notices, after, through, since)
+    List<Item> items = new ArrayList<>();
+    Optional<List<IndexEntry>> recent = index.tail.between(after, through, Integer.MAX_VALUE);
+    if (recent.isPresent()) {
+      // Leaves that keep up all read the same entries in memory.
+      recent.get().stream()
+          .filter(it -> it.receivedAt() >= since && !MessageSelection.isOfStrangers(it.listing()))
+          .filter(it -> TopicPatterns.matches(patterns, it.listing()))
+          .filter(it -> !TopicPatterns.matches(except, it.listing()))
+          .limit(max)
+          .forEach(entry -> items.add(storedOf(entry)));
+    } else {
+      items.addAll(file.query(on -> inFile(on, patterns, except, after, through, since, max)));
+    }
+    if (index.notices().stream().anyMatch(it -> after < it.through() && it.through() <= through)) {
+      String notices =
+          "SELECT position, noticed_at FROM notices"
+              + " WHERE position > ? AND position <= ? AND noticed_at >= ?";
+      file.query(on -> on.rows(notices, after, through, since))
           .forEach(row -> items.add(new Unknown(row.number(0), row.number(1))));
-      return items.stream().sorted(Comparator.comparingLong(Item::position)).limit(max).toList();
-    });
+    }
+    return items.stream().sorted(Comparator.comparingLong(Item::position)).limit(max).toList();
+  }
+
+  private static List<Item> inFile(
+      IndexConnection on,
+      List<String> patterns,
+      List<String> except,
+      long cursor,
+      long through,
+      long since,
+      int max)
+      throws SQLException {
+    long after = Math.max(cursor, Milestones.beforeTime(on, since));
+    String columns = "SELECT last, received_at, hash, origin, listing FROM pruned ";
+    String forgotten = "WHERE listing = ? AND last > ? AND last <= ? AND received_at >= ?";
+    List<Item> items = new ArrayList<>();
+    on.rows(columns + forgotten, PrunedRows.FORGOTTEN, after, through, since)
+        .forEach(row -> items.add(prunedOf(row)));
+    List<String> wanted =
+        patterns.stream().filter(it -> !TopicPatterns.matches(except, it)).toList();
+    if (wanted.isEmpty()) {
+      return items;
+    }
+    SelectedRows rows = new SelectedRows(on, selectionOf(wanted));
+    Optional<SelectedRows> read =
+        Optional.of(except.stream().filter(it -> TopicPatterns.matches(wanted, it)).toList())
+            .filter(it -> !it.isEmpty())
+            .map(it -> new SelectedRows(on, selectionOf(it)));
+    String clauses = "WHERE " + IndexRows.AT_POSITIONS + " AND received_at >= ?2 ORDER BY last";
+    rows.find(
+            Table.ENTRIES,
+            after,
+            through,
+            max,
+            read,
+            at -> IndexRows.select(on, clauses, at.toString(), since))
+        .forEach(entry -> items.add(storedOf(entry)));
+    rows.find(
+            Table.PRUNED,
+            after,
+            through,
+            max,
+            read,
+            at -> on.rows(columns + clauses, at.toString(), since))
+        .forEach(row -> items.add(prunedOf(row)));
+    return items;
+  }
+
+  private static Item storedOf(IndexEntry entry) {
+    return new Stored(
+        entry.last(),
+        entry.receivedAt(),
+        entry.listing(),
+        new Announcement(entry.hash(), entry.sizeBytes()));
   }
 
   /** A row whose origin or topic is forgotten stands for other streams too. */
   private static Item prunedOf(Row row) {
-    boolean isOfOneStream = row.bytes(3).length > 0 && !row.text(4).equals(IndexRows.FORGOTTEN);
+    boolean isOfOneStream = row.bytes(3).length > 0 && !row.text(4).equals(PrunedRows.FORGOTTEN);
     return isOfOneStream && row.bytes(2).length > 0
         ? new Pruned(row.number(0), row.number(1), row.text(4), TxId.ofDigest(row.bytes(2)))
         : new Unknown(row.number(0), row.number(1));
@@ -132,38 +167,69 @@ public final class LeafRows {
 
   /** The topics in which members' messages follow a position. */
   public List<String> topicsAfter(long position) throws StoreException {
-    String query = "SELECT DISTINCT listing FROM entries NOT INDEXED WHERE last > ?";
-    return file.query(on -> on.rows(query, position)).stream()
-        .map(row -> row.text(0))
-        .filter(listing -> !MessageSelection.isOfStrangers(listing))
-        .toList();
+    Optional<List<IndexEntry>> recent =
+        index.tail.between(position, Long.MAX_VALUE, Integer.MAX_VALUE);
+    String query = "SELECT DISTINCT listing FROM entries WHERE last > ?";
+    Stream<String> listings =
+        recent.isPresent()
+            ? recent.get().stream().map(IndexEntry::listing).distinct()
+            : file.query(on -> on.rows(query, position)).stream().map(row -> row.text(0));
+    return listings.filter(listing -> !MessageSelection.isOfStrangers(listing)).toList();
   }
 
   /** The first entry of a stream whose envelope has this sequence in the log, or a later one. */
   public Optional<IndexEntry> firstFrom(long sequence, PeerId origin, String topic)
       throws StoreException {
-    String clauses =
-        "INDEXED BY entries_by_sequence WHERE sequence >= ? AND origin = unhex(?) AND listing = ?"
-            + " ORDER BY sequence LIMIT 1";
-    return file.query(on -> IndexRows.select(on, clauses, sequence, origin.hex(), topic)).stream()
-        .findFirst();
+    return file.query(on ->
+        firstOf(
+            on,
+            new StreamKey(origin, topic, true),
+            Milestones.beforeSequence(on, sequence),
+            "sequence >= ?2",
+            sequence));
   }
 
   /** The first entries of a member's stream after a position. */
   public List<IndexEntry> ofStream(StreamKey stream, long after, int max) throws StoreException {
-    String clauses = OF_STREAM + " AND last > ? ORDER BY last LIMIT ?";
-    return file.query(
-        on -> IndexRows.select(on, clauses, stream.topic(), stream.origin().hex(), after, max));
+    return file.query(on -> rowsOf(on, stream).entries(after, Long.MAX_VALUE, max));
   }
 
-  /** The position before a stream's first entry in any of these epochs; 0 if it has none. */
+  /**
+   * The position before a stream's first entry in any of these epochs; 0 if it has none. This
+   * search passes the earlier entries of that stream.
+   */
   public long beforeEpochs(StreamKey stream, List<Long> epochs) throws StoreException {
-    String query =
-        "SELECT last - 1 FROM entries "
-            + OF_STREAM
-            + " AND epoch IN (SELECT value FROM json_each(?)) ORDER BY last LIMIT 1";
-    return file.query(
-        on -> on.number(query, stream.topic(), stream.origin().hex(), epochs.toString()));
+    String condition = "epoch IN (SELECT value FROM json_each(?2))";
+    return file.query(on -> firstOf(on, stream, 0, condition, epochs.toString()))
+        .map(entry -> entry.last() - 1)
+        .orElse(0L);
+  }
+
+  private static Optional<IndexEntry> firstOf(
+      IndexConnection on, StreamKey stream, long after, String condition, Object value)
+      throws SQLException {
+    String clauses =
+        "NOT INDEXED WHERE "
+            + IndexRows.AT_POSITIONS
+            + " AND "
+            + condition
+            + " ORDER BY last LIMIT 1";
+    return rowsOf(on, stream)
+        .find(
+            Table.ENTRIES,
+            after,
+            Long.MAX_VALUE,
+            1,
+            Optional.empty(),
+            at -> IndexRows.select(on, clauses, at.toString(), value))
+        .stream()
+        .findFirst();
+  }
+
+  private static SelectedRows rowsOf(IndexConnection on, StreamKey stream) {
+    var origin = new OriginFilter(List.of(stream.origin().hex()), false);
+    return new SelectedRows(
+        on, new MessageSelection(new TopicFilter(List.of(stream.topic())), false, origin));
   }
 
   /** The entry of an envelope, if the index has a copy of that. */

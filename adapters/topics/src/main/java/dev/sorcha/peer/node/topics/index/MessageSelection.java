@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.order.StreamKey;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /**
@@ -71,6 +72,25 @@ public record MessageSelection(TopicFilter topics, boolean withStrangers, Origin
   /** The form in which a named subscriber keeps it. */
   public String text() {
     return listing(String.join(",", terms()), !withStrangers);
+  }
+
+  /** Its topics as a condition on the column {@code listing}. A valid pattern has no quotes. */
+  String condition() {
+    StringJoiner ranges = new StringJoiner(" OR ", "(", ")");
+    for (String pattern : topics.patterns()) {
+      ranges.add(pattern.equals("*") ? "listing > '' AND listing NOT LIKE '?%'" : rangeOf(pattern));
+      if (withStrangers) {
+        ranges.add(rangeOf(listing(pattern, false)));
+      }
+    }
+    return ranges.toString();
+  }
+
+  /** The tilde sorts after every character of a topic. */
+  private static String rangeOf(String pattern) {
+    return pattern.endsWith("*")
+        ? "listing > '%1$s' AND listing < '%1$s~'".formatted(pattern.replace("*", ""))
+        : "listing = '" + pattern + "'";
   }
 
   boolean matches(IndexEntry entry) {

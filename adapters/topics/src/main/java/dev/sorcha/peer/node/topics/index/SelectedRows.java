@@ -1,93 +1,104 @@
 package dev.sorcha.peer.node.topics.index;
 
+import dev.sorcha.peer.node.topics.index.Scopes.Table;
 import java.sql.SQLException;
-import java.util.StringJoiner;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * Searches the rows of a selection between two positions. A few topics are looked up one by one, so
- * that other traffic costs nothing. Many are found by position, so that their number costs nothing.
+ * Searches the rows of a selection between two positions, through the {@link Postings}. Other rows
+ * cost nothing, and neither does the number of topics.
  */
 final class SelectedRows {
-  private static final int MAX_LOOKUPS = 128;
 
-  /** The tables whose rows have a listing, a signer and a position. */
-  enum Table {
-    ENTRIES,
-    PRUNED
+  /** The positions that a search with a further condition examines at once. */
+  private static final int MAX_CANDIDATES = 1_024;
+
+  /** Reads those rows at some positions that meet a condition, in the order of the positions. */
+  interface Loader<T> {
+    List<T> load(List<Long> positions) throws SQLException;
   }
 
   private final IndexConnection on;
-  private final String condition;
-  private final String signerCondition;
-  private final boolean isFew;
+  private final MessageSelection selection;
+  private final Map<Table, Scopes> scopes = new EnumMap<>(Table.class);
 
-  SelectedRows(IndexConnection on, MessageSelection selection) throws SQLException {
+  SelectedRows(IndexConnection on, MessageSelection selection) {
     this.on = on;
-    this.condition = conditionOf(selection);
-    this.signerCondition = conditionOf(selection.signers());
-    String count = "SELECT count(*) FROM (SELECT 1 FROM listings WHERE " + condition + " LIMIT ?)";
-    this.isFew = on.number(count, MAX_LOOKUPS + 1) <= MAX_LOOKUPS;
+    this.selection = selection;
   }
 
-  /** A condition on the column {@code listing}. A valid pattern has no quotes. */
-  static String conditionOf(MessageSelection selection) {
-    StringJoiner ranges = new StringJoiner(" OR ", "(", ")");
-    for (String pattern : selection.topics().patterns()) {
-      ranges.add(pattern.equals("*") ? "listing > '' AND listing NOT LIKE '?%'" : rangeOf(pattern));
-      if (selection.withStrangers()) {
-        ranges.add(rangeOf(MessageSelection.listing(pattern, false)));
-      }
-    }
-    return ranges.toString();
-  }
-
-  /** A pruned row without an origin may have been anyone's. */
-  private static String conditionOf(OriginFilter signers) {
-    String keys = signers.validKeysOnly() ? " AND key_status = 'VALID'" : "";
-    if (signers.origins().isEmpty()) {
-      return keys;
-    }
-    StringJoiner origins = new StringJoiner(", ", " AND origin IN (", ")").add("x''");
-    signers.ids().forEach(id -> origins.add("x'" + id.hex() + "'"));
-    return keys + origins;
-  }
-
-  /** The tilde sorts after every character of a topic. */
-  private static String rangeOf(String pattern) {
-    return pattern.endsWith("*")
-        ? "listing > '%1$s' AND listing < '%1$s~'".formatted(pattern.replace("*", ""))
-        : "listing = '" + pattern + "'";
+  private Scopes scopesOf(Table table) {
+    return scopes.computeIfAbsent(table, it -> Scopes.of(it, selection));
   }
 
   /** The position of the first row in a range; 0 if there is none. */
   long first(Table table, long after, long through) throws SQLException {
-    return aggregate("min", "last", table, after, through);
+    return positions(table, after, through, 1).stream().findFirst().orElse(0L);
   }
 
   /** The position of the last row in a range; 0 if there is none. */
   long last(Table table, long after, long through) throws SQLException {
-    return aggregate("max", "last", table, after, through);
+    return on.postings().last(scopesOf(table), after, through, 1).stream().findFirst().orElse(0L);
+  }
+
+  /** The positions of the first rows in a range. */
+  List<Long> positions(Table table, long after, long through, int max) throws SQLException {
+    return on.postings().first(scopesOf(table), after, through, max);
+  }
+
+  /** The first entries that end in a range. */
+  List<IndexEntry> entries(long after, long through, int max) throws SQLException {
+    return IndexRows.allAt(on, positions(Table.ENTRIES, after, through, max));
+  }
+
+  /** The last entries that end at a position or before it, newest first. */
+  List<IndexEntry> entriesBack(long through, int max) throws SQLException {
+    List<Long> positions = on.postings().last(scopesOf(Table.ENTRIES), 0, through, max);
+    return IndexRows.allAt(on, positions).reversed();
+  }
+
+  /**
+   * The first rows in a range that meet a further condition.
+   *
+   * @param except a part of the selection whose rows are not read
+   */
+  <T> List<T> find(
+      Table table,
+      long after,
+      long through,
+      int max,
+      Optional<SelectedRows> except,
+      Loader<T> loader)
+      throws SQLException {
+    List<T> found = new ArrayList<>();
+    long from = after;
+    for (int wanted = max; from < through && found.size() < max; ) {
+      List<Long> positions = positions(table, from, through, wanted);
+      long end = positions.size() < wanted ? through : positions.getLast();
+      if (except.isPresent()) {
+        positions.removeAll(new HashSet<>(except.get().positions(table, from, end, wanted)));
+      }
+      if (!positions.isEmpty()) {
+        found.addAll(loader.load(positions));
+      }
+      from = end;
+      wanted = Math.min(2 * wanted, MAX_CANDIDATES);
+    }
+    return found.subList(0, Math.min(max, found.size()));
   }
 
   /** Counts the messages of the entries that end in a range. */
   long messages(long after, long through) throws SQLException {
-    return aggregate("sum", "count", Table.ENTRIES, after, through);
+    return on.postings().messages(scopesOf(Table.ENTRIES), after, through);
   }
 
-  /** Counts the messages that the index has ever had in the topics, whoever signed them. */
-  long total() throws SQLException {
-    return on.number("SELECT sum(total) FROM listings WHERE " + condition);
-  }
-
-  private long aggregate(String function, String column, Table table, long after, long through)
-      throws SQLException {
-    String query =
-        isFew
-            ? "SELECT %1$s((SELECT %1$s(%2$s) FROM %3$s INDEXED BY %3$s_by_listing"
-                + " WHERE listing = listings.listing AND last > ?1 AND last <= ?2%5$s))"
-                + " FROM listings WHERE last > ?1 AND %4$s"
-            : "SELECT %s(%s) FROM %s NOT INDEXED WHERE last > ? AND last <= ? AND %s%s";
-    return on.number(
-        query.formatted(function, column, table, condition, signerCondition), after, through);
+  /** See {@link Postings#sliceStart}. */
+  long sliceStart(long after, long through, int maxPostings) throws SQLException {
+    return on.postings().sliceStart(scopesOf(Table.ENTRIES), after, through, maxPostings);
   }
 }

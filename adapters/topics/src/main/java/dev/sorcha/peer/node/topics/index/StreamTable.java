@@ -151,7 +151,7 @@ public final class StreamTable {
   private void delete(IndexConnection on, String origin, String listing) throws SQLException {
     size -= on.update("DELETE FROM streams WHERE origin = ? AND listing = ?", origin, listing);
     cache.remove(MessageSelection.streamOf(new PeerId(origin), listing));
-    IndexRows.forgetIfUnused(on, listing, origin);
+    new PrunedRows(on).forgetIfUnused(listing, origin);
   }
 
   /** Whether a message that was signed at a time may have been in a stream that is forgotten. */

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.topics.index;
 
+import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,12 +30,15 @@ final class SummaryRows {
     }
   }
 
-  private final IndexConnection on;
+  /** The rows that one slice of a long list reads. */
+  private static final int SLICE = 1_024;
+
+  private final IndexFile file;
   private final List<Range> ranges;
   private final int maxRows;
 
-  SummaryRows(IndexConnection on, List<TopicFilter> filters, int maxRows) {
-    this.on = on;
+  SummaryRows(IndexFile file, List<TopicFilter> filters, int maxRows) {
+    this.file = file;
     this.ranges =
         filters.stream()
             .flatMap(filter -> filter.patterns().stream())
@@ -59,25 +62,34 @@ final class SummaryRows {
   /**
    * Returns the topics after a name. A page ends early with the topic that reaches the row limit.
    */
-  TopicSummaries page(String after, int maxTopics) throws SQLException {
+  TopicSummaries page(String after, int maxTopics) throws StoreException {
     List<TopicSummary> rows = new ArrayList<>();
     int listed = 0;
     for (String topic : namesAfter(after, maxTopics + 1)) {
       if (listed++ == maxTopics || rows.size() >= maxRows) {
         return new TopicSummaries(rows, true);
       }
-      rows.addAll(newest(new Range(topic, topic, true)));
-      rows.addAll(newest(new Range(topic, topic, false)));
+      rows.addAll(
+          newest(List.of(new Range(topic, topic, true), new Range(topic, topic, false))).rows());
     }
     return new TopicSummaries(rows, false);
   }
 
-  private SortedSet<String> namesAfter(String after, int max) throws SQLException {
+  private SortedSet<String> namesAfter(String after, int max) throws StoreException {
+    // DISTINCT would read the row of each origin.
     String query =
-        "SELECT DISTINCT listing FROM summaries WHERE listing BETWEEN ? AND ? ORDER BY 1 LIMIT ?";
+        """
+        WITH RECURSIVE names (name) AS (
+          SELECT min(listing) FROM summaries WHERE listing BETWEEN ?1 AND ?2
+          UNION ALL
+          SELECT (SELECT min(listing) FROM summaries WHERE listing > name AND listing <= ?2)
+          FROM names WHERE name IS NOT NULL LIMIT ?3)
+        SELECT name FROM names WHERE name IS NOT NULL
+        """;
     SortedSet<String> names = new TreeSet<>();
     for (Range range : ranges) {
-      for (Row row : on.rows(query, range.after(after).from(), range.through(), max)) {
+      for (Row row :
+          file.query(on -> on.rows(query, range.after(after).from(), range.through(), max))) {
         names.add(MessageSelection.topicOf(row.text(0)));
         if (names.size() > max) {
           names.removeLast();
@@ -88,27 +100,40 @@ final class SummaryRows {
   }
 
   /** Returns all rows, or the most recent ones at the limit. This reads every selected row. */
-  TopicSummaries mostRecent() throws SQLException {
+  TopicSummaries mostRecent() throws StoreException {
+    return newest(ranges);
+  }
+
+  private TopicSummaries newest(List<Range> within) throws StoreException {
     SortedSet<TopicSummary> rows =
         new TreeSet<>(
             MOST_RECENT
                 .thenComparing(TopicSummary::listing)
                 .thenComparing(it -> it.origin().hex()));
     boolean isTruncated = false;
-    for (Range range : ranges) {
-      rows.addAll(newest(range));
-      while (rows.size() > maxRows) {
-        rows.removeLast();
-        isTruncated = true;
+    for (Range range : within) {
+      for (List<TopicSummary> slice = sliceAfter(range.from(), "", range); !slice.isEmpty(); ) {
+        rows.addAll(slice);
+        while (rows.size() > maxRows) {
+          rows.removeLast();
+          isTruncated = true;
+        }
+        TopicSummary last = slice.getLast();
+        slice =
+            slice.size() < SLICE
+                ? List.of()
+                : sliceAfter(last.listing(), last.origin().hex(), range);
       }
     }
     return new TopicSummaries(List.copyOf(rows), isTruncated);
   }
 
-  private List<TopicSummary> newest(Range range) throws SQLException {
+  private List<TopicSummary> sliceAfter(String listing, String origin, Range range)
+      throws StoreException {
     String query =
-        "SELECT * FROM summaries WHERE listing BETWEEN ? AND ? ORDER BY last_at DESC LIMIT ?";
-    return on.rows(query, range.from(), range.through(), maxRows + 1).stream()
+        "SELECT * FROM summaries WHERE (listing, origin) > (?, ?) AND listing <= ?"
+            + " ORDER BY listing, origin LIMIT ?";
+    return file.query(on -> on.rows(query, listing, origin, range.through(), SLICE)).stream()
         .map(TopicSummary::of)
         .toList();
   }

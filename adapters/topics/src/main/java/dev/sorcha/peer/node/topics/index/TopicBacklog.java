@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.topics.index;
 /**
  * The selected messages after a cursor.
  *
- * @param total the selected messages that the index has ever had
+ * @param total the messages at the reader's first count, plus the selected ones that came since
  * @param needsFrom the lowest sequence of the log that they need; the largest number for none
  * @param prunedThrough the last of them that was pruned; at most the cursor if none was
  * @param firstSequence that of the first of them; the largest number for none. Unlike {@code

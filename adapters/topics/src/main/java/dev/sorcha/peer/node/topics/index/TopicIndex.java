@@ -6,9 +6,9 @@ import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.topics.index.Scopes.Table;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 /** The delivered envelopes by position, as readers see them. Any thread may use it. */
 public final class TopicIndex {
   private static final int PAGE_ENTRIES = 64;
+
+  /** The entries that one slice of a count reads. */
+  private static final int COUNTED_ENTRIES = 2_048;
+
+  /** Enough slices for eight million envelopes. */
+  private static final int MAX_COUNTING_STEPS = 8_192;
 
   /** The limit for the pairs of topic and origin in a list. */
   private static final int MAX_SUMMARIES = 10_000;
@@ -169,25 +175,18 @@ public final class TopicIndex {
   private static Page read(IndexConnection on, MessageSelection selection, long cursor, long end)
       throws SQLException {
     SelectedRows rows = new SelectedRows(on, selection);
-    String clauses = "WHERE last > ? AND last <= ? ORDER BY last LIMIT ?";
-    List<IndexEntry> all = IndexRows.select(on, clauses, cursor, end, PAGE_ENTRIES);
-    if (selected(all, selection).isEmpty()) {
-      long next = rows.first(SelectedRows.Table.ENTRIES, endOf(all, end), end);
-      if (next == 0) {
-        return new Page(List.of(), end, rows.last(SelectedRows.Table.PRUNED, cursor, end));
-      }
-      all = IndexRows.select(on, clauses, next - 1, end, PAGE_ENTRIES);
+    List<IndexEntry> entries = rows.entries(cursor, end, PAGE_ENTRIES);
+    if (entries.isEmpty()) {
+      return new Page(entries, end, rows.last(Table.PRUNED, cursor, end));
     }
-    List<IndexEntry> entries = selected(all, selection);
     long first = entries.getFirst().last();
-    long nextPruned = rows.first(SelectedRows.Table.PRUNED, first, endOf(all, end));
-    if (nextPruned > 0) {
-      entries = entries.stream().takeWhile(entry -> entry.last() < nextPruned).toList();
+    long prunedThrough = rows.last(Table.PRUNED, cursor, first);
+    long nextPruned = rows.first(Table.PRUNED, first, endOf(entries, end));
+    if (nextPruned == 0) {
+      return new Page(entries, endOf(entries, end), prunedThrough);
     }
-    return new Page(
-        entries,
-        nextPruned > 0 ? entries.getLast().last() : endOf(all, end),
-        rows.last(SelectedRows.Table.PRUNED, cursor, first));
+    List<IndexEntry> before = entries.stream().takeWhile(it -> it.last() < nextPruned).toList();
+    return new Page(before, before.getLast().last(), prunedThrough);
   }
 
   /**
@@ -203,14 +202,12 @@ public final class TopicIndex {
     MessageSelection selection = resolved(asked);
     return file.query(on -> {
       long around = on.number("SELECT min(last) FROM entries WHERE last >= ?", through);
-      long newest =
+      List<IndexEntry> entries =
           new SelectedRows(on, selection)
-              .last(SelectedRows.Table.ENTRIES, 0, around == 0 ? end : Math.min(around, end));
-      List<IndexEntry> all =
-          IndexRows.select(on, "WHERE last <= ? ORDER BY last DESC LIMIT ?", newest, PAGE_ENTRIES);
+              .entriesBack(around == 0 ? end : Math.min(around, end), PAGE_ENTRIES);
       return new OlderPage(
-          selected(all, selection).stream().filter(entry -> entry.first() <= through).toList(),
-          all.size() < PAGE_ENTRIES ? 0 : all.getLast().first() - 1);
+          entries.stream().filter(entry -> entry.first() <= through).toList(),
+          entries.size() < PAGE_ENTRIES ? 0 : entries.getLast().first() - 1);
     });
   }
 
@@ -231,13 +228,13 @@ public final class TopicIndex {
   /** The last selected position after a cursor whose entry was pruned; otherwise 0. */
   public long prunedAfter(MessageSelection asked, long cursor) throws StoreException {
     MessageSelection selection = resolved(asked);
-    return file.query(on ->
-        new SelectedRows(on, selection).last(SelectedRows.Table.PRUNED, cursor, Long.MAX_VALUE));
+    return file.query(
+        on -> new SelectedRows(on, selection).last(Table.PRUNED, cursor, Long.MAX_VALUE));
   }
 
   /** The last pruned position whose topic the index has forgotten; 0 if there is none. */
   public long forgottenThrough() throws StoreException {
-    return file.query(IndexRows::forgottenThrough);
+    return file.query(on -> new PrunedRows(on).forgottenThrough());
   }
 
   /** Returns those entries whose envelopes neither the log nor the index has any longer. */
@@ -248,14 +245,11 @@ public final class TopicIndex {
       return old;
     }
     Set<TxId> stored = store.withBodies(old.stream().map(IndexEntry::hash).toList());
-    List<IndexEntry> pruned = new ArrayList<>();
-    for (IndexEntry entry : old) {
-      if (!stored.contains(entry.hash())
-          && !file.query(on -> EnvelopeCopies.has(on, entry.sequence()))) {
-        pruned.add(entry);
-      }
-    }
-    return pruned;
+    Set<Long> copied =
+        file.query(on -> EnvelopeCopies.among(on, old.stream().map(IndexEntry::sequence).toList()));
+    return old.stream()
+        .filter(entry -> !stored.contains(entry.hash()) && !copied.contains(entry.sequence()))
+        .toList();
   }
 
   /** Returns an envelope that the index has kept because it was waiting when pruning came near. */
@@ -270,87 +264,105 @@ public final class TopicIndex {
   }
 
   /**
-   * Counts what follows a cursor.
+   * Counts what follows a cursor, in slices.
    *
-   * @param reader any name; repeated calls under it are cheap while its cursor does not go back
+   * @param reader any name; further calls under it cost only what the cursor has moved
    */
   public TopicBacklog backlog(String reader, MessageSelection asked, long cursor)
       throws StoreException {
     MessageSelection selection = resolved(asked);
-    return file.query(on -> {
-      if (file.hasFailed()) {
-        backlogs.clear();
+    for (int step = 0; ; step++) {
+      // After a failure nothing is kept, and two callers could pull one count back and forth.
+      boolean isLastStep = step >= MAX_COUNTING_STEPS;
+      Optional<TopicBacklog> backlog =
+          file.query(on -> {
+            if (file.hasFailed()) {
+              backlogs.clear();
+            }
+            int slice = isLastStep || file.hasFailed() ? Integer.MAX_VALUE : Backlogs.SLICE;
+            return backlogs.step(on, reader, selection, cursor, slice);
+          });
+      if (backlog.isPresent()) {
+        return backlog.get();
       }
-      return backlogs.of(on, reader, selection, cursor);
-    });
+    }
   }
 
-  /** Counts the envelopes after each of some sequences of the log, and reads each entry once. */
+  /** Counts the envelopes after each of some sequences of the log, in slices. */
   public Map<Long, EnvelopeCount> countAfter(Collection<Long> sequences) throws StoreException {
-    return file.query(on -> {
-      Map<Long, EnvelopeCount> counts = new HashMap<>();
-      EnvelopeCount sum = EnvelopeCount.NONE;
-      long through = Long.MAX_VALUE;
-      for (long after : new TreeSet<>(sequences).descendingSet()) {
-        sum = sum.plus(IndexRows.count(on, after, through));
-        counts.put(after, sum);
-        through = after;
+    String query =
+        """
+        SELECT count(*), sum(count), min(sequence) FROM (SELECT count, sequence FROM entries
+          WHERE sequence > ? AND sequence <= ? ORDER BY sequence DESC LIMIT ?)
+        """;
+    Map<Long, EnvelopeCount> counts = new HashMap<>();
+    EnvelopeCount sum = EnvelopeCount.NONE;
+    long through = Long.MAX_VALUE;
+    for (long after : new TreeSet<>(sequences).descendingSet()) {
+      while (through > after) {
+        long end = through;
+        Row slice = file.query(on -> on.rows(query, after, end, COUNTED_ENTRIES).getFirst());
+        sum = sum.plus(new EnvelopeCount(slice.number(0), slice.number(1)));
+        through = slice.number(0) < COUNTED_ENTRIES ? after : slice.number(2) - 1;
       }
-      return counts;
-    });
+      counts.put(after, sum);
+    }
+    return counts;
   }
 
   /** Counts the envelopes that have these sequences in the log. */
   public EnvelopeCount countAt(Collection<Long> sequences) throws StoreException {
-    return file.query(on -> {
-      EnvelopeCount sum = EnvelopeCount.NONE;
-      for (long sequence : sequences) {
-        sum = sum.plus(IndexRows.count(on, sequence - 1, sequence));
-      }
-      return sum;
-    });
+    String query =
+        "SELECT count(*), sum(count) FROM entries"
+            + " WHERE sequence IN (SELECT value FROM json_each(?))";
+    Row row = file.query(on -> on.rows(query, List.copyOf(sequences).toString()).getFirst());
+    return new EnvelopeCount(row.number(0), row.number(1));
   }
 
   /** The cursor before the first message that reached this node at a time or later. */
   public long cursorAt(long millis) throws StoreException {
     long end = last();
-    long sequence = store.search().cursorAt(Instant.ofEpochMilli(millis));
-    String clauses =
-        "WHERE last = (SELECT min(last) FROM entries INDEXED BY entries_by_sequence"
-            + " WHERE sequence > ?)";
-    List<IndexEntry> first = file.query(on -> IndexRows.select(on, clauses, sequence));
-    return first.isEmpty() ? end : Math.min(end, first.getFirst().first() - 1);
+    return Math.min(
+        end, cursorAfterSequence(store.search().cursorAt(Instant.ofEpochMilli(millis))));
+  }
+
+  /** The cursor before the first entry with a higher sequence; the largest number for none. */
+  long cursorAfterSequence(long sequence) throws StoreException {
+    String clauses = "NOT INDEXED WHERE last > ? AND sequence > ? ORDER BY last LIMIT 1";
+    List<IndexEntry> first =
+        file.query(on ->
+            IndexRows.select(on, clauses, Milestones.beforeSequence(on, sequence + 1), sequence));
+    return first.isEmpty() ? Long.MAX_VALUE : first.getFirst().first() - 1;
   }
 
   /** The cursor before the newest selected messages. */
   public long cursorBeforeLast(MessageSelection asked, int count) throws StoreException {
     MessageSelection selection = resolved(asked);
-    return file.query(on -> {
-      SelectedRows rows = new SelectedRows(on, selection);
-      long cursor = last();
-      for (long left = count; left > 0; ) {
-        long previous = rows.last(SelectedRows.Table.ENTRIES, 0, cursor);
-        if (previous == 0) {
-          break;
-        }
-        long taken =
-            Math.min(left, IndexRows.select(on, "WHERE last = ?", previous).getFirst().count());
-        cursor = previous - taken;
+    long cursor = last();
+    for (int left = count; left > 0; ) {
+      long through = cursor;
+      int max = Math.min(left, PAGE_ENTRIES);
+      List<IndexEntry> page =
+          file.query(on -> new SelectedRows(on, selection).entriesBack(through, max));
+      for (int i = 0; i < page.size() && left > 0; i++) {
+        int taken = Math.min(left, page.get(i).count());
+        cursor = page.get(i).last() - taken;
         left -= taken;
       }
-      return cursor;
-    });
+      left = page.size() < max ? 0 : left;
+    }
+    return cursor;
   }
 
   /** Describes the topics that any filter selects; at the limit, the most recent ones. */
   public TopicSummaries summaries(List<TopicFilter> filters) throws StoreException {
-    return file.query(on -> new SummaryRows(on, filters, MAX_SUMMARIES).mostRecent());
+    return new SummaryRows(file, filters, MAX_SUMMARIES).mostRecent();
   }
 
   /** Describes the next selected topics after a name. Other topics cost no time. */
   public TopicSummaries summaries(List<TopicFilter> filters, String after, int maxTopics)
       throws StoreException {
-    return file.query(on -> new SummaryRows(on, filters, MAX_SUMMARIES).page(after, maxTopics));
+    return new SummaryRows(file, filters, MAX_SUMMARIES).page(after, maxTopics);
   }
 
   /** The hash and sequence of the newest envelope that has an entry or is waiting. */

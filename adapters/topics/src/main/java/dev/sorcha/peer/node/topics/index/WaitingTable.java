@@ -166,8 +166,7 @@ public final class WaitingTable {
 
   /** The selected waits that have gone without progress for longest. */
   public List<Wait> longest(MessageSelection selection, int max) throws StoreException {
-    return waits(
-        "WHERE " + SelectedRows.conditionOf(selection) + " ORDER BY progress_at LIMIT ?", max);
+    return waits("WHERE " + selection.condition() + " ORDER BY progress_at LIMIT ?", max);
   }
 
   /** The stream with the most waiting bytes. There must be one. */
@@ -212,7 +211,7 @@ public final class WaitingTable {
   /** Lets the envelopes up to a sequence go without their predecessors. Returns their messages. */
   public long release(MessageSelection selection, Optional<PeerId> origin, long through)
       throws StoreException {
-    String chosen = " WHERE ?1 IN ('', origin) AND " + SelectedRows.conditionOf(selection);
+    String chosen = " WHERE ?1 IN ('', origin) AND " + selection.condition();
     String hex = origin.map(PeerId::hex).orElse("");
     update("SET released_through = ?2, review_at = 0" + chosen, hex, through);
     return file.query(on -> on.number("SELECT sum(messages) FROM waits" + chosen, hex));

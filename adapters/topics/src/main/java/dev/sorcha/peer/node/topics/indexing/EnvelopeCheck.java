@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.node.topics.order.StreamKey;
 import dev.sorcha.peer.node.topics.order.Uptime;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
+import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -28,11 +29,38 @@ public final class EnvelopeCheck {
   private long countedThrough;
   private volatile boolean hasSeenAny;
 
+  /** The results for the page that is being indexed, the oldest first. */
+  private final LinkedHashMap<TxId, Optional<Signed>> ahead = new LinkedHashMap<>();
+
+  /** What a right signature proves, whoever its key belongs to. */
+  private record Signed(TxId identity, PeerId key, EnvelopeHeader header, int count) {}
+
   public EnvelopeCheck(TopicContext context) {
     this.context = context;
   }
 
+  /** Checks the signature for a later call of {@link #verify}. */
+  void verifyAhead(Delivery row, Transaction body) {
+    if (!ahead.containsKey(row.id())) {
+      ahead.put(row.id(), checkSignature(row, body));
+      if (ahead.size() > EnvelopeScanner.PAGE_ROWS) {
+        ahead.pollFirstEntry();
+      }
+    }
+  }
+
   Optional<VerifiedEnvelope> verify(Delivery row, Transaction body, Uptime now) {
+    Optional<Signed> signed =
+        ahead.containsKey(row.id()) ? ahead.remove(row.id()) : checkSignature(row, body);
+    return signed.map(it -> {
+      Origin origin = context.origins().apply(it.key()).in(it.header().topic());
+      var stream = new StreamKey(origin.id(), it.header().topic(), origin.isTrusted());
+      return new VerifiedEnvelope(
+          row, it.identity(), stream, it.key(), origin.generation(), it.header(), it.count(), now);
+    });
+  }
+
+  private Optional<Signed> checkSignature(Delivery row, Transaction body) {
     onSeen();
     try {
       Envelope envelope = Envelope.parse(body);
@@ -40,16 +68,10 @@ public final class EnvelopeCheck {
         throw new InvalidEnvelopeException("it belongs to another network");
       }
       TxId identity =
-          context.signer().takeSigned(body)
-              ? verifier.verifyOwn(envelope)
+          context.signer().knownSignatures().take(body)
+              ? verifier.verifyKnown(envelope)
               : verifier.verify(envelope);
-      PeerId key = envelope.key();
-      Origin origin = context.origins().apply(key).in(envelope.header().topic());
-      EnvelopeHeader header = envelope.header();
-      var stream = new StreamKey(origin.id(), header.topic(), origin.isTrusted());
-      return Optional.of(
-          new VerifiedEnvelope(
-              row, identity, stream, key, origin.generation(), header, envelope.count(), now));
+      return Optional.of(new Signed(identity, envelope.key(), envelope.header(), envelope.count()));
     } catch (InvalidEnvelopeException reason) {
       if (row.sequence() > countedThrough) {
         countedThrough = row.sequence();

@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
+import dev.sorcha.peer.node.topics.index.IndexFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +20,19 @@ import java.util.Map;
  */
 public final class EnvelopeScanner {
 
-  private static final int PAGE_ROWS = 256;
+  static final int PAGE_ROWS = 256;
 
   /** A wait for a repair ends when what has arrived meanwhile takes this share of the retention. */
   private static final double MAX_WAITING_SHARE = 0.5;
 
   /** Receives what the log has. */
   interface Listener {
+    /** This candidate is in the next page, so slow checks can run before the index is locked. */
+    void onUpcoming(Delivery row, Transaction body);
+
+    /** Runs the calls for a page, and returns their result. */
+    boolean inOneBatch(IndexFile.Batch<Boolean> page) throws StoreException;
+
     /** Whether the next candidate can be taken now. Otherwise the scan pauses before it. */
     boolean admits(Delivery row);
 
@@ -165,6 +172,17 @@ public final class EnvelopeScanner {
     } else {
       store.find(first.id()).ifPresent(it -> bodies.put(it.id(), it));
     }
+    for (Delivery row : rows) {
+      Transaction body = bodies.get(row.id());
+      if (body != null && Envelope.hasPrefix(body.bytes())) {
+        listener.onUpcoming(row, body);
+      }
+    }
+    return listener.inOneBatch(() -> deliver(rows, bodies, listener));
+  }
+
+  private boolean deliver(List<Delivery> rows, Map<TxId, Transaction> bodies, Listener listener)
+      throws StoreException {
     for (Delivery row : rows) {
       Transaction body = bodies.get(row.id());
       if (body == null && unreadable != row.sequence()) {

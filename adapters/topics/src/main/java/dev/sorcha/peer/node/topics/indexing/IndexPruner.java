@@ -65,7 +65,8 @@ final class IndexPruner {
       return after;
     }
     List<IndexEntry> entries = tables.entries().inLog(after, through, max);
-    for (IndexEntry pruned : index.prunedAmong(entries)) {
+    List<IndexEntry> pruned = index.prunedAmong(entries);
+    if (!pruned.isEmpty()) {
       tables.entries().delete(pruned, true);
       hasDeleted = true;
     }

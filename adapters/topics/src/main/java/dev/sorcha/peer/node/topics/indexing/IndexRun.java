@@ -21,6 +21,7 @@ import dev.sorcha.peer.node.topics.index.IndexWriter;
 import dev.sorcha.peer.node.topics.index.KeyBackfill;
 import dev.sorcha.peer.node.topics.index.LeafRows;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
+import dev.sorcha.peer.node.topics.index.PostingBackfill;
 import dev.sorcha.peer.node.topics.index.StreamTable;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
@@ -52,6 +53,9 @@ public final class IndexRun implements EnvelopeScanner.Listener {
 
   /** More than a scan adds, so that freed envelopes leave faster than new ones queue up. */
   private static final int MAX_STEPS_PER_TURN = 1_024;
+
+  /** Readers wait for a batch, which then takes about ten milliseconds. */
+  private static final int MAX_STEPS_PER_BATCH = 128;
 
   private static final int STRANGERS_PER_TICK = 64;
 
@@ -103,6 +107,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     start = IndexStart.load(context, file, shared.index());
     IndexProgress progress = start.progress();
     new KeyBackfill(file, store, context.origins()).run(progress);
+    PostingBackfill.run(file, progress);
     tables =
         new IndexTables(
             new IndexWriter(
@@ -121,7 +126,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     pruner = new IndexPruner(store, shared.index(), tables);
     bookmarks = new BookmarkSaver(shared);
     cursors = new CursorRebuild(shared, progress, order, judge, tables.entries());
-    leafRows = new LeafRows(file);
+    leafRows = new LeafRows(file, shared.index());
     var comparison =
         new StreamComparison(
             context, tables.streams(), leafRows, shared.leaves(), progress.knownSince());
@@ -236,14 +241,15 @@ public final class IndexRun implements EnvelopeScanner.Listener {
 
   /** Delivers what is ready, and only then judges the next hole. */
   private boolean releaseWaiting() throws StoreException {
-    for (int step = 0; step < MAX_STEPS_PER_TURN; step++) {
+    for (int steps = 0; steps < MAX_STEPS_PER_TURN; ) {
       if (tables.waiting().envelopes() > 0 && !hasPositions()) {
         return false;
       }
       if (order.mayHaveReady()) {
-        order.releaseReady();
+        steps += shared.file().batch(this::releaseReady);
       } else if (!cursors.isPending() && judge.isDue(scanner.cursor())) {
         judge.step();
+        steps++;
       } else {
         return false;
       }
@@ -251,10 +257,32 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     return true;
   }
 
+  /** Returns the number of steps. */
+  private int releaseReady() throws StoreException {
+    int steps = 0;
+    do {
+      order.releaseReady();
+    } while (++steps < MAX_STEPS_PER_BATCH && order.mayHaveReady() && hasPositions());
+    return steps;
+  }
+
   /** Whether there are positions for a notice and an envelope. */
   private boolean hasPositions() {
     long needed = tables.entries().last() + 1 + TopicLimits.MAX_MESSAGES;
     return shared.lease().covers(needed, context.nanos().getAsLong());
+  }
+
+  @Override
+  public void onUpcoming(Delivery row, Transaction body) {
+    // Earlier rows are usually in the index already.
+    if (row.sequence() > notices.scannedThrough()) {
+      shared.check().verifyAhead(row, body);
+    }
+  }
+
+  @Override
+  public boolean inOneBatch(IndexFile.Batch<Boolean> page) throws StoreException {
+    return shared.file().batch(page);
   }
 
   @Override

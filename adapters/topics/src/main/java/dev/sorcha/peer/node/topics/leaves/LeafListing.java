@@ -108,7 +108,9 @@ final class LeafListing {
 
   /** A machine that was rolled back with its memory keeps its run, but not its last positions. */
   OptionalLong resolve(LogPosition cursor) throws StoreException {
-    return rows.resolve(cursor).stream().filter(position -> position <= index.last()).findFirst();
+    OptionalLong known =
+        run != 0 && cursor.run() == run ? OptionalLong.of(cursor.position()) : rows.resolve(cursor);
+    return known.stream().filter(position -> position <= index.last()).findFirst();
   }
 
   private static List<LeafQuery.Mark> marksOf(LogQuery query) {
@@ -244,7 +246,8 @@ final class LeafListing {
     if (isLast) {
       return new LeafPage(start, entries, index.last(), 0, details);
     }
-    return new LeafPage(start, entries, next, rows.messagesAfter(patterns, next), details);
+    long remaining = LeafReaders.backlog(index, request.leaf(), patterns, next).messages();
+    return new LeafPage(start, entries, next, remaining, details);
   }
 
   /** The ID is the same at each listing, so that a leaf reports the gap once. */

@@ -142,6 +142,11 @@ public final class LeafReaders {
     checkedThrough = index.last();
   }
 
+  static TopicBacklog backlog(TopicIndex index, PeerId leaf, List<String> patterns, long cursor)
+      throws StoreException {
+    return index.backlog("leaf " + leaf.hex(), LeafRows.selectionOf(patterns), cursor);
+  }
+
   /**
    * Measures the backlogs, and returns the sequence after which some leaf needs the log.
    *
@@ -158,8 +163,7 @@ public final class LeafReaders {
       PeerId leaf = cursor.getKey();
       List<String> patterns = patternsOf(leaf);
       if (!patterns.isEmpty()) {
-        TopicBacklog backlog =
-            index.backlog("leaf " + leaf.hex(), LeafRows.selectionOf(patterns), cursor.getValue());
+        TopicBacklog backlog = backlog(index, leaf, patterns, cursor.getValue());
         measured.put(leaf, backlog);
         needed = Math.min(needed, backlog.needsFrom() - 1);
         if (settledThrough.isPresent()

@@ -17,6 +17,7 @@ import dev.sorcha.peer.node.topics.order.Placement;
 import dev.sorcha.peer.node.topics.order.StreamKey;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
@@ -115,7 +116,7 @@ public final class MessageOrder {
           || !MessageSelection.isOfStrangers(known.get().listing())) {
         return false;
       }
-      entries.delete(known.get(), false);
+      entries.delete(List.of(known.get()), false);
     }
     boolean beganEarlier =
         isFirstOfStream(envelope)

@@ -247,21 +247,39 @@ final class EnvelopeTest {
   @Test
   void signerRecognisesOnlyTheExactBytesThatItHasMade() throws Exception {
     var signer = new EnvelopeSigner(TestKeys.pair("mill"));
-    assertThat(signer.takeSigned(Transaction.of(sealed)))
+    assertThat(signer.knownSignatures().take(Transaction.of(sealed)))
         .as("made by another signer with this key")
         .isFalse();
 
     Transaction own = Envelope.seal("acme", HEADER, BATCHES, signer);
 
-    assertThat(signer.takeSigned(Transaction.of(withAlteredSignature(own.bytes())))).isFalse();
-    assertThat(signer.takeSigned(own)).isTrue();
+    assertThat(signer.knownSignatures().take(Transaction.of(withAlteredSignature(own.bytes()))))
+        .isFalse();
+    assertThat(signer.knownSignatures().take(own)).isTrue();
+  }
+
+  @Test
+  void signatureThatPassedOnArrivalIsKnownToTheIndex() throws Exception {
+    var known = new KnownSignatures();
+    var arrivals = new NetworkEnvelopes("acme", known);
+    Transaction right = Transaction.of(sealed);
+    byte[] changed = sealed.clone();
+    changed[changed.length - 1] ^= 1;
+    Transaction forged = Transaction.of(changed);
+    for (Transaction body : List.of(right, forged)) {
+      assertThat(arrivals.parse(body).orElseThrow().isSigned().getAsBoolean())
+          .isEqualTo(body.equals(right));
+    }
+
+    assertThat(known.take(forged)).isFalse();
+    assertThat(known.take(right)).isTrue();
   }
 
   @Test
   void ownWeakKeyIsRefused() throws Exception {
     Envelope own = Envelope.parse(sealedWith("RSA", 1_024));
 
-    assertThatThrownBy(() -> new EnvelopeVerifier().verifyOwn(own))
+    assertThatThrownBy(() -> new EnvelopeVerifier().verifyKnown(own))
         .hasMessageContaining("not supported");
   }
 

@@ -3,49 +3,42 @@ package dev.sorcha.peer.node.topics.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.sqlite.ProgressHandler;
 
 /** Tests the filters, pages and limits of the list of topics. */
 final class SummaryRowsTest {
   private static final int MAX_ROWS = 10;
   private static final String ORIGIN = "a".repeat(64);
 
-  private final Connection connection;
-  @AutoClose private final IndexConnection on;
-  private int steps;
+  @AutoClose private final IndexFixture it;
 
-  SummaryRowsTest(@TempDir Path folder) throws StoreException, SQLException {
-    connection =
-        new Database(folder.resolve("topics.db"), IndexSchema.SCHEMA, 1 << 20).openWriter();
-    on = new IndexConnection(connection);
-    on.execute("BEGIN");
+  SummaryRowsTest(@TempDir Path folder) throws StoreException {
+    it = new IndexFixture(folder);
   }
 
-  private void add(String... listings) throws SQLException {
+  private void add(String... listings) throws StoreException {
     for (String listing : listings) {
-      on.update("INSERT INTO summaries VALUES (?, ?, 1, 1, 0)", listing, ORIGIN);
+      it.file.write(
+          on -> on.update("INSERT INTO summaries VALUES (?, ?, 1, 1, 0)", listing, ORIGIN));
     }
   }
 
-  private void addDevices(int count) throws SQLException {
-    on.update(
-        "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?)"
-            + " INSERT INTO summaries SELECT format('device.%06d', i), ?, 1, 1, i FROM n",
-        count, ORIGIN);
+  private void addDevices(int count) throws StoreException {
+    it.file.write(on ->
+        on.update(
+            "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?)"
+                + " INSERT INTO summaries SELECT format('device.%06d', i), ?, 1, 1, i FROM n",
+            count, ORIGIN));
   }
 
   private SummaryRows of(String... filters) {
-    return new SummaryRows(on, Stream.of(filters).map(TopicFilter::parse).toList(), MAX_ROWS);
+    return new SummaryRows(it.file, Stream.of(filters).map(TopicFilter::parse).toList(), MAX_ROWS);
   }
 
   private static List<String> names(TopicSummaries found) {
@@ -53,7 +46,7 @@ final class SummaryRowsTest {
   }
 
   @Test
-  void pagesHaveEachTopicOnceTogetherWithItsStrangers() throws SQLException {
+  void pagesHaveEachTopicOnceTogetherWithItsStrangers() throws StoreException {
     add("-", "9z", "?A", "a", "?a", "a-b", "a.b", "z");
 
     assertThat(names(of("*").page("", 4))).containsExactly("-", "9z", "?A", "a", "?a");
@@ -65,7 +58,7 @@ final class SummaryRowsTest {
   }
 
   @Test
-  void cutListSaysSoAndHidesNoTopicFromANarrowerFilter() throws SQLException {
+  void cutListSaysSoAndHidesNoTopicFromANarrowerFilter() throws StoreException {
     add("orders");
     addDevices(MAX_ROWS);
 
@@ -77,22 +70,23 @@ final class SummaryRowsTest {
   }
 
   @Test
-  void pageAmongAHundredThousandTopicsTakesFewDatabaseSteps() throws SQLException {
+  void pageAmongAHundredThousandTopicsTakesFewDatabaseSteps() throws StoreException {
     addDevices(100_000);
-    ProgressHandler.setHandler(
-        connection,
-        1,
-        new ProgressHandler() {
-          @Override
-          protected int progress() {
-            steps++;
-            return 0;
-          }
-        });
 
-    for (String filter : List.of("*", "device.*", "device.050001")) {
-      assertThat(names(of(filter).page("device.050000", 1))).containsExactly("device.050001");
-    }
-    assertThat(steps).isBetween(1, 2_000);
+    long steps =
+        it.stepsOf(() -> {
+          for (String filter : List.of("*", "device.*", "device.050001")) {
+            assertThat(names(of(filter).page("device.050000", 1))).containsExactly("device.050001");
+          }
+          return true;
+        });
+    assertThat(steps).isBetween(1L, 2_000L);
+  }
+
+  @Test
+  void listOfSeveralSlicesHasTheMostRecentOfAll() throws StoreException {
+    addDevices(2_500);
+
+    assertThat(names(of("*").mostRecent())).hasSize(MAX_ROWS).startsWith("device.002500");
   }
 }
