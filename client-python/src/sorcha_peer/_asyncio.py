@@ -219,7 +219,8 @@ async def _without_gaps(
     async with aclosing(items):
         async for item in items:
             if not isinstance(item, Gap):
-                yield item
+                for each in item:
+                    yield each
             elif on_gap:
                 await _call(on_gap, item)
             else:

@@ -163,7 +163,7 @@ class Peer:
             item = self._loop.run(take)
             try:
                 if not isinstance(item, Gap):
-                    yield item
+                    yield from item
                 elif on_gap:
                     on_gap(item)
                 else:
@@ -321,11 +321,15 @@ class Subscriber(Generic[Item]):
         """
         policy = on_failure or FailurePolicy()
         serve_handlers(
-            self._loop, lambda call: self._consumer.run(Handlers(call, handler, on_late, on_gap, on_error, policy))
+            self._loop,
+            lambda call: self._consumer.run(
+                Handlers(call, handler, on_late, on_gap, on_error, policy, is_blocking=True)
+            ),
         )
 
     def stop(self) -> None:
         """Makes `consume` return after the running handler. Any thread, handler or signal handler may call this."""
+        self._consumer.is_interrupted = True
         with suppress(PeerError):
             self._loop.call(self._consumer.stop)
 

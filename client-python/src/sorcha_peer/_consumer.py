@@ -1,9 +1,11 @@
 """Passes the items of a named subscriber to a handler, for both blocking code and asyncio."""
 
 import asyncio
+import inspect
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
+from itertools import islice, takewhile
 from typing import Any
 
 from ._acknowledgements import Acknowledgements
@@ -21,6 +23,9 @@ _MAX_REASON_LENGTH = 200
 _MAX_FAILURES = 4096
 # Handlers that never await would otherwise keep the event loop from sending acknowledgements.
 _MAX_BUSY_SECONDS = 0.002
+# A change of threads can take milliseconds, so blocking code gets a run of messages at a time.
+_MAX_RUN_MESSAGES = 1024
+_MAX_RUN_SECONDS = 0.05
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +37,7 @@ class Handlers:
     on_gap: Callable[[Gap], object] | None
     on_error: Callable[[Exception, Any, int], object] | None
     policy: FailurePolicy
+    is_blocking: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +62,8 @@ class Consumer:
     def __init__(self, subscription: Subscription, connected: set["Consumer"]) -> None:
         """The consumer is a member of `connected` for as long as it needs to be closed."""
         self.subscription = subscription
+        self.is_interrupted = False
+        """Ends a run of messages. Any thread may set this before it asks for `stop`."""
         self._connected = connected
         self._acknowledgements = Acknowledgements(subscription, self._end_with)
         self._feed: Feed | None = None
@@ -99,7 +107,7 @@ class Consumer:
 
     def stop(self) -> None:
         """Lets the running handler finish, and starts no other."""
-        self._is_stopping = True
+        self._is_stopping, self.is_interrupted = True, False
         if self._work and not self._is_in_handler:
             self._work.cancel()
 
@@ -164,7 +172,9 @@ class Consumer:
                 busy_until = time.monotonic() + _MAX_BUSY_SECONDS
             self._require_current(feed)
             row = self._next(feed)
-            if isinstance(row, Row):
+            if isinstance(row, Row) and handlers.is_blocking and self._is_ordinary(row):
+                await self._deliver_run(feed, handlers)
+            elif isinstance(row, Row):
                 await self._deliver(feed, row, handlers)
             elif gap := feed.take_gap():
                 await self._report_gap(gap, handlers)
@@ -201,6 +211,42 @@ class Consumer:
             for row in outdated:
                 feed.remove(row)
 
+    def _is_ordinary(self, row: Row) -> bool:
+        """Returns whether a row needs nothing but a call of the handler."""
+        item = row.item
+        if self.subscription.shared or not isinstance(item, Message) or row.id in self._failures:
+            return False
+        return item.order == "next" and not item.gap and not item.missing
+
+    async def _deliver_run(self, feed: Feed, handlers: Handlers) -> None:
+        rows = list(takewhile(self._is_ordinary, islice(feed.rows.values(), _MAX_RUN_MESSAGES)))
+        handled: list[Row] = []
+
+        def handle_rows() -> object:
+            end = time.monotonic() + _MAX_RUN_SECONDS
+            for row in rows:
+                if inspect.iscoroutine(result := handlers.on_item(row.item)):
+                    return result
+                handled.append(row)
+                if self.is_interrupted or self._is_stopping or feed.end or time.monotonic() > end:
+                    break
+            return None
+
+        self._reconnects = 0
+        error = None
+        try:
+            await self._call(handlers, handle_rows)
+        except _ApplicationError as failed:
+            error = failed.error
+        finally:
+            for row in handled.copy():
+                self._consecutive_rejections = 0
+                if not _was_moved(feed):
+                    self._acknowledge(feed, row)
+        if error and not _was_moved(feed):
+            row = rows[len(handled)]
+            await self._conclude(feed, row, await self._follow_policy(row, row.item, error, handlers))
+
     async def _deliver(self, feed: Feed, row: Row, handlers: Handlers) -> None:
         item = await feed.load(row)
         if not await self.subscription.extend(row) and feed.rows.get(row.sequence) is row:
@@ -212,15 +258,20 @@ class Consumer:
         if self._is_stopping:
             return
         self._reconnects = 0
-        is_done = await self._handle(row, item, handlers)
-        if feed.end and feed.end.code == "SUBSCRIBER_MOVED":
-            raise feed.end  # An acknowledgement could undo the operator's move.
+        await self._conclude(feed, row, await self._handle(row, item, handlers))
+
+    async def _conclude(self, feed: Feed, row: Row, is_done: bool) -> None:
+        if _was_moved(feed):
+            return
         if is_done:
-            feed.remove(row)
-            self._failures.pop(row.id, None)
-            self._acknowledgements.add(row)
+            self._acknowledge(feed, row)
         elif not self._is_stopping:
             await self._postpone(feed, row)
+
+    def _acknowledge(self, feed: Feed, row: Row) -> None:
+        feed.remove(row)
+        self._failures.pop(row.id, None)
+        self._acknowledgements.add(row)
 
     async def _handle(self, row: Row, item: Message | Delivery, handlers: Handlers) -> bool:
         """Makes one attempt, and returns whether the item may be acknowledged."""
@@ -235,13 +286,13 @@ class Consumer:
         try:
             await self._call(handlers, handler, item)
         except _ApplicationError as failed:
-            if isinstance(failed.error, Reject):
-                return await self._reject(row, failed.error)
             return await self._follow_policy(row, item, failed.error, handlers)
         self._consecutive_rejections = 0
         return True
 
     async def _follow_policy(self, row: Row, item: Message | Delivery, error: Exception, handlers: Handlers) -> bool:
+        if isinstance(error, Reject):
+            return await self._reject(row, error)
         policy = handlers.policy
         earlier = self._failures.pop(row.id, _Failure(0, 0, 0, ""))
         attempt = earlier.attempts + 1
@@ -315,6 +366,11 @@ class Consumer:
 
     def _warn(self, text: str, error: Exception | None = None) -> None:
         log.warning("the subscriber %s %s", self.subscription.name, text, exc_info=error)
+
+
+def _was_moved(feed: Feed) -> bool:
+    """An acknowledgement could undo an operator's move."""
+    return feed.end is not None and feed.end.code == "SUBSCRIBER_MOVED"
 
 
 def _reason(error: Exception) -> str:

@@ -8,6 +8,7 @@ from collections import OrderedDict
 from collections.abc import AsyncGenerator
 from contextlib import aclosing, suppress
 from dataclasses import dataclass, replace
+from itertools import islice
 from typing import Any, Self
 from urllib.parse import urlencode
 
@@ -159,7 +160,7 @@ class Feed:
 
 
 async def follow(api: Api, selection: Selection | None, after: int, after_id: str | None) -> AsyncGenerator[Any, None]:
-    """Yields the items after a cursor, and each gap that no item follows yet. It reconnects after the last item."""
+    """Yields lists of the items after a cursor, and each gap that no item follows yet. It reconnects after the last."""
     failures = 0
     while True:
         feed = None
@@ -167,11 +168,13 @@ async def follow(api: Api, selection: Selection | None, after: int, after_id: st
             feed = await Feed.open(api, selection, {"after": after, "afterId" if selection else "afterHash": after_id})
             while True:
                 if feed.rows:
-                    row = next(iter(feed.rows.values()))
-                    item = await feed.load(row)
-                    feed.remove(row)
-                    after, after_id, failures = row.sequence, row.id, 0
-                    yield item
+                    # Messages are in memory already, whereas transactions must be loaded.
+                    rows = list(islice(feed.rows.values(), _MAX_PAGE_ROWS if selection else 1))
+                    items = [await feed.load(row) for row in rows]
+                    for row in rows:
+                        feed.remove(row)
+                    after, after_id, failures = rows[-1].sequence, rows[-1].id, 0
+                    yield items
                 elif gap := feed.take_gap():
                     yield gap
                 elif feed.end:
