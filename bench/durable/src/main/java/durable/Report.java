@@ -144,7 +144,11 @@ final class Report {
         few, "the better of etcd and Kafka", Math.max(rate(few, "etcd"), rate(few, "kafka")));
     topicRatio(TopicComparison.SMALL, "Kafka", rate(TopicComparison.SMALL, "kafka"));
     for (String row :
-        List.of(TopicComparison.KEYED, TopicComparison.SPREAD, TopicComparison.TYPESCRIPT)) {
+        List.of(
+            TopicComparison.KEYED,
+            TopicComparison.SPREAD,
+            TopicComparison.TYPESCRIPT,
+            TopicComparison.PYTHON)) {
       topicRatio(row, "topics, " + many, rate(many, TopicComparison.TOPICS));
     }
     topicRatio(Comparison.SINGLE, "Kafka", rate(Comparison.SINGLE, "kafka"));

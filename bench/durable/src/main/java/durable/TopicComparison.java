@@ -12,6 +12,7 @@ final class TopicComparison {
   static final String KEYED = "own keys, 1,024 in flight";
   static final String SPREAD = "200 topics, 1,024 in flight";
   static final String TYPESCRIPT = "TypeScript, 1,024 in flight";
+  static final String PYTHON = "Python, 1,024 in flight";
 
   private static final Load ONE_IN_FLIGHT = Load.parse("two-copies:1");
   private static final Load FEW_IN_FLIGHT = Load.parse("two-copies:64");
@@ -73,7 +74,8 @@ final class TopicComparison {
         if (trial.target instanceof Sorcha nodes) {
           warmUp(trial, List.of(SPREAD_IN_FLIGHT));
           trial.measure(SPREAD, SPREAD_IN_FLIGHT, 6);
-          measureTypeScript(trial, nodes);
+          measureClient(trial, nodes, TYPESCRIPT, "node", script("topics.mjs"));
+          measureClient(trial, nodes, PYTHON, python(), "-B", script("topics.py"), "rate");
           warmUp(trial, List.of(KEYED_IN_FLIGHT));
           trial.measure(KEYED, KEYED_IN_FLIGHT, 6);
         }
@@ -81,21 +83,29 @@ final class TopicComparison {
     }
   }
 
-  private static void measureTypeScript(Trial trial, Sorcha nodes) throws Exception {
-    List<String> command =
-        List.of(
-            "node",
-            Trial.HOME.resolve("topics.mjs").toString(),
-            nodes.dataFolder(0).toString(),
-            nodes.dataFolder(1).toString(),
-            Double.toString(trial.scaled(6)));
+  /** Runs a program that uses another library, and prints its own row. */
+  private static void measureClient(Trial trial, Sorcha nodes, String name, String... program)
+      throws Exception {
+    List<String> command = new ArrayList<>(List.of(program));
+    command.add(nodes.dataFolder(0).toString());
+    command.add(nodes.dataFolder(1).toString());
+    command.add(Double.toString(trial.scaled(6)));
     Row row = Row.parse(Server.run(Trial.WORK, command));
     List<Double> peaks = new ArrayList<>();
     for (Server server : nodes.servers()) {
       peaks.add(server.peakResidentMb());
     }
     row.numbers("peak_mb", peaks);
-    trial.record(TYPESCRIPT, row);
+    trial.record(name, row);
+  }
+
+  private static String script(String name) {
+    return Trial.HOME.resolve(name).toString();
+  }
+
+  /** Returns the interpreter that the start script has found. */
+  private static String python() {
+    return System.getenv().getOrDefault("PYTHON", "python3");
   }
 
   /** Repeats the loads until the geometric mean of their rates has stopped rising. */
