@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.released;
 
+import dev.sorcha.peer.node.PythonPackage;
+import dev.sorcha.peer.support.Checkout;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -22,6 +24,13 @@ enum Library {
     List<String> prepare(Path folder) throws Exception {
       TypeScriptPackage.buildIn(folder);
       return List.of("node", folder.resolve("test/driver.js").toString());
+    }
+  },
+  PYTHON {
+    @Override
+    List<String> prepare(Path folder) throws Exception {
+      Path driver = Checkout.file("client-python/tests/driver.py");
+      return List.of(PythonPackage.installIn(folder).toString(), driver.toString());
     }
   };
 

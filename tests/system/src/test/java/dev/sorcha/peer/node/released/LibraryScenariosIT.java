@@ -109,6 +109,9 @@ final class LibraryScenariosIT {
 
   @Test
   void publishingWorksWithANodeThatHasNoBulkRoute() throws Exception {
+    // The Python package has always needed a node of 0.3.0 or later.
+    Driver python = driverOf(Library.PYTHON);
+    drivers.remove(Library.PYTHON);
     try (Program released =
         Program.released("6948564", Files.createDirectory(folder.resolve("released")))) {
       Program.Node node = released.startNode("node", "").awaitReady(1);
@@ -120,6 +123,8 @@ final class LibraryScenariosIT {
       assertEachNumberArrivesOnceInOrder();
       // Otherwise closing would wait for a node that is gone.
       connectToTheHub();
+    } finally {
+      drivers.put(Library.PYTHON, python);
     }
   }
 
