@@ -1,11 +1,11 @@
 package dev.sorcha.peer.core.leaves;
 
-import java.time.Duration;
 import static dev.sorcha.peer.core.Samples.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.model.PeerId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -52,8 +52,10 @@ final class Milestones {
   }
 
   private static long lastBelow(IndexConnection on, String column, long value) throws SQLException {
-    String query = "SELECT * FROM milestones WHERE %1$s < ? ORDER BY %1$s DESC, id DESC LIMIT 1";
-    return positionOf(on.first(query.formatted(column), value).map(Row::checked));
+    String query =
+        "SELECT * FROM milestones WHERE %1$s < ? ORDER BY %1$s DESC, id DESC LIMIT 1"
+            .formatted(column);
+    return positionOf(on.first(query, value).map(Row::checked));
   }
 
   private static Optional<Row> newest(IndexConnection on) throws SQLException {
