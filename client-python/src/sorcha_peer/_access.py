@@ -67,6 +67,8 @@ class Finder:
         tls: ssl.SSLContext | aiohttp.Fingerprint | bool = self._tls
         if api is None:
             file = self._folder / "node.json"
+            if not self._folder.is_dir():
+                raise FileNotFoundError(f"there is no data folder {self._folder}")
             node = json.loads(file.read_bytes())
             if not isinstance(node, dict) or not node.get("api"):
                 raise ValueError(f"{file} names no API")
@@ -77,7 +79,7 @@ class Finder:
             elif api.startswith("https://"):
                 tls = _trust(None)
         token = self._token or _checked_token(_read_text(self._token_file), str(self._token_file))
-        return Access(api.rstrip("/") + "/api/v1", token, tls)
+        return Access(api.rstrip("/").removesuffix("/api/v1") + "/api/v1", token, tls)
 
 
 @lru_cache(maxsize=16)

@@ -40,6 +40,8 @@ class Wait:
 def wait_query(wait: Wait | None) -> str:
     if wait is None:
         return ""
+    if not isinstance(wait, Wait):
+        raise TypeError(f"wait: {type(wait).__name__} (expected: a Wait, such as Wait.custody())")
     return f"?wait={'strict' if wait.strict else 'custody'}&copies={wait.copies}&seconds={wait.seconds}"
 
 

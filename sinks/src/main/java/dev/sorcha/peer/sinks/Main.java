@@ -81,7 +81,7 @@ final class Main {
         try (ExecutorService routes = Executors.newCachedThreadPool()) {
           importers.forEach(routes::execute);
           if (forwarder.isPresent()) {
-            log.info("reading as subscriber '{}'", name);
+            log.info("connecting to the node as subscriber '{}'", name);
             try {
               forwarder.get().run();
             } finally {

@@ -80,13 +80,15 @@ final class MqttSession implements AutoCloseable {
     client =
         broker
             .client(clientId)
-            .addConnectedListener(context ->
-                // The library has no public way to pause reading.
-                channel =
-                    context
-                        .getClientConfig()
-                        .getConnectionConfig()
-                        .map(config -> ((MqttClientConnectionConfig) config).getChannel()))
+            .addConnectedListener(context -> {
+              // The library has no public way to pause reading.
+              channel =
+                  context
+                      .getClientConfig()
+                      .getConnectionConfig()
+                      .map(config -> ((MqttClientConnectionConfig) config).getChannel());
+              channel.ifPresent(MqttPropertyFilter::install);
+            })
             .addDisconnectedListener(context ->
                 fail(
                     "lost the connection to "
@@ -171,9 +173,6 @@ final class MqttSession implements AutoCloseable {
     return OVERHEAD_BYTES
         + message.getTopic().toString().getBytes(UTF_8).length
         + message.getPayload().map(ByteBuffer::remaining).orElse(0)
-        + message.getCorrelationData().map(ByteBuffer::remaining).orElse(0)
-        + message.getContentType().map(it -> it.toByteBuffer().remaining()).orElse(0)
-        + message.getResponseTopic().map(it -> it.toByteBuffer().remaining()).orElse(0)
         + message.getUserProperties().asList().stream()
             .mapToInt(it ->
                 it.getName().toByteBuffer().remaining() + it.getValue().toByteBuffer().remaining())

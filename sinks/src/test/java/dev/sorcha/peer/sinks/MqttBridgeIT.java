@@ -166,6 +166,41 @@ final class MqttBridgeIT {
   }
 
   @Test
+  void messagesWithInvalidPropertiesDoNotBlockTheirRoute() throws Exception {
+    Mosquitto broker = broker("");
+    TestNode node = node();
+    String settings = settings(node, broker.url(), READINGS);
+    Program first = bridge(settings);
+    first.awaitText("subscribed to", 1);
+    assertThat(first.stop()).isEqualTo(143);
+
+    // The first ones then arrive together with the response to the next connection.
+    broker.publish("sensors/a", List.of("0"), "-V", "5", "-D", "publish", "response-topic", "re/#");
+    broker.publish(
+        "sensors/a",
+        List.of("1"),
+        "-V",
+        "5",
+        "-D",
+        "publish",
+        "payload-format-indicator",
+        "2",
+        "-D",
+        "publish",
+        "user-property",
+        "unit",
+        "bar",
+        "-D",
+        "publish",
+        "content-type",
+        "text/plain");
+    broker.publish("sensors/a", List.of("2"));
+    bridge(settings);
+
+    assertThat(texts(node, "readings", 3)).isEqualTo(numbers(0, 3));
+  }
+
+  @Test
   void fullOutboxAndWrongTokenMakeTheRouteWaitWithoutALoss() throws Exception {
     Mosquitto broker = broker("");
     TestNetwork network =

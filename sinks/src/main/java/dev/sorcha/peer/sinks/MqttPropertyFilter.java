@@ -1,0 +1,111 @@
+package dev.sorcha.peer.sinks;
+
+import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoder;
+import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoderContext;
+import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoderException;
+import com.hivemq.client.internal.mqtt.codec.decoder.MqttMessageDecoder;
+import com.hivemq.client.internal.mqtt.codec.decoder.MqttMessageDecoders;
+import com.hivemq.client.internal.mqtt.datatypes.MqttVariableByteInteger;
+import com.hivemq.client.internal.mqtt.message.MqttMessage;
+import com.hivemq.client.mqtt.mqtt5.message.Mqtt5MessageType;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import java.lang.reflect.Field;
+import java.util.Optional;
+
+/**
+ * Removes the properties that the bridge does not use from each PUBLISH packet, before the MQTT
+ * library decodes it. Mosquitto passes on invalid ones, such as a response topic with a wildcard.
+ * The library would disconnect at such a message on every attempt, so one device could block its
+ * route for good. It has no public way to tolerate them.
+ */
+record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDecoder {
+
+  // The identifiers of MQTT 5, section 2.2.2.2.
+  private static final int PAYLOAD_FORMAT = 0x01;
+  private static final int MESSAGE_EXPIRY = 0x02;
+  private static final int CONTENT_TYPE = 0x03;
+  private static final int RESPONSE_TOPIC = 0x08;
+  private static final int CORRELATION_DATA = 0x09;
+  private static final int SUBSCRIPTION_ID = 0x0b;
+  private static final int TOPIC_ALIAS = 0x23;
+  private static final int USER_PROPERTY = 0x26;
+
+  private static final int QOS_FLAGS = 0b0110;
+
+  /** Takes effect for the packets after the CONNACK. All connections share their decoders. */
+  static synchronized void install(Channel connection) {
+    try {
+      Object table = read(MqttDecoder.class, connection.pipeline().get(MqttDecoder.class));
+      var decoders = (MqttMessageDecoder[]) read(MqttMessageDecoders.class, table);
+      int type = Mqtt5MessageType.PUBLISH.getCode();
+      if (!(decoders[type] instanceof MqttPropertyFilter)) {
+        decoders[type] = new MqttPropertyFilter(decoders[type]);
+      }
+    } catch (ReflectiveOperationException changed) {
+      throw new LinkageError("this version of the MQTT library is not supported", changed);
+    }
+  }
+
+  private static Object read(Class<?> type, Object owner) throws ReflectiveOperationException {
+    Field field = type.getDeclaredField("decoders");
+    field.setAccessible(true);
+    return field.get(owner);
+  }
+
+  @Override
+  public MqttMessage decode(int flags, ByteBuf packet, MqttDecoderContext context)
+      throws MqttDecoderException {
+    Optional<ByteBuf> filtered = withoutUnused(flags, packet.duplicate());
+    if (filtered.isEmpty()) {
+      return decoder.decode(flags, packet, context);
+    }
+    packet.skipBytes(packet.readableBytes());
+    return decoder.decode(flags, filtered.get(), context);
+  }
+
+  /** Returns empty if there is nothing to remove, or if the library must report the packet. */
+  private static Optional<ByteBuf> withoutUnused(int flags, ByteBuf in) {
+    try {
+      int start = in.readerIndex();
+      skipString(in).skipBytes((flags & QOS_FLAGS) == 0 ? 0 : Short.BYTES);
+      ByteBuf head = in.slice(start, in.readerIndex() - start);
+      ByteBuf properties = in.readSlice(MqttVariableByteInteger.decode(in));
+      ByteBuf kept = Unpooled.buffer(properties.readableBytes());
+      while (properties.isReadable()) {
+        int from = properties.readerIndex();
+        if (passProperty(properties)) {
+          kept.writeBytes(properties, from, properties.readerIndex() - from);
+        }
+      }
+      if (kept.readableBytes() == properties.capacity()) {
+        return Optional.empty();
+      }
+      ByteBuf out = Unpooled.buffer(in.writerIndex() - start).writeBytes(head);
+      MqttVariableByteInteger.encode(kept.readableBytes(), out);
+      return Optional.of(out.writeBytes(kept).writeBytes(in));
+    } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  /** Reads past one property, and returns whether the bridge or the library needs it. */
+  private static boolean passProperty(ByteBuf in) {
+    int id = in.readUnsignedByte();
+    switch (id) {
+      case PAYLOAD_FORMAT -> in.skipBytes(Byte.BYTES);
+      case MESSAGE_EXPIRY -> in.skipBytes(Integer.BYTES);
+      case CONTENT_TYPE, RESPONSE_TOPIC, CORRELATION_DATA -> skipString(in);
+      case SUBSCRIPTION_ID -> MqttVariableByteInteger.decode(in);
+      case TOPIC_ALIAS -> in.skipBytes(Short.BYTES);
+      case USER_PROPERTY -> skipString(skipString(in));
+      default -> throw new IllegalArgumentException("property " + id);
+    }
+    return id == SUBSCRIPTION_ID || id == TOPIC_ALIAS || id == USER_PROPERTY;
+  }
+
+  private static ByteBuf skipString(ByteBuf in) {
+    return in.skipBytes(in.readUnsignedShort());
+  }
+}
