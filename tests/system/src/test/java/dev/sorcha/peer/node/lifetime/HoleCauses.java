@@ -105,6 +105,9 @@ final class HoleCauses {
   }
 
   private void giveUp(SignedEnvelope lacking, SignedEnvelope next, Placement placement) {
+    if (repeatsAnAcknowledgedDecision(lacking, next)) {
+      return;
+    }
     long overtakenAt = world.holdings.copies(node, next.tracked).getFirst().storedAt;
     causeOfHole(lacking, overtakenAt, placement.beganEarlier())
         .ifPresentOrElse(
@@ -115,6 +118,15 @@ final class HoleCauses {
                     lacking,
                     "is given up for %s, stored at %.1f s, with %s"
                         .formatted(next, overtakenAt / 1e9, placement)));
+  }
+
+  /**
+   * A rebuild finds a subscriber's place by deciding as the lost index had, although the envelope
+   * has arrived since. That decision had a cause, and the subscriber has acknowledged its result.
+   */
+  private boolean repeatsAnAcknowledgedDecision(SignedEnvelope lacking, SignedEnvelope next) {
+    return givenUp.containsKey(lacking)
+        && index.slotOf(next).filter(it -> !it.isStanding() && it.acknowledgedIn >= 0).isPresent();
   }
 
   private Optional<MessageExcuse> causeOfHole(

@@ -52,21 +52,32 @@ final class LeafRecoveryTest {
   @Test
   void restoredHubsGetTheSalesSinceTheirBackupAlsoInANewTopic() {
     live((script, hub, other, shop) -> {
-      script.takeSnapshot(hub);
-      script.takeSnapshot(other);
-      script.publish(shop, "orders", 0);
-      script.publish(shop, 2);
-      script.pass(Script.EXCHANGE);
-      script.connectOnly(shop);
-      script.lifetime.faults.restore(hub);
-      script.lifetime.faults.restore(other);
-
-      script.connectAll();
-      script.pass(Script.EXCHANGE);
+      restoreBothHubs(script, hub, other, shop);
 
       assertThat(deliveries(script, hub)).endsWith("1", "2", "3");
       assertThat(script.envelopes()).allMatch(it -> hub.holds(it.id()) && other.holds(it.id()));
     });
+  }
+
+  @Test
+  void auditFindsALeafThatOffersRestoredHubsNothing() {
+    Transcript life = run(Messaging.Bug.LEAF_OFFERS_NOTHING, LeafRecoveryTest::restoreBothHubs);
+
+    assertThat(life.broken()).as(life::toString).containsKey(Promise.LEAVES_SUPPLY_THEIR_HUBS);
+  }
+
+  private static void restoreBothHubs(Script script, Node hub, Node other, Node shop) {
+    script.takeSnapshot(hub);
+    script.takeSnapshot(other);
+    script.publish(shop, "orders", 0);
+    script.publish(shop, 2);
+    script.pass(Script.EXCHANGE);
+    script.connectOnly(shop);
+    script.lifetime.faults.restore(hub);
+    script.lifetime.faults.restore(other);
+
+    script.connectAll();
+    script.pass(Script.EXCHANGE);
   }
 
   @Test
@@ -230,20 +241,23 @@ final class LeafRecoveryTest {
     void play(Script script, Node hub, Node otherHub, Node shop);
   }
 
-  /** Both hubs have the shop's first sale when the steps begin. */
   private static void live(Steps steps) {
-    Transcript transcript =
-        Script.runWithTopics(
-            Scenario.small(true, 0),
-            Messaging.Bug.NONE,
-            script -> {
-              Node hub = script.start();
-              Node other = script.start();
-              Node shop = script.startLeaf(null);
-              script.publish(shop, 1);
-              steps.play(script, hub, other, shop);
-            });
+    Transcript transcript = run(Messaging.Bug.NONE, steps);
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  /** Both hubs have the shop's first sale when the steps begin. */
+  private static Transcript run(Messaging.Bug bug, Steps steps) {
+    return Script.runWithTopics(
+        Scenario.small(true, 0),
+        bug,
+        script -> {
+          Node hub = script.start();
+          Node other = script.start();
+          Node shop = script.startLeaf(null);
+          script.publish(shop, 1);
+          steps.play(script, hub, other, shop);
+        });
   }
 
   private static TopicApplication readerOf(Script script, Node node) {
