@@ -67,6 +67,11 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
     </dependency>
+    <!-- The MQTT library's decoder, which the bridge looks up, extends a class from here. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-base</artifactId>
+    </dependency>
     <!-- For the keys of NATS accounts. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
