@@ -600,7 +600,8 @@ public enum FindingCode {
       "The node delivers the messages of an origin and topic in order, and none of the awaited ones"
           + " has arrived for a minute. It waits until they arrive or are known to be lost, but no"
           + " longer than Topics.MaxWait.",
-      "run 'sorcha-peer topics waiting', and connect this node to the origin or an archive node. To"
+      "run 'sorcha-peer topics waiting'. If the origin is online, wait, because its messages may"
+          + " still be on their way. Otherwise, connect it or an archive node. To"
           + " go on without the missing messages, run 'sorcha-peer topics release TOPIC'",
       List.of("net.offline")),
   LEAF_MESSAGES_UNRECOVERED(

@@ -15,7 +15,7 @@ public final class Rules {
     found.addAll(NetworkRules.of(facts));
     found.addAll(MembershipRules.of(facts));
     found.addAll(TransactionRules.of(facts));
-    found.addAll(TopicRules.of(facts.messages().topics(), facts.storage().low()));
+    found.addAll(TopicRules.of(facts));
     found.addAll(CatchUpRules.of(facts));
     found.sort((a, b) -> a.code().compareTo(b.code()));
     return found;

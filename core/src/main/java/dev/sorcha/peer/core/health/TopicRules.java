@@ -1,9 +1,12 @@
 package dev.sorcha.peer.core.health;
 
+import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.model.PeerNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The findings about topics. */
 public final class TopicRules {
@@ -20,7 +23,9 @@ public final class TopicRules {
 
   private TopicRules() {}
 
-  static List<Finding> of(TopicFacts facts, boolean isDiskLow) {
+  static List<Finding> of(Facts node) {
+    TopicFacts facts = node.messages().topics();
+    boolean isDiskLow = node.storage().low();
     List<Finding> found = new ArrayList<>();
     unready(facts).ifPresent(found::add);
     if (!facts.isRebuilding() && !facts.damage().isEmpty()) {
@@ -29,7 +34,7 @@ public final class TopicRules {
               FindingCode.TOPIC_INDEX_REBUILT,
               "topics.db was damaged: " + Text.plain(facts.damage())));
     }
-    facts.stall().ifPresent(stall -> found.add(stalled(stall, facts.waitingStreams())));
+    facts.stall().ifPresent(stall -> found.add(stalled(stall, node)));
     if (!facts.unrecovered().isEmpty()) {
       found.add(unrecovered(facts.unrecovered()));
     }
@@ -102,7 +107,8 @@ public final class TopicRules {
                     all.size() > MAX_NAMED ? ", and others" : "")));
   }
 
-  private static Finding stalled(TopicFacts.Stall stall, int waitingStreams) {
+  private static Finding stalled(TopicFacts.Stall stall, Facts node) {
+    int waitingStreams = node.messages().topics().waitingStreams();
     String cause =
         "the node holds back %s of %s in %s, and has waited %s for %s%s"
             .formatted(
@@ -117,13 +123,39 @@ public final class TopicRules {
                     ? "; " + waitingStreams + " pairs of origin and topic are waiting"
                     : "");
     String remedy =
-        "connect this node to %s. To go on without the missing messages, run 'sorcha-peer topics release %s'. 'sorcha-peer topics waiting' lists all waits"
-            .formatted(
-                stall.awaitsArchive()
-                    ? "an archive node, from which it expects the older history"
-                    : stall.origin() + " or to a member that has its messages",
-                stall.topic());
+        "%s. To go on without the missing messages, run 'sorcha-peer topics release %s'. 'sorcha-peer topics waiting' lists all waits"
+            .formatted(advice(stall, node), stall.topic());
     return new Finding(FindingCode.MESSAGES_STALLED, cause, remedy);
+  }
+
+  /** Asks for a connection only if it is missing. On a thin line, a message can take minutes. */
+  private static String advice(TopicFacts.Stall stall, Facts node) {
+    NodeStatus status = node.status();
+    if (stall.awaitsArchive()) {
+      return status.history().phase() == NodeStatus.HistoryPhase.FETCHING
+          ? "wait, because this node is still fetching the older history from an archive node"
+          : "connect this node to an archive node, from which it expects the older history";
+    }
+    if (isConnected(stall.origin(), node)) {
+      return "wait, because %s is connected, and the missing messages may still be on their way"
+          .formatted(stall.origin());
+    }
+    if (status.catchingUp().backlog().isPresent()) {
+      return "wait, because this node is still catching up";
+    }
+    return "if %s is online elsewhere, wait for its messages. Otherwise, connect it or a member that has them"
+        .formatted(stall.origin());
+  }
+
+  /** Compares names, because an origin may be linked under a newer key. */
+  private static boolean isConnected(String origin, Facts node) {
+    PeerNames names = node.names();
+    return Stream.concat(
+            node.status().leaves().stream(),
+            node.status().peers().stream()
+                .filter(it -> it.reachable() && it.presence() != NodeStatus.Presence.SILENT)
+                .map(it -> it.info().id()))
+        .anyMatch(id -> origin.equals(names.isCertified(id) ? names.text(id) : id.shortHex()));
   }
 
   private static Finding unrecovered(List<TopicFacts.Unrecovered> streams) {

@@ -738,6 +738,29 @@ final class FindingsTest {
   }
 
   @Test
+  void stallAdvisesAConnectionOnlyIfItIsMissing() {
+    World world = new World();
+    world.stall = stall(false);
+    world.isMember(Duration.ofDays(3_000), "office", "mill");
+    assertThat(remedyOfStall(world)).startsWith("wait, because mill is connected");
+
+    world.peers = World.peers(1, "stream out");
+    assertThat(remedyOfStall(world)).contains("connect it or a member");
+
+    world.linkedLeaves = List.of(World.info(1).id());
+    assertThat(remedyOfStall(world)).startsWith("wait, because mill is connected");
+
+    world.linkedLeaves = List.of();
+    var read = new NodeStatus.Backlog(World.info(0).id(), 1, 9, Duration.ofMinutes(1));
+    world.catchingUp = new NodeStatus.CatchingUp(Optional.of(read), Map.of(), List.of());
+    assertThat(remedyOfStall(world)).startsWith("wait, because this node is still catching up");
+  }
+
+  private static String remedyOfStall(World world) {
+    return TopicRules.of(world.facts()).getFirst().remedy();
+  }
+
+  @Test
   void clockSkewIsRoundedToTheNearestUnit() {
     assertThat(skewOf(Duration.ofHours(-3).plusMillis(4))).contains("is 3 h behind");
     assertThat(skewOf(Duration.ofHours(3).plusMillis(4))).contains("is 3 h ahead");
