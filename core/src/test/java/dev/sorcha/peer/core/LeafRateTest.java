@@ -83,6 +83,18 @@ final class LeafRateTest {
     assertThat(requestsAfter(0, SHOP)).hasSize(10);
   }
 
+  @Test
+  void statusTellsApartWhatOnlyLeavesHaveAnnounced() {
+    announce(SHOP, 100_000, 100_000);
+    announce(SHOP, 100, 100);
+    Transaction shared = announce(SHOP, 100, 100);
+    hub.peerUp(7);
+    hub.sends(peer(7), new Frame.Announce(List.of(new Announcement(shared.id(), 100)), false));
+
+    assertThat(hub.status().pulling()).isEqualTo(3);
+    assertThat(hub.status().catchingUp().pullingFromLeaves()).isEqualTo(2);
+  }
+
   private void link(int leaf) {
     hub.happens(
         new Input.StatementsKnown(

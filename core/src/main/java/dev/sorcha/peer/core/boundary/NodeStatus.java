@@ -312,6 +312,7 @@ public record NodeStatus(
    * @param staleHubs a leaf's hubs, while it knows that none of them has everything
    * @param unserved how many transactions this node lacks that each neighbour has listed and not
    *     served; each one counts for a single neighbour
+   * @param pullingFromLeaves the part of {@link NodeStatus#pulling} that only leaves have announced
    */
   public record CatchingUp(
       Optional<Backlog> backlog,
@@ -319,7 +320,8 @@ public record NodeStatus(
       List<CatchUpState.RecordedLoss> losses,
       NodeCondition condition,
       Map<PeerId, NodeCondition> staleHubs,
-      Map<PeerId, Integer> unserved) {
+      Map<PeerId, Integer> unserved,
+      int pullingFromLeaves) {
 
     public static final CatchingUp NONE =
         new CatchingUp(Optional.empty(), Collections.emptyMap(), List.of());
@@ -342,17 +344,24 @@ public record NodeStatus(
           losses,
           NodeCondition.CURRENT,
           Collections.emptyMap(),
-          Collections.emptyMap());
+          Collections.emptyMap(),
+          0);
     }
 
     /** The same status with these conditions. */
     public CatchingUp with(NodeCondition own, Map<PeerId, NodeCondition> stale) {
-      return new CatchingUp(backlog, readers, losses, own, stale, unserved);
+      return new CatchingUp(backlog, readers, losses, own, stale, unserved, pullingFromLeaves);
     }
 
     /** The same status with these counts of unserved transactions. */
     public CatchingUp withUnserved(Map<PeerId, Integer> counts) {
-      return new CatchingUp(backlog, readers, losses, condition, staleHubs, counts);
+      return new CatchingUp(
+          backlog, readers, losses, condition, staleHubs, counts, pullingFromLeaves);
+    }
+
+    /** The same status with this number of transactions that only leaves have announced. */
+    public CatchingUp withPullingFromLeaves(int count) {
+      return new CatchingUp(backlog, readers, losses, condition, staleHubs, unserved, count);
     }
 
     /** The number of unserved transactions of all neighbours. */
@@ -368,7 +377,9 @@ public record NodeStatus(
    * @param remaining the records after them, of which this node may have some
    * @param elapsed the time since this read began
    * @param doneBytes the bytes that have arrived in that time, including parts of large bodies
-   * @param remainingBytes an estimate of the bytes that are yet to come; 0 if there is none
+   * @param remainingBytes the bytes that are known to be still to come
+   * @param hasUnknownSizes whether some of the remaining records are not yet listed or compared,
+   *     and so may add any number of bytes
    */
   public record Backlog(
       PeerId from,
@@ -376,15 +387,22 @@ public record NodeStatus(
       long remaining,
       Duration elapsed,
       long doneBytes,
-      long remainingBytes) {
+      long remainingBytes,
+      boolean hasUnknownSizes) {
 
-    /** The progress of a read whose bytes are unknown. */
+    /** The progress of a read that is measured in records alone. */
     public Backlog(PeerId from, long done, long remaining, Duration elapsed) {
-      this(from, done, remaining, elapsed, 0, 0);
+      this(from, done, remaining, elapsed, 0, 0, false);
     }
 
-    /** The remaining time at the average rate so far; empty until that rate is known. */
+    /**
+     * The remaining time at the average rate so far; empty until that rate and the size of the rest
+     * are known.
+     */
     public Optional<Duration> timeLeft() {
+      if (hasUnknownSizes) {
+        return Optional.empty();
+      }
       if (remainingBytes == 0) {
         return extrapolate(done, remaining);
       }

@@ -687,6 +687,17 @@ public final class Pulls {
     return entries.size();
   }
 
+  /** Those of them that only leaves have announced. */
+  public int sizeOfLeaves() {
+    if (peers.values().stream().noneMatch(side -> side.isLeaf && side.announced > 0)) {
+      return 0;
+    }
+    return (int)
+        entries.values().stream()
+            .filter(entry -> entry.announcers.keys().stream().allMatch(peer -> side(peer).isLeaf))
+            .count();
+  }
+
   boolean isEmpty() {
     return entries.isEmpty();
   }

@@ -53,6 +53,10 @@ final class CatchUpRules {
     if (read.remainingBytes() >= MIN_SHOWN_BYTES) {
       amounts.add(String.format(Locale.ROOT, "%.1f MB", read.remainingBytes() / 1e6));
     }
+    if (read.hasUnknownSizes()) {
+      return "; the size of the rest is not known yet"
+          + (amounts.isEmpty() ? "" : ", but it is at least " + amounts.getFirst());
+    }
     read.timeLeft().map(Text::span).ifPresent(amounts::add);
     return amounts.isEmpty() ? "" : "; about " + String.join(" and ", amounts) + " left";
   }

@@ -72,14 +72,23 @@ public final class OwnSummary {
             status.queue().dead(),
             disk.freeBytes(),
             disk.totalBytes(),
-            Math.max(
-                    status.pulling(),
-                    status.catchingUp().backlog().map(NodeStatus.Backlog::remaining).orElse(0L))
-                + status.catchingUp().unservedTotal(),
+            behind(status),
             status.history().remaining(),
             Optional.of(traffic(facts, sentBytes, receivedBytes))),
         lags(facts),
         sizeLimit);
+  }
+
+  /**
+   * What only leaves have is no lag of their hub. They report it as their outboxes, of which the
+   * hub sees only a window.
+   */
+  private static long behind(NodeStatus status) {
+    NodeStatus.CatchingUp catchingUp = status.catchingUp();
+    return Math.max(
+            status.pulling() - catchingUp.pullingFromLeaves(),
+            catchingUp.backlog().map(NodeStatus.Backlog::remaining).orElse(0L))
+        + catchingUp.unservedTotal();
   }
 
   private static NodeSummary.Traffic traffic(Facts facts, long sentBytes, long receivedBytes) {

@@ -485,18 +485,16 @@ final class LogRead {
     return listed - pending();
   }
 
-  /** Assumes that the records which are not checked yet resemble the others. */
   NodeStatus.Backlog progress(Instant now) {
     long pendingBytes = pages.stream().mapToLong(it -> it.pendingBytes(local::arrivedBytes)).sum();
-    long unchecked = count(ReadPage.State.UNCHECKED);
-    double bytesEach = (double) lackedBytes / Math.max(1, listed - unchecked);
     return new NodeStatus.Backlog(
         peer,
         done(),
         remaining(),
         Duration.between(startedAt, now),
         Math.max(0, lackedBytes - pendingBytes),
-        Math.round(pendingBytes + bytesEach * (unlisted + unchecked)));
+        pendingBytes,
+        !isAtEnd || !pages.stream().allMatch(ReadPage::isChecked));
   }
 
   long fetched() {

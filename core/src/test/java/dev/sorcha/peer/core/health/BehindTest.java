@@ -67,6 +67,17 @@ final class BehindTest {
   }
 
   @Test
+  void backlogOfALeafIsNoLagOfItsHubOrOfAnAbsentMember() {
+    world.pulling = 128;
+    world.catchingUp = NodeStatus.CatchingUp.NONE.withPullingFromLeaves(128);
+    assertThat(summary().figures().behind()).isZero();
+    assertThat(depotBehind(hub(1, MemberHealth.State.ONLINE, 565))).hasValue(565);
+
+    world.pulling = 130;
+    assertThat(summary().figures().behind()).isEqualTo(2);
+  }
+
+  @Test
   void linkedMemberAlsoLacksWhatItHasNotReadOfTheOutbox() {
     PeerId linked = World.info(0).id();
     var overview =

@@ -383,10 +383,20 @@ final class LeafHealthTest {
 
   @Test
   void progressOfADownloadNamesItsBytes() {
-    var read = new NodeStatus.Backlog(HUB, 50, 1, Duration.ofMinutes(3), 1_500_000, 3_500_000);
+    var read =
+        new NodeStatus.Backlog(HUB, 50, 1, Duration.ofMinutes(3), 1_500_000, 3_500_000, false);
     world.catchingUp = new NodeStatus.CatchingUp(Optional.of(read), Map.of(), List.of());
 
     assertThat(CatchUpRules.of(world.facts()).getFirst().cause())
         .endsWith("about 3.5 MB and 7 min left");
+  }
+
+  @Test
+  void progressStatesNoTimeWhileSizesAreUnknown() {
+    var read = new NodeStatus.Backlog(HUB, 50, 9, Duration.ofMinutes(3), 1_500_000, 300_000, true);
+    world.catchingUp = new NodeStatus.CatchingUp(Optional.of(read), Map.of(), List.of());
+
+    assertThat(CatchUpRules.of(world.facts()).getFirst().cause())
+        .endsWith("; the size of the rest is not known yet, but it is at least 0.3 MB");
   }
 }

@@ -43,6 +43,7 @@ final class World {
   List<NodeStatus.OtherKey> otherKeys = List.of();
   Optional<Instant> sharedSince = Optional.empty();
   int waiting;
+  int pulling;
   long waitingBytes;
   Optional<Instant> oldest = Optional.empty();
   int dead;
@@ -261,7 +262,7 @@ final class World {
             state,
             reason,
             new NodeStatus.Queue(waiting, waitingBytes, 10_000, 0, oldest, dead, draining),
-            0,
+            pulling,
             0,
             new NodeStatus.Network(
                 6,

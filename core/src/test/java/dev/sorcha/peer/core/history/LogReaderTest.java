@@ -192,6 +192,25 @@ final class LogReaderTest implements LogReader.Local {
   }
 
   @Test
+  void timeLeftIsUnknownUntilTheLastRecordIsListed() {
+    maxBytes = 5_000_000;
+    link(HUB);
+    var first = new PageDetails.FirstContact(0, 0, Duration.between(Instant.EPOCH, now));
+    var details =
+        new PageDetails(
+            1, false, List.of(), Duration.ZERO, List.of(), List.of(), Optional.of(first));
+    List<Announcement> listed = List.of(new Announcement(BODY.id(), 2_000_000));
+    reader.onPage(
+        HUB, new Frame.History.Page(0, listed, List.of(), 1, 2, Optional.of(details)), now, out);
+    endBatch();
+    pass(10);
+    arrivedBytes = 1_900_000;
+
+    assertThat(reader.backlog(now).orElseThrow().timeLeft()).isEmpty();
+    assertThat(reader.backlog(now).orElseThrow().remainingBytes()).isEqualTo(100_000);
+  }
+
+  @Test
   void singleDownloadOnAnEstablishedLinkIsShownOnceItIsSlow() {
     maxBytes = 5_000_000;
     link(HUB);

@@ -469,7 +469,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   public NodeStatus.CatchingUp status(Instant now) {
     return new NodeStatus.CatchingUp(
             reader.backlog(now), cursors.holds().readers(), cursors.losses())
-        .withUnserved(cursors.unserved().countByLog());
+        .withUnserved(cursors.unserved().countByLog())
+        .withPullingFromLeaves(gossip.pulls().sizeOfLeaves());
   }
 
   public void checkInvariants() {

@@ -160,13 +160,8 @@ final class NetworkStatusRoute {
     }
     List<Facts.Unread> unread =
         monitor.unread().stream().filter(it -> away.contains(it.member())).toList();
-    // An absent member may also lack whatever this node has yet to fetch.
     ownLag.ifPresent(unfetched ->
-        counter
-            .unread(unread, status.catchingUp().readers())
-            .forEach((id, stored) ->
-                contents.put(
-                    id, new Contents(stored.messages(), stored.transactions() + unfetched))));
+        contents.putAll(counter.unread(unread, status.catchingUp().readers(), unfetched)));
     return contents;
   }
 
