@@ -16,6 +16,8 @@ export interface KnownNode {
   status?: MemberStatus;
   /** Its entry in the register of a private network. */
   member?: Member;
+  /** Whether it is the authority, and this node warns that it cannot be reached. */
+  unreachable?: boolean;
 }
 
 export interface Nodes {
@@ -26,12 +28,13 @@ export interface Nodes {
   sharing: boolean | undefined;
 }
 
-type State = Peer['state'] | 'slow' | 'self' | 'expired' | 'troubled' | 'away' | 'unlinked';
+type State = Peer['state'] | 'slow' | 'self' | 'expired' | 'troubled' | 'away' | 'unlinked' | 'unreachable';
 
 /** States in the order of the list, problems first. */
 export const STATES: Record<State, { tone: Tone; word: string; rank: number }> = {
   failing: { tone: 'bad', word: 'Failing', rank: 0 },
   silent: { tone: 'warn', word: 'Silent', rank: 1 },
+  unreachable: { tone: 'warn', word: 'Unreachable', rank: 1 },
   gone: { tone: 'bad', word: 'Gone', rank: 2 },
   expired: { tone: 'bad', word: 'Expired', rank: 3 },
   troubled: { tone: 'warn', word: 'Warning', rank: 4 },
@@ -44,8 +47,14 @@ export const STATES: Record<State, { tone: Tone; word: string; rank: number }> =
   away: { tone: 'idle', word: 'Away', rank: 10 },
 };
 
+/** Returns the state of a node. A leaf learns from its own calls alone that an authority to which it has no link is missing. */
+export function stateOfNode(node: KnownNode): State {
+  const state = reportedState(node);
+  return node.unreachable && (state === 'unverified' || state === 'unlinked') ? 'unreachable' : state;
+}
+
 /** Combines the sources into one state. Whichever of them first notices an absence decides. */
-export function stateOfNode({ id, peer, status, member }: KnownNode): State {
+function reportedState({ id, peer, status, member }: KnownNode): State {
   const moment = now.peek();
   if (id === moment?.status.id) {
     return 'self';
@@ -88,20 +97,25 @@ export function isOnline(node: KnownNode): boolean {
 }
 
 export function isTroubled(node: KnownNode): boolean {
-  return STATES[stateOfNode(node)].rank <= STATES.troubled.rank || (node.status !== undefined && needsAttention(node.status));
+  return node.unreachable === true || STATES[stateOfNode(node)].rank <= STATES.troubled.rank || (node.status !== undefined && needsAttention(node.status));
 }
 
-/** Estimates for how long this node can still keep what an absent member lacks, if traffic goes on as since it left. */
-export function timeLeft({ state, role, behind, retentionShare: share, heardAgeMillis: away }: MemberStatus): string {
-  // A leaf's share grows from its first unread message on, not from the time when it left.
-  if (state === 'online' || role === 'leaf' || !behind || typeof share !== 'number' || away === null) {
+/** Says for how long this node can still keep what an absent member lacks: the rest of the forecast that the Storage page shows. */
+export function useTimeLeft(status: MemberStatus | undefined): string {
+  // A leaf has its share instead, which also includes the topics of others.
+  const share = status?.behind && status.state !== 'online' && status.role !== 'leaf' ? status.retentionShare : null;
+  const capacity = useApi(share ? 'storage' : '', 3_000).data?.retention.capacityMillis;
+  if (typeof share !== 'number') {
     return '';
   }
-  const left = (away * (1 - share)) / share;
-  if (left >= YEAR_MILLIS) {
-    return 'this node can keep them for over a year';
+  if (share >= 1) {
+    return 'this node no longer keeps all that it lacks';
   }
-  return share >= 1 ? 'this node no longer keeps all that it lacks' : `this node can keep them for about ${brief(left)} more`;
+  if (typeof capacity !== 'number') {
+    return capacity === null ? 'this node can keep them, but has had too little traffic for a forecast' : 'this node can keep them';
+  }
+  const left = capacity * (1 - share);
+  return `this node can keep them for ${left > YEAR_MILLIS ? 'over a year' : `about ${brief(left)} more`} at today's rate`;
 }
 
 /** Polls what the node knows about its peers and the members of its network, and joins it by ID. */
@@ -110,6 +124,7 @@ export function useNodes(): Nodes {
   const network = useApi('network', 15_000).data;
   const members = useApi(network?.self ? 'network/members' : '', 3_000).data?.members;
   const table = everyPeer.value;
+  const unreachable = now.value?.status.findings.some(({ code }) => code === 'network.authority-unreachable') ? network?.authority?.id : undefined;
   useEffect(() => members && learnNames(members.map(({ id, name, displayName }) => ({ id, name, displayName, certified: true }))), [members]);
   const joined = useMemo(() => {
     const byId = new Map<string, KnownNode>();
@@ -124,10 +139,13 @@ export function useNodes(): Nodes {
     for (const member of members?.filter((one) => one.removed === null) ?? []) {
       add({ id: member.id, member });
     }
+    if (unreachable && byId.has(unreachable)) {
+      add({ id: unreachable, unreachable: true });
+    }
     for (const { id } of removed) {
       byId.delete(id);
     }
     return { all: [...byId.values()], removed };
-  }, [table, overview, members]);
+  }, [table, overview, members, unreachable]);
   return { ...joined, network, sharing: overview?.sharing };
 }

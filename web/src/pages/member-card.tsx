@@ -1,7 +1,7 @@
 import { ago, amount, bytes, exact, span, until } from '../format';
 import { nodeTime } from '../live';
 import { SEVERITY_TONES } from '../network-status';
-import { type KnownNode, timeLeft } from '../nodes';
+import { type KnownNode, useTimeLeft } from '../nodes';
 import { Card } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { topicsText } from './leaf-rights';
@@ -29,7 +29,7 @@ export function MemberCard({ node }: { node: KnownNode }) {
   const { status, member } = node;
   const summary = status?.summary ?? undefined;
   const certificate = status?.certificateUntil ?? member?.until;
-  const left = status && timeLeft(status);
+  const left = useTimeLeft(status);
   return (
     <Card title={member ? 'Member' : 'Summary'} aside={summary && <span class="muted">reported {span(summary.ageMillis)} ago</span>}>
       {status?.problems.map(({ code, severity, title, detail }) => (
@@ -42,7 +42,7 @@ export function MemberCard({ node }: { node: KnownNode }) {
       ))}
       <dl class="facts">
         <Fact name="Behind" value={status && (status.behind === null ? 'unknown' : status.behind === 0 ? 'it lacks nothing' : `it lacks up to ${amount(status.behindContents, status.behind)} (${lagAge(status)})`)} />
-        <Fact name="Retention here" value={left && `${left}, at the rate since it was last heard`} />
+        <Fact name="Retention here" value={left} />
         <Fact name="Retention here" value={status?.role === 'leaf' && status.retentionShare ? `${Math.min(100, Math.round(100 * status.retentionShare))} % used` : undefined} />
         <Fact name="Outbox" value={summary ? `${status?.state === 'online' ? '' : 'unknown; at its last report, '}${outboxText(summary)}` : 'unknown'} />
         <Fact name="Traffic" value={summary ? trafficText(summary) : 'unknown'} tip="With all its peers, without the overhead of HTTP/2, TLS and TCP" />

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { amount, count, millis, plural, span } from '../format';
 import { nodeTime, now } from '../live';
 import { nameOf } from '../names';
-import { isLeaf, isOnline, isTroubled, type KnownNode, type Nodes, timeLeft, useNodes } from '../nodes';
+import { isLeaf, isOnline, isTroubled, type KnownNode, type Nodes, useNodes, useTimeLeft } from '../nodes';
 import type { Status, Submissions } from '../api';
 import { Tile, type Tone } from '../ui/bits';
 import { answering, expectedPeers, stateOf } from '../ui/shell';
@@ -45,18 +45,22 @@ function safety(own: Submissions, time: number): Answer {
   return { value: `${confirmed(own)} confirmed`, note: `stored by other nodes${within}`, tone: 'ok', href: '/admin/outbox' };
 }
 
+function behind({ status }: KnownNode): number {
+  return (status && lagOf(status)) ?? 0;
+}
+
 /** Says who lacks transactions. Nodes that are away come first, because those that are online catch up by themselves. */
-function lack({ all, sharing }: Nodes, hasLeaves: boolean): Answer {
+function useLack({ all, sharing }: Nodes, hasLeaves: boolean): Answer {
+  const lacking = all.filter((node) => behind(node) > 0).sort((a, b) => Number(isOnline(a)) - Number(isOnline(b)) || behind(b) - behind(a));
+  const [worst] = lacking;
+  const timeLeft = useTimeLeft(worst?.status);
   if (!sharing) {
     return { value: 'Unknown', note: sharing === undefined ? 'asking the node' : 'set ShareSummary on every node to see it' };
   }
-  const behind = (node: KnownNode) => (node.status && lagOf(node.status)) ?? 0;
-  const lacking = all.filter((node) => behind(node) > 0).sort((a, b) => Number(isOnline(a)) - Number(isOnline(b)) || behind(b) - behind(a));
   const unknown = all.filter((node) => node.status?.behind === null);
-  const [worst] = lacking;
   if (worst?.status) {
     const others = lacking.length - 1;
-    const note = [isOnline(worst) ? 'it is catching up' : timeLeft(worst.status) || 'it catches up when it returns', others > 0 && `${plural(others, 'other node')} behind`].filter(Boolean).join('; ');
+    const note = [isOnline(worst) ? 'it is catching up' : timeLeft || 'it catches up when it returns', others > 0 && `${plural(others, 'other node')} behind`].filter(Boolean).join('; ');
     return { value: `${nameOf(worst.id)} lacks up to ${amount(worst.status.behindContents, behind(worst))}`, note, href: `/admin/peers/${worst.id}`, ...(!isOnline(worst) && { tone: 'warn' }) };
   }
   if (unknown[0]) {
@@ -71,11 +75,11 @@ function ownLack({ all }: Nodes, status: Status): Answer {
   if (answering(status) === 0) {
     return { value: 'Unknown', note: 'this leaf reaches no hub' };
   }
-  const behind = all.find((node) => node.id === status.id)?.status?.summary?.behind;
-  if (behind === undefined) {
+  const lag = all.find((node) => node.id === status.id)?.status?.summary?.behind;
+  if (lag === undefined) {
     return { value: 'Unknown', note: 'the dashboard of a hub shows it' };
   }
-  return behind > 0 ? { value: 'Catching up', note: 'this leaf is reading from a hub' } : { value: 'Up to date', note: 'this leaf knows of nothing to fetch', tone: 'ok' };
+  return lag > 0 ? { value: 'Catching up', note: 'this leaf is reading from a hub' } : { value: 'Up to date', note: 'this leaf knows of nothing to fetch', tone: 'ok' };
 }
 
 /** Sums up all leaves. Their absence is normal, and no warning. */
@@ -111,10 +115,11 @@ function Answers({ nodes }: { nodes: Nodes }) {
   const status = now.value?.status;
   const atLeaf = nodes.network?.self?.role === 'leaf';
   const leaves = atLeaf ? [] : nodes.all.filter(isLeaf);
+  const lack = useLack({ ...nodes, all: nodes.all.filter((node) => !isLeaf(node)) }, leaves.length > 0);
   return status ? (
     <div class="tiles">
       {status.submissions && <Tile label="Sent from here" {...safety(status.submissions, nodeTime.value)} />}
-      <Tile label={leaves.length > 0 ? 'Hubs that are behind' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack({ ...nodes, all: nodes.all.filter((node) => !isLeaf(node)) }, leaves.length > 0))} />
+      <Tile label={leaves.length > 0 ? 'Hubs that are behind' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack)} />
       {leaves.length > 0 && <Tile label="Leaves" {...sumOfLeaves(leaves)} />}
       <Tile label="Network" {...connection(status, atLeaf ? [] : nodes.all.filter((node) => node.member && !isLeaf(node)))} />
       {status.draining && <Tile label="Outbox" value="Draining" note="submissions are refused" tone="warn" href="/admin/outbox" />}

@@ -6,7 +6,7 @@ import { kept } from '../router';
 import { api, download } from '../session';
 import type { DeadLetter, Queue, QueueEntry } from '../api';
 import { attempt, Card, Chip, confirm, Empty, say, Tabs, Tile, unsay, type Tone } from '../ui/bits';
-import { Icon } from '../ui/icons';
+import { Icon, type IconName } from '../ui/icons';
 import { Table, type Column } from '../ui/table';
 import { useApi } from '../ui/use-api';
 import { Flow } from './flow';
@@ -19,9 +19,10 @@ const tab = kept<'queued' | 'dead'>('outbox', 'tab', 'queued', ['queued', 'dead'
 const chosen = signal(new Set<string>());
 const leaving = signal(new Set<string>());
 
-const STAGES: Record<string, { tone: Tone; word: string }> = {
+/** Only a stage in which peers have stored the transaction is green. */
+const STAGES: Record<string, { tone: Tone; word: string; icon?: IconName }> = {
   queued: { tone: 'idle', word: 'Waits' },
-  offered: { tone: 'ok', word: 'Offered' },
+  offered: { tone: 'idle', word: 'Offered', icon: 'up' },
   confirming: { tone: 'ok', word: 'Confirming' },
 };
 
@@ -60,7 +61,7 @@ const WAITING: Column<QueueEntry>[] = [
   { id: 'hash', title: 'ID', cell: (row) => <WaitingEntry row={row} /> },
   { id: 'size', title: 'Size', width: '84px', end: true, wide: true, by: (row) => row.size, cell: (row) => bytes(row.size) },
   { id: 'age', title: 'Age', width: '90px', wide: true, by: (row) => row.acceptedAt, cell: (row) => <time title={exact(row.acceptedAt)}>{span(nodeTime.value - row.acceptedAt)}</time> },
-  { id: 'stage', title: 'Stage', width: '126px', wide: true, by: (row) => row.stage, cell: (row) => <Chip tone={STAGES[row.stage]?.tone ?? 'idle'}>{STAGES[row.stage]?.word ?? row.stage}</Chip> },
+  { id: 'stage', title: 'Stage', width: '126px', wide: true, by: (row) => row.stage, cell: (row) => <Chip tone={STAGES[row.stage]?.tone ?? 'idle'} icon={STAGES[row.stage]?.icon}>{STAGES[row.stage]?.word ?? row.stage}</Chip> },
   { id: 'custody', title: 'Confirmed by', width: '124px', end: true, wide: true, by: (row) => row.custody, cell: (row) => plural(row.custody, 'peer') },
   { id: 'tries', title: 'Tries', width: '70px', end: true, wide: true, by: (row) => row.attempts, cell: (row) => row.attempts },
   { id: 'next', title: 'Next try', width: '96px', wide: true, by: (row) => row.nextAttempt ?? undefined, cell: (row) => until(row.nextAttempt, nodeTime.value) },

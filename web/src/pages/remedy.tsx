@@ -22,7 +22,7 @@ const WORDING: Record<string, string> = {
   'subscriber.lagging': 'Start or fix the application, or skip what it cannot handle.',
   'subscriber.rejected': 'Fix the application and retry what it has rejected. Discard messages with outdated state, because a retry comes after newer ones.',
   'subscriber.suspended': 'Resume the subscriber soon. The node fetches missing plain transactions while peers still have them, but not messages of topics.',
-  'topics.stalled': 'Connect this node to the origin or to an archive node. To go on without the missing messages, release the waiting ones.',
+  'topics.stalled': 'If the origin is online, wait, because the missing messages may still be on their way. Otherwise, connect it or an archive node. To go on without the missing messages, release the waiting ones.',
 };
 
 /** The same for problems of other members. Most of those cannot be resolved from this node. */

@@ -8,7 +8,7 @@ import { Icon, type IconName } from './icons';
 export type Tone = 'ok' | 'warn' | 'bad' | 'idle';
 
 /** Shows a state by icon, word and colour, so that each one suffices. */
-export function Chip({ tone, icon, children }: { tone: Tone; icon?: IconName; children: ComponentChildren }) {
+export function Chip({ tone, icon, children }: { tone: Tone; icon?: IconName | undefined; children: ComponentChildren }) {
   return (
     <span class={`chip ${tone}`}>
       <Icon name={icon ?? (tone === 'idle' ? 'idle' : tone)} size={15} />

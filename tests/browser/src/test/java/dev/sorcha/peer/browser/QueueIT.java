@@ -27,6 +27,26 @@ final class QueueIT {
   }
 
   @Test
+  void onlyAConfirmedStageIsGreen() {
+    long accepted = System.currentTimeMillis() - 60_000;
+    BrowserContext context = STAGE.context();
+    MockedNode.answer(
+        context,
+        "queue?*",
+        """
+        {"waiting":2,"capacity":10000,"bytes":8,"inFlight":2,"deadLetters":0,"entries":[%s,%s]}
+        """
+            .formatted(
+                entry('a', accepted).replace("queued", "offered"),
+                entry('b', accepted).replace("queued", "confirming")));
+    Page page = MockedNode.signedIn(STAGE, context, MockedNode.live("alder", ""));
+    page.navigate(STAGE.network().origin() + "/admin/outbox");
+
+    assertThat(page.locator("tbody .chip")).hasText(new String[] {"Offered", "Confirming"});
+    assertThat(page.locator("tbody .chip.ok")).hasText(new String[] {"Confirming"});
+  }
+
+  @Test
   void tilesAndTableAgreeAndSayWhyItWaits() {
     long now = System.currentTimeMillis();
     BrowserContext context = STAGE.context();

@@ -121,6 +121,8 @@ final class WordsIT {
             .replace("silent", "gone")
             .replace("\"heardAgeMillis\":800", "\"heardAgeMillis\":3600000")
             .replace("\"behind\":null", "\"behind\":307,\"retentionShare\":0.25"));
+    // The time follows from the node's forecast, and not from the hour of the absence.
+    MockedNode.answer(context, "storage", "{\"retention\":{\"capacityMillis\":28800000}}");
     MockedNode.answer(
         context,
         "health",
@@ -132,9 +134,50 @@ final class WordsIT {
 
     assertThat(page.locator("a.tile.warn"))
         .hasText(
-            "Behindsite-1 lacks up to 307 transactionsthis node can keep them for about 3 h more");
+            "Behindsite-1 lacks up to 307 transactionsthis node can keep them for about 6 h more"
+                + " at today's rate");
     assertThat(page.locator(".finding h3")).hasText("Warning: A peer is gone");
     MockedNode.look(page, "gone-member");
+  }
+
+  @Test
+  void authorityThatALeafCannotReachNeedsAttention() {
+    BrowserContext context = STAGE.context();
+    String authority = MockedNode.id(0);
+    MockedNode.answer(context, "network/status", "{\"sharing\":true,\"members\":[],\"links\":[]}");
+    MockedNode.answer(context, "network/invitations", "{\"invitations\":[]}");
+    MockedNode.answer(
+        context,
+        "network",
+        """
+        {"name":"fleet","trust":"ca","issues":false,"self":{"name":"ship-1","role":"leaf"},
+         "authority":{"id":"%s","addresses":[],"name":"h1"}}
+        """
+            .formatted(authority));
+    MockedNode.answer(
+        context,
+        "network/members",
+        """
+        {"members":[{"id":"%s","name":"h1","displayName":"","role":"full","status":"unverified",
+         "connected":false,"lastSeen":null,"removed":null,"until":%d}]}
+        """
+            .formatted(authority, System.currentTimeMillis() + 86_400_000));
+    String finding =
+        """
+        "findings":[{"code":"network.authority-unreachable","severity":"warning","title":"t"}]\
+        """;
+    String live = MockedNode.live("ship-1", "");
+    Page page = MockedNode.signedIn(STAGE, context, live);
+    Locator attention = page.locator(".tabs button:has-text('Need attention') .tab-count");
+    assertThat(page.locator("tbody .chip")).hasText("Unverified");
+    assertThat(attention).hasText("0");
+
+    MockedNode.live(context, live.replace("\"findings\":[]", finding));
+    page.reload();
+
+    assertThat(page.locator("tbody .chip")).hasText("Unreachable");
+    assertThat(attention).hasText("1");
+    MockedNode.look(page, "unreachable-authority");
   }
 
   @Test
