@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads deliveries from the node's event stream, which follows the window of a named subscriber,
@@ -49,6 +50,10 @@ final class EventSource implements Transport.Source {
   private final Deque<Delivery> messages = new ArrayDeque<>();
 
   private long messageBytes;
+
+  /** The last message, until a sign of life shows that the node has ended its batch. */
+  private @Nullable Delivery previous;
+
   private Optional<Gap> pendingGap = Optional.empty();
 
   /** Type of the event that is being read; its lines may come apart. */
@@ -238,6 +243,8 @@ final class EventSource implements Transport.Source {
       heardNanos = System.nanoTime();
       if (line.isEmpty()) {
         dispatch();
+      } else if (line.startsWith(":")) {
+        previous = null;
       } else if (line.startsWith("event:")) {
         event = line.substring(line.startsWith("event: ") ? 7 : 6);
       } else if (line.startsWith("bytes:")) {
@@ -277,13 +284,12 @@ final class EventSource implements Transport.Source {
       }
     } else if (type.equals("message")) {
       Map<?, ?> message = Json.object(json);
-      messages.add(
-          Delivery.of(Message.of(message, raw))
-              .withRewoundAt(Json.number(message, "rewoundAt", 0)));
-      if (messages.getLast().gap().isPresent()) {
-        pendingGap = Optional.empty();
+      add(Message.of(message, raw), Json.number(message, "rewoundAt", 0));
+    } else if (type.equals("next")) {
+      if (previous == null || raw.isEmpty()) {
+        throw new IOException("a shortened message lacks its payload or its predecessor");
       }
-      messageBytes += messages.getLast().bytes().length;
+      add(previous.message().orElseThrow().next(json.strip(), raw.get()), previous.rewoundAt());
     } else if (type.equals("gap")) {
       pendingGap = Gap.of(Json.object(json));
     } else if (LAST_EVENTS.contains(type)) {
@@ -296,6 +302,15 @@ final class EventSource implements Transport.Source {
         throw refusal.exception();
       }
       stop = Optional.of(refusal);
+    }
+  }
+
+  private void add(Message message, long rewoundAt) {
+    previous = Delivery.of(message).withRewoundAt(rewoundAt);
+    messages.add(previous);
+    messageBytes += message.bytes().length;
+    if (message.gap().isPresent()) {
+      pendingGap = Optional.empty();
     }
   }
 

@@ -151,7 +151,7 @@ final class HttpTransport implements Transport {
                 + query.topics()
                 + "&strangers="
                 + query.withStrangers()
-                + "&raw=true&gaps=true&";
+                + "&raw=true&compact=true&gaps=true&";
     if (query.subscriber().isEmpty() && !query.topics().isEmpty()) {
       return events(route + "after=" + query.after() + "&afterId=" + query.afterHash());
     }

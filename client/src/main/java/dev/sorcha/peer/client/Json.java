@@ -5,7 +5,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,8 @@ final class Json {
   /** Nesting of the node's documents is below ten. */
   private static final int MAX_DEPTH = 64;
 
-  private static final Pattern WHOLE_NUMBER = Pattern.compile("-?\\d{1,18}");
+  /** A long holds every number of this many digits. */
+  private static final int MAX_LONG_DIGITS = 18;
 
   private final String text;
   private int at;
@@ -177,16 +177,20 @@ final class Json {
 
   private Object number() {
     int start = at;
+    int firstDigit = isNext('-') ? at : start;
+    while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
+      at++;
+    }
+    int endOfDigits = at;
     while (at < text.length() && "+-.0123456789eE".indexOf(text.charAt(at)) >= 0) {
       at++;
     }
-    String digits = text.substring(start, at);
-    if (digits.isEmpty()) {
+    if (endOfDigits == firstDigit) {
       throw unexpected();
     }
-    return WHOLE_NUMBER.matcher(digits).matches()
-        ? (Object) Long.valueOf(digits)
-        : (Object) Double.valueOf(digits);
+    return at == endOfDigits && at - firstDigit <= MAX_LONG_DIGITS
+        ? (Object) Long.parseLong(text, start, at, 10)
+        : (Object) Double.valueOf(text.substring(start, at));
   }
 
   private @Nullable Object word(String word, @Nullable Object value) {

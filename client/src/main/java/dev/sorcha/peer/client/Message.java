@@ -119,7 +119,10 @@ public record Message(
 
   /** Copies the collections. */
   public Message {
-    headers = Collections.unmodifiableMap(new TreeMap<>(headers));
+    headers =
+        headers.isEmpty()
+            ? Collections.emptyMap()
+            : Collections.unmodifiableMap(new TreeMap<>(headers));
     missing = List.copyOf(missing);
   }
 
@@ -203,6 +206,31 @@ public record Message(
         (int) Json.number(json, "requestIndex", 0),
         Json.flag(json, "beganEarlier"),
         KeyStatus.of(Json.text(json, "keyStatus", "")));
+  }
+
+  /** Returns the next message of the same request, which has the same headers. */
+  Message next(String nextId, byte[] payload) {
+    return new Message(
+        position + 1,
+        nextId,
+        topic,
+        origin,
+        epoch,
+        number + 1,
+        order,
+        publishedAt,
+        receivedAt,
+        application,
+        envelope,
+        headers,
+        payload,
+        List.of(),
+        Optional.empty(),
+        false,
+        idempotencyKey,
+        idempotencyKey.isEmpty() ? 0 : requestIndex + 1,
+        false,
+        keyStatus);
   }
 
   private static byte[] payloadOf(Map<?, ?> json) {

@@ -12,12 +12,15 @@ import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.RemovedSubscriber;
+import dev.sorcha.peer.client.Topic;
 import dev.sorcha.peer.client.TopicSubscriber;
 import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.local.LocalPeers;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -65,6 +68,32 @@ final class TopicConsumerIT {
 
       assertThat(handled.take().idempotencyKey()).isEqualTo("order-1");
     }
+  }
+
+  @Test
+  void shortenedEventsGiveTheSameMessagesAsTheNodeItself() throws Exception {
+    List<List<Message>> results = new ArrayList<>();
+    try (Peer peer = connect(false)) {
+      Topic orders = peer.topic("orders").withLinger(Duration.ofMinutes(1));
+      for (int i = 0; i < 30; i++) {
+        OutgoingMessage message = OutgoingMessage.of("order " + i).withHeader("till", "" + i / 7);
+        var _ = orders.publish(i % 10 == 9 ? message.withKey("key-" + i) : message);
+      }
+      orders.flush().toCompletableFuture().get();
+    }
+    for (boolean isEmbedded : List.of(false, true)) {
+      List<Message> messages = new ArrayList<>();
+      try (Peer peer = connect(isEmbedded)) {
+        peer.topic("orders").subscriber("erp-" + isEmbedded).startAfter(0).consume(handled::add);
+        while (messages.size() < 30) {
+          messages.add(handled.take());
+        }
+      }
+      results.add(messages);
+    }
+
+    assertThat(results.getFirst()).anyMatch(message -> message.requestIndex() > 0);
+    assertThat(results.getFirst()).usingRecursiveComparison().isEqualTo(results.getLast());
   }
 
   @ParameterizedTest

@@ -51,9 +51,6 @@ final class MessageRoutes {
   /** A page ends with the message that reaches this size. */
   private static final int MAX_PAGE_BYTES = 1 << 20;
 
-  /** A large payload goes from the disk to the stream in parts. */
-  private static final int PART_BYTES = 64 << 10;
-
   private static final Duration SEARCH_STEP = Duration.ofSeconds(2);
 
   private final MessageReader reader;
@@ -104,7 +101,8 @@ final class MessageRoutes {
       out.write(ascii("{\"schema\":\"" + TopicJson.Page.SCHEMA + "\",\"messages\":["));
       for (int i = 0; i < messages.size(); i++) {
         out.write(ascii(i == 0 ? "" : ","));
-        writeMessage(ctx, messages.get(i), out, false);
+        OpenedMessage message = messages.get(i);
+        writeOrDisconnect(ctx, () -> TopicJson.Message.write(message, out));
       }
       out.write(ascii("],\"next\":" + next));
 
@@ -240,7 +238,7 @@ final class MessageRoutes {
 
   private void writeBatch(Context ctx, OutputStream out, Feed feed, List<Delivered> rows)
       throws IOException {
-    boolean isRaw = Parameter.flag(ctx, "raw");
+    MessageEvents events = new MessageEvents(ctx, out);
     if (rows.isEmpty()) {
       out.write(HttpDeliveries.HEARTBEAT);
     }
@@ -249,9 +247,7 @@ final class MessageRoutes {
       for (Delivered row : rows) {
         Optional<OpenedMessage> message = opener.next(feed, row);
         if (message.isPresent()) {
-          out.write(ascii("id: " + row.sequence() + "\nevent: message\ndata: "));
-          writeMessage(ctx, message.get(), out, isRaw);
-          out.write(HttpDeliveries.END_OF_EVENT);
+          writeOrDisconnect(ctx, () -> events.write(message.get()));
           feed.written(row);
         }
       }
@@ -259,18 +255,17 @@ final class MessageRoutes {
     out.flush();
   }
 
+  private interface Write {
+    void run() throws IOException;
+  }
+
   /**
    * Breaks the connection if the bytes are lost in the middle, because an error would look like the
    * rest of the message. The reader's next request gets the reason.
    */
-  private static void writeMessage(
-      Context ctx, OpenedMessage message, OutputStream out, boolean isRaw) throws IOException {
+  private static void writeOrDisconnect(Context ctx, Write message) throws IOException {
     try {
-      if (isRaw) {
-        writeRaw(message, out);
-      } else {
-        TopicJson.Message.write(message, out);
-      }
+      message.run();
     } catch (ApiException lost) {
       ServletContextRequest.getServletContextRequest(ctx.req())
           .getConnectionMetaData()
@@ -278,15 +273,6 @@ final class MessageRoutes {
           .getEndPoint()
           .close(lost);
       throw new IOException(lost);
-    }
-  }
-
-  private static void writeRaw(OpenedMessage message, OutputStream out) throws IOException {
-    var payload = message.content().payload();
-    out.write(ApiJson.bytes(TopicJson.Message.withoutPayload(message)));
-    out.write(ascii("\nbytes: " + payload.size() + "\n"));
-    for (int offset = 0; offset < payload.size(); offset += PART_BYTES) {
-      payload.read(offset, PART_BYTES).writeTo(out);
     }
   }
 

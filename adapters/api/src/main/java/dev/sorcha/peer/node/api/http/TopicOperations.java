@@ -159,6 +159,7 @@ final class TopicOperations {
                       flag(
                           "raw",
                           "Send payloads as bytes, in a format that extends server-sent events"),
+                      flag("compact", "With raw: shorten the further messages of a request"),
                       flag("shared", "Share them with other streams"),
                       number(
                           "prefetch",

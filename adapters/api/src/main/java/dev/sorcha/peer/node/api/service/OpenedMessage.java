@@ -54,6 +54,23 @@ public record OpenedMessage(
     return entry.keyStatus();
   }
 
+  /**
+   * Whether it is the next message of the same request, and differs only in its ID, its payload and
+   * its numbers, each of which is one higher.
+   */
+  public boolean continues(OpenedMessage previous) {
+    return entry.hash().equals(previous.entry.hash())
+        && row.sequence() == previous.row.sequence() + 1
+        && index == previous.index + 1
+        && requestIndex == previous.requestIndex + 1
+        && content.headers().equals(previous.content.headers())
+        && row.gap().isEmpty()
+        && !row.isRetry()
+        && !previous.row.isRetry()
+        && row.rewoundAt() == previous.row.rewoundAt()
+        && deliveries == previous.deliveries;
+  }
+
   /** Formats an epoch as the APIs show it. */
   public static String epochText(long epoch) {
     return HexFormat.of().toHexDigits(epoch);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("system")
 final class ConnectionSharesIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String ORDER = "POST /api/v1/topics/orders/messages";
   private static final String WAITING_ORDER = ORDER + "?wait=custody";
 
@@ -130,7 +130,7 @@ final class ConnectionSharesIT {
         assertOperatorIsServed();
       }
     }
-    await().atMost(PATIENCE).until(() -> waits.size() >= HttpApi.MAX_CONNECTIONS);
+    await().atMost(TIMEOUT).until(() -> waits.size() >= HttpApi.MAX_CONNECTIONS);
     return workers;
   }
 
@@ -140,7 +140,7 @@ final class ConnectionSharesIT {
 
     assertOperatorIsServed();
     RawHttp sale = send("till", WAITING_ORDER);
-    await().atMost(PATIENCE).until(() -> waits.getLast().application().equals("till"));
+    await().atMost(TIMEOUT).until(() -> waits.getLast().application().equals("till"));
     confirm(waits.getLast());
     assertThat(sale.line()).contains(" 202 ");
     assertThat(send("web", ORDER).rest()).contains(" 503 ", "Retry-After: 1", "BUSY");
@@ -196,10 +196,10 @@ final class ConnectionSharesIT {
     call("admin", newChannel());
     ManagedChannel surplus = newChannel();
     assertThatThrownBy(() -> call("web", surplus)).hasMessageContaining("UNAVAILABLE: BUSY");
-    await().atMost(PATIENCE).until(() -> surplus.getState(false) == ConnectivityState.IDLE);
+    await().atMost(TIMEOUT).until(() -> surplus.getState(false) == ConnectivityState.IDLE);
 
     channels.getFirst().shutdownNow();
-    await().atMost(PATIENCE).until(() -> grpc.connections() == GrpcApi.MAX_CONNECTIONS + 1);
+    await().atMost(TIMEOUT).until(() -> grpc.connections() == GrpcApi.MAX_CONNECTIONS + 1);
     call("web", surplus);
   }
 }

@@ -1100,4 +1100,22 @@ final class TopicsIT {
       assertThat(List.of(stream.line(), stream.line())).containsExactly("bytes: 5", "\"tea\"");
     }
   }
+
+  @Test
+  void compactStreamShortensOnlyMessagesThatContinueARequest() throws Exception {
+    post(
+        "/topics/orders/batch",
+        """
+        {"messages": [{"text": "a"}, {"text": "b"}, {"text": "c", "headers": {"unit": "kg"}}]}\
+        """);
+    publish("orders", "d");
+    List<String> events = new ArrayList<>();
+    try (RawHttp stream = stream("/messages/stream?after=0&raw=true&compact=true")) {
+      for (int i = 0; i < 4; i++) {
+        events.add(stream.lineFrom("event: "));
+      }
+    }
+    assertThat(events)
+        .containsExactly("event: message", "event: next", "event: message", "event: message");
+  }
 }
