@@ -6,7 +6,7 @@ from pathlib import Path
 
 from support import TIMEOUT, TOKEN, FakeNode, failure_of, in_thread, wait_until
 
-from sorcha_peer import AsyncPeer, Peer, Receipt, Wait
+from sorcha_peer import AsyncPeer, Peer, PeerError, Receipt, Wait
 
 
 def test_a_lost_response_is_retried_with_the_same_keys_before_later_messages(fake: FakeNode) -> None:
@@ -22,6 +22,14 @@ def test_a_lost_response_is_retried_with_the_same_keys_before_later_messages(fak
         assert later.payloads() == [b"2"]
         later.accept()
         assert first.result(TIMEOUT) and second.result(TIMEOUT)
+
+
+def test_a_refusal_within_a_bulk_response_is_not_retried_before_its_time(fake: FakeNode) -> None:
+    with fake.client(patience=30) as peer:
+        sent = peer.topic("t").send("1")
+        fake.next().respond({"topics": [{"problem": {"code": "DISK_LOW", "status": 503}, "retryAfterSeconds": 45}]})
+        error = sent.exception(TIMEOUT)
+        assert isinstance(error, PeerError) and (error.code, error.retry_after) == ("DISK_LOW", 45)
 
 
 def test_the_next_batch_leaves_while_the_first_waits_for_copies(fake: FakeNode) -> None:

@@ -105,7 +105,7 @@ class Api:
             # A proxy's error may quote the request.
             content = (await self._read_body(response)).replace(f"Bearer {access.token}".encode(), b"Bearer ***")
             problem = from_body(content, response.status)
-            problem.retry_after = _parse_retry_after(response.headers.get("Retry-After", ""))
+            problem.retry_after = parse_retry_after(response.headers.get("Retry-After", ""))
             if response.status != 401 or refusal:
                 raise problem
             refusal, refused_token, self._access = problem, access.token, None
@@ -182,7 +182,7 @@ async def unless(code: str, request: Awaitable[T]) -> T | None:
         return None
 
 
-def _parse_retry_after(header: str) -> float | None:
+def parse_retry_after(header: str) -> float | None:
     try:
         seconds = int(header) if header.isdigit() else parsedate_to_datetime(header).timestamp() - time.time()
     except (ValueError, OverflowError):

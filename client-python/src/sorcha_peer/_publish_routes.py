@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
 
-from ._api import Api
+from ._api import Api, parse_retry_after
 from ._errors import PeerError, bad_response, from_problem
 from ._models import Receipt
 from ._topic_queue import Batch
@@ -85,10 +85,16 @@ def _parse_outcomes(line: bytes, batches: Sequence[Batch]) -> list[Outcome]:
                 raise ValueError("more receipts than messages")
             receipts = [receipt for run in runs for receipt in _parse_receipts(run, run["count"])]
             is_complete = len(receipts) == len(batch.messages)
-            outcomes.append(Outcome(receipts, None if is_complete else from_problem(topic.get("problem"), 502)))
+            outcomes.append(Outcome(receipts, None if is_complete else _parse_refusal(topic)))
     except (AttributeError, KeyError, TypeError, ValueError):
         raise bad_response("the response does not match the request") from None
     return outcomes
+
+
+def _parse_refusal(topic: dict[str, Any]) -> PeerError:
+    refusal = from_problem(topic.get("problem"), 502)
+    refusal.retry_after = parse_retry_after(str(topic.get("retryAfterSeconds", 0)))
+    return refusal
 
 
 def _parse_receipts(run: dict[str, Any], count: int) -> list[Receipt]:
