@@ -39,9 +39,11 @@ public final class LeafLags {
     Long lag = measured.get(leaf.id());
     // The cursor here stands still while the leaf reads from other hubs. Its own figure counts
     // envelopes, so only a zero is also a number of messages.
-    boolean isMeasuredHere = lag != null && status.leaves().contains(leaf.id());
-    // A summary that names a link to this hub which has ended is older than the count here.
-    boolean isOutdated = lag != null && leaf.links().contains(SharedSummary.linkTo(status.self()));
+    boolean isLinked = status.leaves().contains(leaf.id());
+    boolean isMeasuredHere = lag != null && isLinked;
+    // A summary is outdated if the leaf's link to this hub has begun or ended since.
+    boolean wasLinked = leaf.links().contains(SharedSummary.linkTo(status.self()));
+    boolean isOutdated = isLinked ? !wasLinked : lag != null && wasLinked;
     if (!isMeasuredHere && !isOutdated && leaf.reportedBehind().equals(OptionalLong.of(0))) {
       return OptionalLong.of(0);
     }

@@ -120,6 +120,18 @@ final class LeafHealthTest {
   }
 
   @Test
+  void leafThatHasJustMovedHereIsNotUpToDateByItsEarlierReport() {
+    var links = List.of(SharedSummary.linkTo(World.info(9).id()));
+    var earlier = new SharedSummary(SHOP, 1, summary(), links, false);
+    summaries.add(new SharedSummary.Aged(earlier, Duration.ZERO, Duration.ZERO));
+    assertThat(lagOfShop()).as("while it reads from the other hub").hasValue(0);
+
+    world.linkedLeaves = List.of(SHOP);
+
+    assertThat(lagOfShop()).isEmpty();
+  }
+
+  @Test
   void linkedLeafIsOnlineWithoutASummary() {
     world.linkedLeaves = List.of(SHOP);
 
