@@ -160,8 +160,13 @@ final class NetworkStatusRoute {
     }
     List<Facts.Unread> unread =
         monitor.unread().stream().filter(it -> away.contains(it.member())).toList();
+    // An absent member may also lack whatever this node has yet to fetch.
     ownLag.ifPresent(unfetched ->
-        contents.putAll(counter.unread(unread, status.catchingUp().readers(), unfetched)));
+        counter
+            .unread(unread, status.catchingUp().readers())
+            .forEach((id, stored) ->
+                contents.put(
+                    id, new Contents(stored.messages(), stored.transactions() + unfetched))));
     return contents;
   }
 

@@ -9,7 +9,6 @@ import dev.sorcha.peer.node.facts.Contents;
 import dev.sorcha.peer.node.facts.SubmissionStats;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.index.EnvelopeCount;
-import dev.sorcha.peer.node.topics.indexing.TopicStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -56,9 +55,7 @@ public final class ContentCounter {
       return Optional.of(new Contents(0, queue.waiting()));
     }
     // An outbox that has emptied in the meantime would contradict the rest of the status.
-    return attempt(this::countOutbox)
-        .filter(contents -> !contents.equals(Contents.NONE))
-        .filter(contents -> isCertain(contents, 0, topics.status()));
+    return attempt(this::countOutbox).filter(contents -> !contents.equals(Contents.NONE));
   }
 
   private CompletableFuture<Contents> countOutbox() {
@@ -75,10 +72,8 @@ public final class ContentCounter {
    * counted.
    *
    * @param cursors the sequence up to which each member has read
-   * @param unfetched the transactions that this node lacks itself, and so the members may too
    */
-  public Map<PeerId, Contents> unread(
-      List<Facts.Unread> members, Map<PeerId, Long> cursors, long unfetched) {
+  public Map<PeerId, Contents> unread(List<Facts.Unread> members, Map<PeerId, Long> cursors) {
     Map<Facts.Unread, Long> countable = new HashMap<>();
     for (Facts.Unread unread : members) {
       Long cursor = cursors.get(unread.member());
@@ -103,18 +98,7 @@ public final class ContentCounter {
         contents.put(unread.member(), count.among(unread.transactions()));
       }
     });
-    TopicStatus index = topics.status();
-    contents.values().removeIf(it -> !isCertain(it, unfetched, index));
     return contents;
-  }
-
-  /**
-   * Whether nothing that counts as a plain transaction can be an envelope. The index knows neither
-   * those that have yet to arrive nor those that wait for earlier ones.
-   */
-  static boolean isCertain(Contents stored, long unfetched, TopicStatus index) {
-    boolean isComplete = index.waiting() == 0 && !index.isRebuilding() && index.problem().isEmpty();
-    return unfetched == 0 && (stored.transactions() == 0 || isComplete);
   }
 
   private <T> Optional<T> attempt(Supplier<CompletableFuture<T>> count) {
