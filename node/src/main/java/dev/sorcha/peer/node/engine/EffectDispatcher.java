@@ -50,7 +50,7 @@ public final class EffectDispatcher implements EffectHandler {
       case Effect.StopReading(var peer, var time) -> port.stopReading(peer, time);
       case Effect.HangUp(var to, var at) -> port.hangUp(to, at);
       case Effect.OfRelay work -> port.relay(work);
-      case Effect.Save(var change) -> store.enqueue(change);
+      case Effect.Save(var change) -> store.enqueue(history.byWallClock(change));
       case Effect.Load(var id, var reader) -> store.loader().load(id, reader);
       case Effect.CheckStored(var ids) -> store.loader().checkStored(ids);
       case Effect.LoadBodies(var ids) -> store.loader().loadBodies(ids);

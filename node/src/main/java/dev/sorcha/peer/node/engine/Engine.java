@@ -160,14 +160,16 @@ public final class Engine {
     if (oldAt.isPresent()) {
       historyFile.beginOldImport(store.lastSequence());
     }
+    Optional<Instant> coreTime = oldAt.map(it -> it.minus(host.clock().lag()));
     Transaction first = transactions.getFirst();
     CompletableFuture<Report.Imported> stored;
     if (first.size() > Frame.MAX_WHOLE) {
       List<Chunk> chunks = Chunk.allOf(first);
       stored =
-          mailbox.ask(replyTo -> new Input.ImportedLarge(first.id(), chunks, from, oldAt, replyTo));
+          mailbox.ask(
+              replyTo -> new Input.ImportedLarge(first.id(), chunks, from, coreTime, replyTo));
     } else {
-      stored = mailbox.ask(replyTo -> new Input.Imported(transactions, from, oldAt, replyTo));
+      stored = mailbox.ask(replyTo -> new Input.Imported(transactions, from, coreTime, replyTo));
     }
     return oldAt.isEmpty()
         ? stored

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.history;
 
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogMemory;
@@ -8,6 +9,7 @@ import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -100,8 +102,26 @@ public final class HistoryService {
    */
   private LogMemory memory() throws StoreException {
     LogMemory memory = store.pages().memory(file).withDisplaced(store.displacedIds().count());
-    Duration lag = clock.offset();
-    return lag.isPositive() ? memory.byClockBehind(lag) : memory;
+    return memory.byClockBehind(clock.lag());
+  }
+
+  /**
+   * Converts the date of an old transaction from the core's clock to that of the records. It would
+   * otherwise look older by every step of the wall clock, and readers would pass over it.
+   */
+  public Change byWallClock(Change change) {
+    return switch (change) {
+      case Change.Keep(var transaction, var from, var urgent, var isRepair, var firstSeen)
+          when firstSeen.isPresent() ->
+          new Change.Keep(transaction, from, urgent, isRepair, firstSeen.map(this::byWallClock));
+      case Change.Large.Keep(var id, var size, var from, var isRepair, var firstSeen) ->
+          new Change.Large.Keep(id, size, from, isRepair, firstSeen.map(this::byWallClock));
+      default -> change;
+    };
+  }
+
+  private Instant byWallClock(Instant time) {
+    return time.plus(clock.lag());
   }
 
   /** Displaced IDs may go only when the cursors that have passed them are on the disk. */

@@ -84,6 +84,12 @@ public final class NodeClock implements InstantSource {
     return time.isBefore(start) || time.isAfter(now.plus(FAR)) ? time : time.plus(offset());
   }
 
+  /** The {@link #offset} if the wall clock is ahead, and otherwise zero. */
+  public Duration lag() {
+    Duration offset = offset();
+    return offset.isPositive() ? offset : Duration.ZERO;
+  }
+
   /** How far the wall clock is ahead of this one, because it was set or the machine has slept. */
   public Duration offset() {
     long measured = wall.millis() - millis();

@@ -53,6 +53,27 @@ final class WrongClockTest {
   }
 
   @Test
+  void readerWithoutACursorGetsABacklogThatWasFetchedAfterARunningClockWasCorrected() {
+    Script.check(script -> {
+      Node reader = script.startWithRetention(4);
+      Node sender = script.startWithRetention(4);
+      Node keeper = script.startWithRetention(4);
+      script.connectOnly(sender, keeper);
+      Node newcomer = script.startWithRetention(4);
+      script.bootWithClock(newcomer, Duration.ofHours(-10));
+      script.correctClock(newcomer);
+      script.connectOnly(sender, keeper);
+      List<Tracked> backlog = script.submit(sender, 150);
+      script.pass(Script.EXCHANGE);
+      script.connectOnly(keeper, newcomer);
+      script.awaitAll(newcomer, backlog);
+      script.connectOnly(reader, newcomer);
+      script.expectInOrder(reader, backlog);
+      script.connectAll();
+    });
+  }
+
+  @Test
   void readerWhoseClockWasSetBackGetsWhatANeighbourStoresLate() {
     Script.check(script -> {
       Node reader = script.start();
