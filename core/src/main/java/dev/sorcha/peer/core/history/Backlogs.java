@@ -179,6 +179,13 @@ final class Backlogs {
         && backlog.since.isBefore(horizon.stored());
   }
 
+  void onKeyChanged(PeerId earlier, PeerId present) {
+    if (backlogs.containsKey(earlier) && !backlogs.containsKey(present)) {
+      backlogs.put(present, backlogs.remove(earlier));
+      onChanged.run();
+    }
+  }
+
   void end(PeerId log) {
     if (backlogs.remove(log) != null) {
       onChanged.run();

@@ -184,6 +184,7 @@ public final class Cursors {
 
   /** Continues the log of a member that has changed its key where this node had left it. */
   void inherit(PeerId peer) {
+    earlierKeys.apply(peer).forEach(earlier -> kept.backlogs().onKeyChanged(earlier, peer));
     if (of(peer).isEmpty()) {
       // The patterns of a leaf belong to one cursor, which need not be the furthest.
       hubs.inherit(earlierKeys.apply(peer), peer)
@@ -371,7 +372,8 @@ public final class Cursors {
                 it.asOf(),
                 false));
     holds.release(peer);
-    kept.backlogs().end(peer);
+    // Other neighbours may still list the IDs that its backlog has displaced.
+    kept.backlogs().onPassed(peer, memory);
   }
 
   /** The peers whose logs this node has read itself. */

@@ -28,6 +28,8 @@ final class CursorsTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final PeerId SELF = new PeerId("a".repeat(64));
   private static final PeerId SOURCE = new PeerId("b".repeat(64));
+  private static final IdHolds.Backlog BACKLOG =
+      new IdHolds.Backlog(0, NOW.minusSeconds(60), NOW.minusSeconds(60), 10);
 
   private final Cursors cursors = new Cursors(SELF, HistoryConfig.DEFAULT, _ -> List.of());
 
@@ -64,6 +66,31 @@ final class CursorsTest {
     cursors.adopt(SOURCE, cursor(new LogPosition(1, 9), NOW.plusSeconds(11)), NOW.plusSeconds(31));
 
     assertThat(cursors.of(SOURCE).orElseThrow().ownPosition()).isEqualTo(ownPosition);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, true", "0, false"})
+  void idsThatABacklogHasDisplacedStayWhenItsSourceIsRemoved(int backlogAge, boolean areKept) {
+    cursors.kept().backlogs().onStarted(Map.of(SOURCE, BACKLOG));
+    var horizon = new LogMemory.Horizon(NOW, NOW.minusSeconds(backlogAge), NOW);
+    cursors.onLogGrown();
+    cursors.save(NOW, new Effects(_ -> new Router.Route.None()));
+    cursors.onSaved(Optional.of(new LogMemory(900, 800, Optional.of(horizon), 600, 300, 0)));
+
+    cursors.remove(SOURCE);
+
+    assertThat(cursors.kept().state().keepsSince().isPresent()).isEqualTo(areKept);
+  }
+
+  @Test
+  void backlogContinuesUnderTheNewKeyOfItsSource() {
+    PeerId newKey = new PeerId("c".repeat(64));
+    Cursors following = new Cursors(SELF, HistoryConfig.DEFAULT, _ -> List.of(SOURCE));
+    following.kept().backlogs().onStarted(Map.of(SOURCE, BACKLOG));
+
+    following.inherit(newKey);
+
+    assertThat(following.kept().state().backlogs()).containsExactly(Map.entry(newKey, BACKLOG));
   }
 
   @Test
