@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.gossip;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Timer;
@@ -308,10 +309,16 @@ public final class Gossip {
   /**
    * An outbox entry is about to be announced. A request for it goes to the store, even if its ID
    * has become too old or its bytes were missing before.
+   *
+   * @param wasDamaged whether the store has lacked its bytes. Reconciliation then leaves a small
+   *     one out, because peers take repeated claims without a body for an offence
    */
-  public void onPending(Announcement what) {
+  public void onPending(Announcement what, boolean wasDamaged) {
     if (!holdings.isSaving(what.id())) {
       holdings.onHeld(what);
+      if (wasDamaged && what.sizeBytes() <= Frame.MAX_WHOLE) {
+        holdings.seen().gone(what.id());
+      }
     }
   }
 

@@ -182,7 +182,11 @@ final class Lanes {
             entry.urgent || (lane.equals(small) && lane.window.needsUrgentFlush(entry));
         drawn = first && isUrgent && drawn.isEmpty() ? quorum.get() : drawn;
         offers.add(
-            new Outbox.Offer(entry.announcement(), first, first && isUrgent ? drawn : List.of()));
+            new Outbox.Offer(
+                entry.announcement(),
+                first,
+                entry.wasDamaged,
+                first && isUrgent ? drawn : List.of()));
       }
       ahead = ahead.plus(lane.window.time());
     }

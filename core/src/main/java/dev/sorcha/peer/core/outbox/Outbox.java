@@ -295,9 +295,10 @@ public final class Outbox {
    *
    * @param first whether it is announced for the first time since the start, and no peer is known
    *     to hold it
+   * @param wasDamaged whether an earlier attempt failed because the store lacked its bytes
    * @param urged peers that must flush it at once
    */
-  public record Offer(Announcement what, boolean first, List<PeerId> urged) {}
+  public record Offer(Announcement what, boolean first, boolean wasDamaged, List<PeerId> urged) {}
 
   /**
    * An entry to announce again to some peers within its current attempt.

@@ -609,6 +609,21 @@ final class GossipTest {
   }
 
   @Test
+  void damagedOutboxEntryIsLookedUpButNotClaimedUntilItsRepair() {
+    Announcement pending = new Announcement(id(1), 10);
+    up(A);
+    gossip.onPending(pending, true);
+    long number = gossip.seen().numberOf(id(1));
+    assertThat(gossip.seen().numbered(number)).isEmpty();
+
+    gossip.server().onGet(A, List.of(id(1)), out);
+    assertThat(only(Effect.Load.class, written())).hasSize(1);
+
+    gossip.onRepaired(pending);
+    assertThat(gossip.seen().numbered(number)).contains(pending);
+  }
+
+  @Test
   void limitsReadsFromDisk() {
     Transaction t = tx("t");
     gossip.onStarted(List.of(new Announcement(t.id(), t.size())));

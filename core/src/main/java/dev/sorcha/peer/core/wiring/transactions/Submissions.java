@@ -201,7 +201,7 @@ public final class Submissions {
         outbox
             .custody()
             .offers(now, (what, backlog) -> gossip.broadcast().takesOffer(what, backlog, now))) {
-      gossip.onPending(offer.what());
+      gossip.onPending(offer.what(), offer.wasDamaged());
       if (offer.first()) {
         List<PeerId> holders = outbox.custody().holders(offer.what().id());
         gossip.onAwaited(offer.what().id(), offer.urged());
