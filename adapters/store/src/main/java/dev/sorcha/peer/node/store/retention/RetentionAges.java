@@ -30,7 +30,7 @@ public final class RetentionAges {
   private final Map<String, AgeTracker> trackers = Map.of("peers", peers, "own", own);
   private final LongSupplier nanos;
   private final long startNanos;
-  private long savedAtMillis;
+  private long savedAtNanos;
   private boolean isDirty;
   private volatile boolean mustRestart;
 
@@ -69,11 +69,12 @@ public final class RetentionAges {
   }
 
   private long advance(AgeTracker tracker, Duration age, long last, boolean countsEarlierRuns) {
-    long now = nowMillis();
+    long now = uptimeNanos();
     long expired = tracker.expiredThrough(age, last, now);
-    long interval = Math.min(age.toMillis() / AgeTracker.MARKS, MAX_UNSAVED.toMillis());
-    isDirty |= now - savedAtMillis >= interval && tracker.hasUnexpired(age, savedAtMillis);
-    return countsEarlierRuns || now >= age.toMillis() ? expired : 0;
+    long ageNanos = TimeUnit.NANOSECONDS.convert(age);
+    long interval = Math.min(ageNanos / AgeTracker.MARKS, MAX_UNSAVED.toNanos());
+    isDirty |= now - savedAtNanos >= interval && tracker.hasUnexpired(age, savedAtNanos);
+    return countsEarlierRuns || now >= ageNanos ? expired : 0;
   }
 
   /** Whether a flushed commit is due for the ages alone. */
@@ -87,20 +88,20 @@ public final class RetentionAges {
    * @param isFinal whether the node may stop after this commit
    */
   public Runnable write(Connection on, boolean isFinal) throws SQLException {
-    long now = nowMillis();
-    if (!isFinal && !isDirty && now - savedAtMillis < MIN_UNSAVED.toMillis()) {
+    long now = uptimeNanos();
+    if (!isFinal && !isDirty && now - savedAtNanos < MIN_UNSAVED.toNanos()) {
       return () -> {};
     }
     Map<String, byte[]> rows = new HashMap<>();
     trackers.forEach((name, tracker) -> rows.put(name, tracker.toBytes(now)));
     CheckedRows.write(on, TABLE, rows);
     return () -> {
-      savedAtMillis = now;
+      savedAtNanos = now;
       isDirty = false;
     };
   }
 
-  private long nowMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - startNanos);
+  private long uptimeNanos() {
+    return nanos.getAsLong() - startNanos;
   }
 }

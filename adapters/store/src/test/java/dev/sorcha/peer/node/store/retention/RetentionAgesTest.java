@@ -59,6 +59,21 @@ final class RetentionAgesTest {
   }
 
   @Test
+  void ageIsNotRoundedUp() throws Exception {
+    try (OpenStore open = open()) {
+      holdNothing(open);
+      nanos.addAndGet(900_000);
+      open.keep(SALE, new PeerId("a".repeat(64)));
+      assertThat(hasSaleAfter(open, 0)).isTrue();
+
+      nanos.addAndGet(Duration.ofHours(1).toNanos() - 1);
+      assertThat(hasSaleAfter(open, 0)).isTrue();
+      nanos.addAndGet(1);
+      assertThat(hasSaleAfter(open, 0)).isFalse();
+    }
+  }
+
+  @Test
   void uptimeAddsUpAndTimeOffDoesNotCount() throws Exception {
     storeAndHoldFor(25);
     for (boolean isKept : List.of(true, false)) {
