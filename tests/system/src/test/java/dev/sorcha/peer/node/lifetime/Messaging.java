@@ -99,7 +99,7 @@ final class Messaging {
     final int number;
     final Series series;
     final int padding;
-    final long createdAt;
+    final long createdAtUptime;
     boolean isAccepted;
 
     /** The ID under which any reader first got it, and its envelopes. */
@@ -107,8 +107,8 @@ final class Messaging {
 
     final Set<TxId> envelopes = new HashSet<>();
 
-    Sent(int number, Series series, int padding, long createdAt) {
-      this.createdAt = createdAt;
+    Sent(int number, Series series, int padding, long createdAtUptime) {
+      this.createdAtUptime = createdAtUptime;
       this.padding = padding;
       this.number = number;
       this.series = series;
@@ -383,7 +383,7 @@ final class Messaging {
     if (last == null || noteOutcome(last) || !mayRepeat(last, run)) {
       var series = new Series(node, topic, node.history.rollbacks);
       for (int i = 0; i < count; i++) {
-        all.add(new Sent(all.size(), series, i == 0 ? padding : 0, run.nanos()));
+        all.add(new Sent(all.size(), series, i == 0 ? padding : 0, run.uptime()));
       }
       request(run, List.copyOf(all.subList(all.size() - count, all.size())));
     } else if (last.run() != run || last.result().isDone()) {
@@ -400,10 +400,10 @@ final class Messaging {
     }
   }
 
-  /** T4 ends at a rollback, and with the retry window. */
+  /** T4 ends at a rollback, and with the retry window, whose uptime adds up across restarts. */
   private boolean mayRepeat(Open request, NodeRun run) {
     Sent first = request.messages().getFirst();
-    Duration uptime = world.simulation.since(Math.max(first.createdAt, run.startedAt));
+    Duration uptime = Duration.ofNanos(run.uptime() - first.createdAtUptime);
     return first.series.rollbacks() == run.node.history.rollbacks
         && uptime.compareTo(TopicSettings.DEFAULT.retryWindow()) < 0;
   }

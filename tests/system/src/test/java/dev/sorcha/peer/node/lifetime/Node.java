@@ -62,6 +62,9 @@ final class Node {
   /** When a fault last began or ended here. */
   long disturbedAt;
 
+  /** The nanoseconds for which its earlier processes have run. */
+  long earlierUptime;
+
   /** The node cannot be expected to catch up with what was accepted before this time. */
   long missesUntil;
 

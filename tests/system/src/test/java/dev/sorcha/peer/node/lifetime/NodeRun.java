@@ -307,9 +307,15 @@ final class NodeRun implements SimulatedStore.Hardware {
     losesPowerInFsync = false;
   }
 
+  /** The nanoseconds for which the node has run in its whole life. */
+  long uptime() {
+    return node.earlierUptime + nanos() - startedAt;
+  }
+
   private void die() {
     observeLog();
 
+    node.earlierUptime = isAlive ? uptime() : node.earlierUptime;
     isAlive = false;
     node.disturbedAt = nanos();
     world.simulation.remove(loop);
