@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 /**
  * Peers that left the table because they stopped answering. The node retries them for 30 days, with
  * a pause that doubles from a minute to six hours. After a long partition both sides must still
- * know each other. Hearsay can only bring the next try forward.
+ * know each other. Hearsay usually only brings the next try forward.
  */
 final class Departed {
 
@@ -29,6 +29,7 @@ final class Departed {
 
   private final Duration keptFor;
   private final int max;
+  private final boolean believesHearsay;
   private final LinkedHashMap<PeerId, Entry> entries = new LinkedHashMap<>();
   private final LinkedHashSet<PeerId> changed = new LinkedHashSet<>();
   private final LinkedHashSet<PeerId> gone = new LinkedHashSet<>();
@@ -53,14 +54,6 @@ final class Departed {
     int attempts;
     Instant triedAt;
     Instant nextTry;
-
-    /**
-     * Whether the node retries this peer. A peer known only by hearsay is not retried. It is
-     * remembered, so that more hearsay cannot bring it back for 30 days.
-     */
-    boolean isTried() {
-      return lastSeen.isPresent();
-    }
 
     /** Brings the next try forward, but keeps it this far from the last one. */
     void expedite(Duration interval, Instant now) {
@@ -95,9 +88,22 @@ final class Departed {
     }
   }
 
-  Departed(Duration keptFor, int max) {
+  /**
+   * @param believesHearsay whether only members name peers, and none of them dials this node
+   */
+  Departed(Duration keptFor, int max, boolean believesHearsay) {
+    this.believesHearsay = believesHearsay;
     this.keptFor = keptFor;
     this.max = max;
+  }
+
+  /**
+   * Whether the node retries a peer. One that it knows only by hearsay may be invented, and is
+   * merely remembered, so that more hearsay cannot bring it back for 30 days. A real one would dial
+   * this node, but no hub dials a leaf.
+   */
+  boolean isTried(Entry entry) {
+    return believesHearsay || entry.lastSeen.isPresent();
   }
 
   int size() {
@@ -168,12 +174,18 @@ final class Departed {
     gone.remove(entry.info.id());
   }
 
-  /** Hearsay names the peer. */
-  void onHearsay(PeerId peer, Instant now) {
-    Entry entry = entries.get(peer);
-    if (entry != null) {
-      entry.expedite(HINTS_APART, now);
+  /** Hearsay names a peer. Returns whether that peer stays departed. */
+  boolean onHearsay(PeerInfo peer, Instant now) {
+    Entry entry = entries.get(peer.id());
+    if (entry == null) {
+      return false;
     }
+    if (believesHearsay && !entry.info.address().equals(peer.address())) {
+      forget(peer.id());
+      return false;
+    }
+    entry.expedite(HINTS_APART, now);
+    return true;
   }
 
   /** Makes all entries due, because a partition may be over. */
@@ -196,7 +208,7 @@ final class Departed {
     return timeout <= 0
         ? List.of()
         : entries.values().stream()
-            .filter(entry -> entry.isTried() && !entry.nextTry.isAfter(now))
+            .filter(entry -> isTried(entry) && !entry.nextTry.isAfter(now))
             .sorted((a, b) -> a.nextTry.compareTo(b.nextTry))
             .limit(timeout)
             .toList();
@@ -205,7 +217,7 @@ final class Departed {
   /** The time of the next retry. */
   Optional<Instant> nextDue() {
     return entries.values().stream()
-        .filter(Entry::isTried)
+        .filter(this::isTried)
         .map(entry -> entry.nextTry)
         .min(Instant::compareTo);
   }

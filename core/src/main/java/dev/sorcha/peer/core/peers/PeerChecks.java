@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -438,11 +439,10 @@ public final class PeerChecks {
    *
    * @return whether the peer has departed
    */
-  boolean onHearsay(PeerId peer, Instant now, Effects out) {
-    if (!departed.contains(peer)) {
+  boolean onHearsay(PeerInfo peer, Instant now, Effects out) {
+    if (!departed.onHearsay(peer, now)) {
       return false;
     }
-    departed.onHearsay(peer, now);
     scheduleDeparted(now, out);
     return true;
   }

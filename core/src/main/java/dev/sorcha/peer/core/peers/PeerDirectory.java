@@ -95,7 +95,8 @@ public final class PeerDirectory {
     this.self = self.id();
     this.rules = new AddressRules(self, listenPort, /* allowsNames= */ !pinsKeys);
     this.bootstraps = new Bootstraps(config, pinsKeys, random);
-    this.departed = new Departed(config.departedFor(), config.maxDeparted());
+    boolean believesHearsay = config.isLeaf() || (config.metered() && !pinsKeys);
+    this.departed = new Departed(config.departedFor(), config.maxDeparted(), believesHearsay);
     this.health = new NetworkHealth(config.minHealthyPeers());
     this.table = new PeerTable(config.maxPeers(), self.id());
     this.partition = new PartitionWatch(table);

@@ -96,7 +96,7 @@ public final class PeerLists {
       }
       if (info.address().filter(named -> rules.mayName(fromHost, named)).isEmpty()) {
         refused++;
-      } else if (!checks.onHearsay(info.id(), now, out)) {
+      } else if (!checks.onHearsay(info, now, out)) {
         Instant checkAt = now.plus(Jitter.within(config.refreshInterval(), random));
         added += table.heard(info, teller, fromBootstrap, now, checkAt).isPresent() ? 1 : 0;
       }

@@ -59,7 +59,10 @@ public final class Redials {
     table.find(peer).ifPresent(row -> row.refusedUntil = row.retryAt);
   }
 
-  /** The peers of a round, among those that this node has had contact with. */
+  /**
+   * The peers of a round, among those that this node has had contact with. A leaf without any link
+   * also tries the hubs that it has only heard of.
+   */
   public List<PeerInfo> peers(Predicate<PeerId> excluded, Instant now) {
     List<Known> known = new ArrayList<>();
     for (PeerRecord row : table.rows()) {
@@ -67,7 +70,11 @@ public final class Redials {
         add(known, row.info, row.lastSeen);
       }
     }
-    departed.entries().forEach(entry -> add(known, entry.info, entry.lastSeen));
+    for (Departed.Entry entry : departed.entries()) {
+      if (entry.lastSeen.isPresent() || (reachable.count() == 0 && departed.isTried(entry))) {
+        add(known, entry.info, entry.lastSeen.or(() -> Optional.of(Instant.MIN)));
+      }
+    }
     known.removeIf(peer -> excluded.test(peer.info().id()));
     known.sort(Comparator.comparing(Known::lastSeen).reversed());
     List<PeerInfo> chosen = new ArrayList<>();

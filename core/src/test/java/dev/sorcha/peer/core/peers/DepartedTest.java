@@ -220,7 +220,7 @@ final class DepartedTest {
 
   @Test
   void inventedPeersDoNotDisplaceRealOnes() {
-    Departed departed = new Departed(Duration.ofDays(30), 1_000);
+    Departed departed = new Departed(Duration.ofDays(30), 1_000, false);
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 1; i <= 600; i++) {
       departed.add(entry(i, true), START, random);
@@ -242,7 +242,7 @@ final class DepartedTest {
 
   @Test
   void retriesLongestOverdueFirst() {
-    Departed departed = new Departed(Duration.ofDays(30), 10);
+    Departed departed = new Departed(Duration.ofDays(30), 10, false);
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 1; i <= 5; i++) {
       departed.add(entry(i, true), START.plusSeconds(600 - 100L * i), random);
