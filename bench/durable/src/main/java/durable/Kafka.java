@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -29,6 +30,8 @@ final class Kafka implements Target {
   private static final int CLIENT = 24301;
   private static final int CONTROLLER = 24311;
   private static final String TOPIC = "durable";
+  private static final List<String> MANY_TOPICS =
+      IntStream.range(0, Load.MANY_TOPICS).mapToObj(i -> "spread-" + i).toList();
 
   /** The top of the range that Confluent recommends for throughput. */
   private static final int BATCH_BYTES = 200_000;
@@ -39,6 +42,8 @@ final class Kafka implements Target {
   private KafkaProducer<byte[], byte[]> immediate;
   private KafkaProducer<byte[], byte[]> lingering;
   private Thread reader;
+  private long sent;
+  private volatile boolean hasManyTopics;
   private volatile boolean closing;
   private volatile Map<String, Double> fetchedFrom = Map.of();
   private String facts = "";
@@ -160,26 +165,41 @@ final class Kafka implements Target {
   }
 
   private int makeTopic() throws Exception {
-    Map<String, String> settings = new HashMap<>(Map.of("min.insync.replicas", "2"));
-    settings.put("flush.messages", "1");
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + CLIENT))) {
+    try (Admin admin = admin()) {
       for (int tries = 0; admin.describeCluster().nodes().get().size() < 3; tries++) {
         if (tries > 60) {
           throw new IllegalStateException("no three brokers after 30 s");
         }
         Thread.sleep(500);
       }
-      admin
-          .createTopics(
-              List.of(
-                  new NewTopic(TOPIC, Optional.of(1), Optional.of((short) 3)).configs(settings)))
-          .all()
-          .get();
+      admin.createTopics(List.of(newTopic(TOPIC))).all().get();
       Thread.sleep(1000);
       TopicDescription topic =
           admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC);
       return topic.partitions().get(0).leader().id();
     }
+  }
+
+  private static Admin admin() {
+    return Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + CLIENT));
+  }
+
+  private static NewTopic newTopic(String name) {
+    return new NewTopic(name, Optional.of(1), Optional.of((short) 3))
+        .configs(Map.of("min.insync.replicas", "2", "flush.messages", "1"));
+  }
+
+  /** They are created late, so that idle partitions do not slow the other loads down. */
+  @Override
+  public void createManyTopics() throws Exception {
+    if (hasManyTopics) {
+      return;
+    }
+    try (Admin admin = admin()) {
+      admin.createTopics(MANY_TOPICS.stream().map(Kafka::newTopic).toList()).all().get();
+    }
+    MANY_TOPICS.forEach(lingering::partitionsFor);
+    hasManyTopics = true;
   }
 
   /** Reads like the console consumer: without a group, from an offset that the reader keeps. */
@@ -191,16 +211,22 @@ final class Kafka implements Target {
             "client.rack",
             "r" + broker,
             "enable.auto.commit",
-            "false");
+            "false",
+            "auto.offset.reset",
+            "earliest");
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-      TopicPartition partition = new TopicPartition(TOPIC, 0);
-      consumer.assign(List.of(partition));
-      consumer.seekToBeginning(List.of(partition));
+      consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
+      long order = -1;
       while (!closing) {
-        consumer
-            .poll(Duration.ofMillis(200))
-            .forEach(record -> sink.got(ByteBuffer.wrap(record.value()), record.offset()));
+        if (hasManyTopics && consumer.assignment().size() == 1) {
+          consumer.assign(MANY_TOPICS.stream().map(it -> new TopicPartition(it, 0)).toList());
+        }
+        for (var record : consumer.poll(Duration.ofMillis(200))) {
+          // Different topics have no common order.
+          order = record.topic().equals(TOPIC) ? record.offset() : order + 1;
+          sink.got(ByteBuffer.wrap(record.value()), order);
+        }
       }
       Map<String, Double> bytes = new HashMap<>();
       consumer
@@ -241,8 +267,9 @@ final class Kafka implements Target {
     // If too few messages are in flight to fill a batch, lingering would only delay them.
     boolean fillsBatches =
         load.pace() == Load.Pace.IN_FLIGHT && load.amount() * body.length > BATCH_BYTES;
+    String topic = load.isSpread() ? MANY_TOPICS.get((int) (sent++ % Load.MANY_TOPICS)) : TOPIC;
     (fillsBatches ? lingering : immediate)
-        .send(new ProducerRecord<>(TOPIC, body), (_, failure) -> ack.done(failure));
+        .send(new ProducerRecord<>(topic, body), (_, failure) -> ack.done(failure));
   }
 
   @Override

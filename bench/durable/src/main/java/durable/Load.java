@@ -8,6 +8,8 @@ package durable;
  */
 record Load(String how, Pace pace, int amount) {
 
+  static final int MANY_TOPICS = 200;
+
   /** What decides when the next message is sent. */
   enum Pace {
     /** A fixed number of messages is in flight. */
@@ -27,6 +29,11 @@ record Load(String how, Pace pace, int amount) {
   /** The size of a message: 100 bytes with the prefix {@code small-}. */
   int messageBytes() {
     return how.startsWith("small-") ? 100 : Messages.SIZE;
+  }
+
+  /** Whether the messages go to {@link #MANY_TOPICS} topics in turn. */
+  boolean isSpread() {
+    return how.startsWith("spread-");
   }
 
   static Load parse(String text) {

@@ -88,6 +88,9 @@ public final class Main {
           case "quiet" -> Loader.awaitQuiet(Double.parseDouble(parts[1]));
           default -> {
             Load load = Load.parse(parts[0].replaceFirst("^warm-", ""));
+            if (load.isSpread()) {
+              trial.target.createManyTopics();
+            }
             trial.print(parts[0], trial.loader.measure(load, Double.parseDouble(parts[1])));
           }
         }

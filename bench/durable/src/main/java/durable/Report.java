@@ -125,6 +125,7 @@ final class Report {
       ratio(row, "the floor", rate(row, Comparison.FLOOR));
     }
     printTopicRatios();
+    printBaselineRatios();
     for (Row row : groups.getOrDefault(new Key(Comparison.OVERLOAD, OURS), List.of())) {
       String recovery = row.text("recovery_s");
       say(
@@ -143,6 +144,7 @@ final class Report {
     topicRatio(
         few, "the better of etcd and Kafka", Math.max(rate(few, "etcd"), rate(few, "kafka")));
     topicRatio(TopicComparison.SMALL, "Kafka", rate(TopicComparison.SMALL, "kafka"));
+    topicRatio(TopicComparison.SPREAD, "Kafka", rate(TopicComparison.SPREAD, "kafka"));
     for (String row :
         List.of(
             TopicComparison.KEYED,
@@ -153,6 +155,22 @@ final class Report {
     }
     topicRatio(Comparison.SINGLE, "Kafka", rate(Comparison.SINGLE, "kafka"));
     topicRatio(Comparison.SINGLE, "plain transactions", rate(Comparison.SINGLE, OURS));
+  }
+
+  private void printBaselineRatios() {
+    for (String row : groups.keySet().stream().map(Key::row).distinct().toList()) {
+      ratio(row, "the baseline", rate(row, TopicComparison.BASELINE));
+      topicRatio(row, "the baseline", rate(row, TopicComparison.BASELINE_TOPICS));
+    }
+    printRatio(
+        "topics, " + TopicComparison.SMALL + ", as handled by the consumer",
+        "the baseline",
+        smallHandled(TopicComparison.TOPICS) / smallHandled(TopicComparison.BASELINE_TOPICS));
+  }
+
+  private double smallHandled(String system) {
+    return median(
+        groups.getOrDefault(new Key(TopicComparison.SMALL, system), List.of()), "handled_per_s");
   }
 
   private void topicRatio(String row, String against, double theirs) {

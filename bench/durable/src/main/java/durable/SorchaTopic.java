@@ -14,8 +14,6 @@ import java.util.stream.IntStream;
 
 /** Publishes and consumes as an application does: through the Java client. */
 final class SorchaTopic implements AutoCloseable {
-  private static final int TOPICS = 200;
-
   /** What the manual recommends for a busy topic. */
   private static final int WINDOW = 16_384;
 
@@ -42,7 +40,7 @@ final class SorchaTopic implements AutoCloseable {
     OutgoingMessage message = OutgoingMessage.of(body);
     topicsByCopies
         .computeIfAbsent(copies, this::topics)
-        .get(load.how().startsWith("spread-") ? (int) (number % TOPICS) : 0)
+        .get(load.isSpread() ? (int) (number % Load.MANY_TOPICS) : 0)
         .publish(load.how().startsWith("keyed-") ? message.withKey("order-" + number) : message)
         .whenComplete((receipt, failure) -> {
           boolean isLacking = failure == null && copies > 0 && !receipt.reached();
@@ -52,7 +50,7 @@ final class SorchaTopic implements AutoCloseable {
 
   private List<Topic> topics(int copies) {
     Wait wait = copies == 0 ? Wait.none() : Wait.copies(copies);
-    return IntStream.range(0, TOPICS)
+    return IntStream.range(0, Load.MANY_TOPICS)
         .mapToObj(i -> producer.topic("bench." + i).withWait(wait))
         .toList();
   }

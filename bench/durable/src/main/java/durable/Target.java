@@ -31,6 +31,9 @@ interface Target extends AutoCloseable {
   /** Sends one message without waiting for its acknowledgement. One thread calls this. */
   void publish(Load load, byte[] body, Ack ack);
 
+  /** Prepares the topics of a {@link Load#isSpread spread} load, if the system needs that. */
+  default void createManyTopics() throws Exception {}
+
   /** Says that no further message is due right now, so a client must not wait for more. */
   default void flush() {}
 

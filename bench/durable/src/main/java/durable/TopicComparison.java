@@ -8,6 +8,12 @@ import java.util.List;
 final class TopicComparison {
 
   static final String TOPICS = "sorcha-peer-topics";
+
+  /** Another build of Sorcha Peer, such as the last release, with the same client. */
+  static final String BASELINE = "baseline";
+
+  static final String BASELINE_TOPICS = "baseline-topics";
+
   static final String SMALL = "100 bytes, 8,192 in flight";
   static final String KEYED = "own keys, 1,024 in flight";
   static final String SPREAD = "200 topics, 1,024 in flight";
@@ -53,9 +59,11 @@ final class TopicComparison {
   /** Each system runs only the rows that a goal compares. */
   private static void measure(Trial trial, String system) throws Exception {
     switch (system) {
-      case Comparison.OURS -> {
-        warmUp(trial, List.of(FEW_IN_FLIGHT, ONE_IN_FLIGHT));
+      case Comparison.OURS, BASELINE -> {
+        warmUp(trial, List.of(ONE_IN_FLIGHT, FEW_IN_FLIGHT, MANY_IN_FLIGHT));
         trial.measure(Comparison.SINGLE, ONE_IN_FLIGHT, 6);
+        trial.measure(Comparison.FEW, FEW_IN_FLIGHT, 6);
+        trial.measure(Comparison.MANY, MANY_IN_FLIGHT, 6);
       }
       case "etcd" -> {
         warmUp(trial, List.of(FEW_IN_FLIGHT));
@@ -71,9 +79,10 @@ final class TopicComparison {
         trial.measure(Comparison.FEW, FEW_IN_FLIGHT, 6);
         trial.measure(Comparison.MANY, MANY_IN_FLIGHT, 6);
         trial.measure(SMALL, SMALL_IN_FLIGHT, 6);
-        if (trial.target instanceof Sorcha nodes) {
-          warmUp(trial, List.of(SPREAD_IN_FLIGHT));
-          trial.measure(SPREAD, SPREAD_IN_FLIGHT, 6);
+        trial.target.createManyTopics();
+        warmUp(trial, List.of(SPREAD_IN_FLIGHT));
+        trial.measure(SPREAD, SPREAD_IN_FLIGHT, 6);
+        if (system.equals(TOPICS) && trial.target instanceof Sorcha nodes) {
           measureClient(trial, nodes, TYPESCRIPT, "node", script("topics.mjs"));
           measureClient(trial, nodes, PYTHON, python(), "-B", script("topics.py"), "rate");
           warmUp(trial, List.of(KEYED_IN_FLIGHT));

@@ -63,18 +63,21 @@ final class Trial implements AutoCloseable {
     Path dir = DATA.resolve(system);
     Path built = WORK.resolve("harness/target");
     return switch (system) {
-      case Comparison.OURS, TopicComparison.TOPICS ->
-          new Sorcha(
-              dir,
-              program("SORCHA_PEER"),
-              HOME.resolve("quiet.yaml"),
-              environment,
-              system.equals(TopicComparison.TOPICS));
+      case Comparison.OURS -> nodes(dir, "SORCHA_PEER", environment, false);
+      case TopicComparison.TOPICS -> nodes(dir, "SORCHA_PEER", environment, true);
+      case TopicComparison.BASELINE -> nodes(dir, "SORCHA_BASELINE", environment, false);
+      case TopicComparison.BASELINE_TOPICS -> nodes(dir, "SORCHA_BASELINE", environment, true);
       case Comparison.FLOOR -> new Floor(dir, built.resolve("classes"));
       case "etcd" -> new Etcd(dir, program("ETCD"));
       case "kafka" -> new Kafka(dir, built.resolve("lib"));
       default -> throw new IllegalArgumentException("no system " + system);
     };
+  }
+
+  private static Sorcha nodes(
+      Path dir, String variable, Map<String, String> environment, boolean usesTopics) {
+    Path config = HOME.resolve(usesTopics ? "pruning.yaml" : "quiet.yaml");
+    return new Sorcha(dir, program(variable), config, environment, usesTopics);
   }
 
   private static String program(String variable) {
