@@ -6,10 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.released.Program;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,13 +34,17 @@ import tools.jackson.databind.JsonNode;
  * prices, record sales, and return together.
  *
  * <p>{@code -Dleaves.count=200} sets the number of leaves, and {@code -Dleaves.backlog=20} the
- * prices and the sales of each during the outage. It needs Linux.
+ * prices and the sales of each during the outage. {@code -Dleaves.idleTopics=100000} also compares
+ * the hubs' CPU time for a price before and after they have stored that many further topics, which
+ * no leaf receives. It needs Linux.
  */
 @Tag("long")
 final class LeafBenchmarkIT {
   private static final int LEAVES = Integer.getInteger("leaves.count", 20);
   private static final int BACKLOG = Integer.getInteger("leaves.backlog", 20);
+  private static final int IDLE_TOPICS = Integer.getInteger("leaves.idleTopics", 0);
   private static final int SINGLE_PRICES = 10;
+  private static final int TOPICS_PER_REQUEST = 250;
   private static final int MESSAGE_BYTES = 256;
 
   /** The threads for steps that only prepare or check a measurement. */
@@ -70,6 +77,9 @@ final class LeafBenchmarkIT {
         long began = System.nanoTime();
         publishPrice();
         report("a price reached all leaves", awaitMessages(shops, prices) - began);
+      }
+      if (IDLE_TOPICS > 0) {
+        compareWithIdleTopics();
       }
       returnWithBacklog();
 
@@ -179,6 +189,58 @@ final class LeafBenchmarkIT {
     report("all leaves had both links and the member list", System.nanoTime() - began);
   }
 
+  private void compareWithIdleTopics() throws Exception {
+    double without = hubSecondsPerPrice();
+    long began = System.nanoTime();
+    for (int first = 0; first < IDLE_TOPICS; first += TOPICS_PER_REQUEST) {
+      publishInIdleTopics(first, Math.min(first + TOPICS_PER_REQUEST, IDLE_TOPICS));
+    }
+    report("both hubs had the idle topics", awaitMessages(hubs, IDLE_TOPICS + prices) - began);
+    double with = hubSecondsPerPrice();
+    System.out.printf(
+        Locale.ROOT,
+        "a price took %.3f CPU seconds at each hub, and %.3f with %d idle topics: %.2f times%n",
+        without,
+        with,
+        IDLE_TOPICS,
+        with / without);
+  }
+
+  /** Returns the median, which leaves out the work that follows a large import. */
+  private double hubSecondsPerPrice() throws Exception {
+    double[] seconds = new double[SINGLE_PRICES];
+    for (int i = 0; i < SINGLE_PRICES; i++) {
+      double before = hubCpuSeconds();
+      publishPrice();
+      var _ = awaitMessages(shops, prices);
+      seconds[i] = (hubCpuSeconds() - before) / launched.size();
+    }
+    Arrays.sort(seconds);
+    return seconds[SINGLE_PRICES / 2];
+  }
+
+  private double hubCpuSeconds() {
+    return launched.stream().mapToDouble(hub -> cpuSeconds(hub.process().toHandle())).sum();
+  }
+
+  private void publishInIdleTopics(int first, int end) throws Exception {
+    var body = new ByteArrayOutputStream();
+    var out = new DataOutputStream(body);
+    for (int number = first; number < end; number++) {
+      out.writeUTF("article." + number);
+      // One request without a key, with one message without headers.
+      for (int field : new int[] {1, 0, 1, 0}) {
+        out.writeShort(field);
+      }
+      out.writeInt(1);
+      out.writeByte('1');
+    }
+    Site hub = hubs.getFirst();
+    assertThat(hub.post("/messages", body.toByteArray()).findValues("problem"))
+        .allMatch(JsonNode::isNull);
+    hub.waitUntil("has room in its outbox", () -> hub.status("outbox") < 20 * TOPICS_PER_REQUEST);
+  }
+
   private void returnWithBacklog() throws Exception {
     long cutAt = System.nanoTime();
     lines.cut();
@@ -198,7 +260,9 @@ final class LeafBenchmarkIT {
     report("the outage ended", began - cutAt);
     connectLines();
     report("all leaves had all prices", awaitMessages(shops, prices + BACKLOG) - began);
-    report("both hubs had all sales", awaitMessages(hubs, prices + LEAVES * BACKLOG) - began);
+    report(
+        "both hubs had all sales",
+        awaitMessages(hubs, IDLE_TOPICS + prices + LEAVES * BACKLOG) - began);
     awaitLinks(hubs.size());
     report("all leaves had both links again", System.nanoTime() - began);
   }

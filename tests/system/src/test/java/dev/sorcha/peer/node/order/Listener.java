@@ -22,6 +22,7 @@ final class Listener implements AutoCloseable {
   private final InputStream events;
   private final Map<String, Integer> countsByTopic = new HashMap<>();
   private final List<String> faults = new ArrayList<>();
+  private int count;
   private long lastArrivalNanos;
 
   Listener(Site site) throws Exception {
@@ -31,7 +32,7 @@ final class Listener implements AutoCloseable {
   }
 
   synchronized int count() {
-    return countsByTopic.values().stream().mapToInt(Integer::intValue).sum();
+    return count;
   }
 
   synchronized long lastArrivalNanos() {
@@ -62,6 +63,7 @@ final class Listener implements AutoCloseable {
       return;
     }
     lastArrivalNanos = System.nanoTime();
+    count++;
     int expected = countsByTopic.merge(event.required("topic").asString(), 1, Integer::sum);
     if (!event.required("text").asString().strip().equals(Integer.toString(expected))
         || !event.required("order").asString().equals("next")
