@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,27 @@ final class WrongClockTest {
       script.awaitAll(newcomer, backlog);
       script.connectOnly(reader, newcomer);
       script.expectInOrder(reader, backlog);
+      script.connectAll();
+    });
+  }
+
+  @Test
+  void neighbourThatBootsIn1970IsNotTakenForYounger() {
+    Script.check(script -> {
+      Node till = script.start();
+      Node sender = script.start();
+      script.submit(sender, 5);
+      script.pass(Script.EXCHANGE);
+      script.stop(till);
+      Node reader = script.start();
+      script.pass(Script.EXCHANGE);
+      script.connectOnly(reader, till);
+      script.bootWithClock(
+          till,
+          Duration.between(Simulation.EPOCH, Instant.EPOCH)
+              .minusNanos(script.lifetime.world.simulation.nanos()));
+      script.pass(Script.EXCHANGE);
+      script.correctClock(till);
       script.connectAll();
     });
   }
