@@ -336,7 +336,7 @@ public final class PeerCore {
           traces.onAsked(id, askable(), replyTo, now, out);
       case Input.SummariesAsked(var replyTo) -> out.tell(replyTo, summaries.report(now));
       case Input.NeighboursAsked(var replyTo) -> out.tell(replyTo, catchUp.neighbours(now));
-      case Input.InquiryAsked asked -> catchUp.recovery().onInquiryAsked(asked, now, out);
+      case Input.InquiryAsked asked -> catchUp.onInquiryAsked(asked, now, out);
       case Input.SummaryMade made -> summaries.onMade(made, now, out);
       case Input.RefillAsked(var id, var replyTo) -> {
         Optional<Transaction> arrived = gossip.holdings().beingSaved(id);

@@ -170,8 +170,7 @@ public final class Inquiries {
   /**
    * Takes an inquiry of the topics. An earlier one of theirs ends without a result.
    *
-   * @param mayStillArrive whether a mark's messages may yet come from a leaf, whatever the answers
-   *     are
+   * @param mayStillArrive whether a mark's messages may yet come, whatever the answers are
    */
   public void onAsked(
       Input.InquiryAsked asked, Predicate<StreamMark> mayStillArrive, Instant now, Effects out) {

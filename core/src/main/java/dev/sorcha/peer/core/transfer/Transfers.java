@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.transfer;
 
+import java.util.function.Predicate;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
@@ -441,6 +442,14 @@ public final class Transfers {
   /** Whether a body can make progress. The chunks of one that nobody serves are kept for days. */
   public boolean isAnyArriving() {
     return transfers.values().stream().anyMatch(it -> it.keeping || hasWorkingSource(it));
+  }
+
+  /** Whether such a peer serves a body whose transfer began before a time. */
+  public boolean isArrivingFrom(Predicate<PeerId> which, Instant before) {
+    return transfers.values().stream()
+        .filter(it -> it.since.isBefore(before))
+        .flatMap(it -> it.sources.entrySet().stream())
+        .anyMatch(it -> it.getValue().standing != Source.Standing.FAILED && which.test(it.getKey()));
   }
 
   /** Whether a body that a peer has is arriving, or only waits behind others for its turn. */

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.wiring.bodies;
 
+import java.util.function.Predicate;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effects;
@@ -304,6 +305,11 @@ public final class LargeBodies {
 
   public boolean isExpected(PeerId from, TxId id) {
     return transfers.isExpected(from, id);
+  }
+
+  /** See {@link Transfers#isArrivingFrom}. */
+  public boolean isArrivingFrom(Predicate<PeerId> which, Instant before) {
+    return transfers.isArrivingFrom(which, before);
   }
 
   public boolean isAnyArriving() {

@@ -188,6 +188,18 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     return recovery;
   }
 
+  /**
+   * A log no longer lists an entry of the outbox that many newer records have followed. So no
+   * answer settles a hole while a member is still sending a large body that it had announced.
+   */
+  public void onInquiryAsked(Input.InquiryAsked asked, Instant now, Effects out) {
+    recovery.onInquiryAsked(asked, () -> large.isArrivingFrom(this::isFullMember, now), now, out);
+  }
+
+  private boolean isFullMember(PeerId peer) {
+    return peers.isMember(peer) && !peers.isLeaf(peer);
+  }
+
   public PriorityHints hints() {
     return hints;
   }
@@ -459,7 +471,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
         || reader.isSuspended()
         || large.isAnyArriving()
         || reader.isFetchingFromMember(before)
-        || gossip.pulls().isFetchingFrom(it -> peers.isMember(it) && !peers.isLeaf(it), before);
+        || gossip.pulls().isFetchingFrom(this::isFullMember, before);
   }
 
   public NodeStatus.History history() {

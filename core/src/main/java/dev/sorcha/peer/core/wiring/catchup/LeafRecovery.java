@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.wiring.catchup;
 
+import java.util.function.BooleanSupplier;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -74,11 +75,11 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   }
 
   /** No answer settles a hole in a linked leaf's stream until the leaf has offered what it has. */
-  public void onInquiryAsked(Input.InquiryAsked asked, Instant now, Effects out) {
+  void onInquiryAsked(Input.InquiryAsked asked, BooleanSupplier awaitsBody, Instant now, Effects out) {
     for (StreamMark mark : asked.marks()) {
       peers.linkedLeafOf(mark.origin()).ifPresent(leaf -> comparisons.onHole(leaf, mark));
     }
-    inquiries.onAsked(asked, this::mayComeFromLeaf, now, out);
+    inquiries.onAsked(asked, mark -> mayComeFromLeaf(mark) || awaitsBody.getAsBoolean(), now, out);
   }
 
   private boolean mayComeFromLeaf(StreamMark mark) {

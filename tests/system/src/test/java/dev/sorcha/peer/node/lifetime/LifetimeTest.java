@@ -63,6 +63,13 @@ final class LifetimeTest {
     assertThat(life.hasReached(Situation.DELIVERY_AFTER_A_NIGHT_AND_A_CORRECTED_CLOCK)).isTrue();
   }
 
+  /** A log no longer lists a large message, which its origin's outbox is still sending. */
+  @Test
+  @Tag("long")
+  void largeMessageThatOnlyAnOutboxOffersIsNotGivenUp() {
+    requireEveryPromiseKept(293_990_723);
+  }
+
   @Test
   @Tag("system")
   void aSeedRepeatsItsRun() {
