@@ -1,6 +1,5 @@
 package dev.sorcha.peer.core.transfer;
 
-import java.util.function.Predicate;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
@@ -21,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Fetches large transactions, in chunks.
@@ -449,7 +449,8 @@ public final class Transfers {
     return transfers.values().stream()
         .filter(it -> it.since.isBefore(before))
         .flatMap(it -> it.sources.entrySet().stream())
-        .anyMatch(it -> it.getValue().standing != Source.Standing.FAILED && which.test(it.getKey()));
+        .anyMatch(
+            it -> it.getValue().standing != Source.Standing.FAILED && which.test(it.getKey()));
   }
 
   /** Whether a body that a peer has is arriving, or only waits behind others for its turn. */

@@ -254,12 +254,16 @@ public final class ApiTestNode implements AutoCloseable {
 
   /** Makes the store prune the bodies of peers before a sequence, and waits for that. */
   public void pruneBefore(long sequence) {
+    keepOnly(lastSequence() - sequence + 1);
+    awaitPrunedBefore(sequence);
+    store.setRetention(StoreConfig.DEFAULT.peers(), StoreConfig.DEFAULT.own());
+  }
+
+  /** Limits the number of received transactions from now on. */
+  public void keepOnly(long count) {
     StoreConfig usual = StoreConfig.DEFAULT;
     store.setRetention(
-        new RetentionLimits(usual.peers().age(), Long.MAX_VALUE, lastSequence() - sequence + 1),
-        usual.own());
-    awaitPrunedBefore(sequence);
-    store.setRetention(usual.peers(), usual.own());
+        new RetentionLimits(usual.peers().age(), Long.MAX_VALUE, count), usual.own());
   }
 
   /** Waits until the store's limits have pruned everything before a sequence. */

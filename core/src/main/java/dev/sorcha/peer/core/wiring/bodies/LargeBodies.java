@@ -1,6 +1,5 @@
 package dev.sorcha.peer.core.wiring.bodies;
 
-import java.util.function.Predicate;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effects;
@@ -39,6 +38,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Handles bodies above {@link Frame#MAX_WHOLE}. They are announced like all others, but fetched and

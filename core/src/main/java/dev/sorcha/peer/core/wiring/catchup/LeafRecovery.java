@@ -1,6 +1,5 @@
 package dev.sorcha.peer.core.wiring.catchup;
 
-import java.util.function.BooleanSupplier;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Connects the comparison of a leaf's streams to gossip, which fetches what the leaf offers, and to
@@ -75,7 +75,8 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   }
 
   /** No answer settles a hole in a linked leaf's stream until the leaf has offered what it has. */
-  void onInquiryAsked(Input.InquiryAsked asked, BooleanSupplier awaitsBody, Instant now, Effects out) {
+  void onInquiryAsked(
+      Input.InquiryAsked asked, BooleanSupplier awaitsBody, Instant now, Effects out) {
     for (StreamMark mark : asked.marks()) {
       peers.linkedLeafOf(mark.origin()).ifPresent(leaf -> comparisons.onHole(leaf, mark));
     }

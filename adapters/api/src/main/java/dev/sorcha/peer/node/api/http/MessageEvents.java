@@ -17,15 +17,21 @@ final class MessageEvents {
   /** A large payload goes from the disk to the stream in parts. */
   private static final int PART_BYTES = 64 << 10;
 
+  record Form(boolean isRaw, boolean isCompact) {
+    static Form of(Context ctx) {
+      return new Form(Parameter.flag(ctx, "raw"), Parameter.flag(ctx, "compact"));
+    }
+  }
+
   private final OutputStream out;
   private final boolean isRaw;
   private final boolean isCompact;
   private @Nullable OpenedMessage previous;
 
-  MessageEvents(Context ctx, OutputStream out) {
+  MessageEvents(Form form, OutputStream out) {
     this.out = out;
-    this.isRaw = Parameter.flag(ctx, "raw");
-    this.isCompact = isRaw && Parameter.flag(ctx, "compact");
+    this.isRaw = form.isRaw();
+    this.isCompact = isRaw && form.isCompact();
   }
 
   void write(OpenedMessage message) throws IOException {

@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
 final class MessageRoutes {
   private static final Logger log = LoggerFactory.getLogger(MessageRoutes.class);
 
+  private static final int MAX_PAGE_ATTEMPTS = 16;
   private static final int DEFAULT_LIMIT = 100;
 
   /** A page ends with the message that reaches this size. */
@@ -82,6 +83,23 @@ final class MessageRoutes {
     MessageQuery query = query(ctx, selection, Optional.empty(), new StartPoint.After(0, ""));
     int usual = query.start() instanceof StartPoint.Last(int count) ? count : DEFAULT_LIMIT;
     int limit = Parameter.number(ctx, "limit", usual, 1, StartPoint.Last.MAX);
+    boolean hasCursor = query.start() instanceof StartPoint.After(long after, _) && after > 0;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        writePage(ctx, query, limit);
+        return;
+      } catch (ApiException refused) {
+        // The oldest message can be pruned between its selection and the read of its bytes.
+        boolean isPruned = refused.gap().filter(it -> it.cause() == Gap.Cause.PRUNED).isPresent();
+        if (hasCursor || !isPruned || attempt == MAX_PAGE_ATTEMPTS) {
+          throw refused;
+        }
+      }
+    }
+  }
+
+  /** A gap is thrown before anything is written. */
+  private void writePage(Context ctx, MessageQuery query, int limit) throws IOException {
     MessageReader.Reading reading =
         reader.open(query, subscriptions, ApiAuthorizer.callerOf(ctx).shareOwner());
     try (Feed feed = reading.feed();
@@ -195,7 +213,8 @@ final class MessageRoutes {
     MessageQuery query =
         query(ctx, selection(ctx, subscriber), subscriber, new StartPoint.Newest());
     boolean wantsGaps = Parameter.flag(ctx, "gaps");
-    String type = Parameter.flag(ctx, "raw") ? HttpListener.BYTES_TYPE : HttpListener.EVENTS_TYPE;
+    MessageEvents.Form form = MessageEvents.Form.of(ctx);
+    String type = form.isRaw() ? HttpListener.BYTES_TYPE : HttpListener.EVENTS_TYPE;
     if (HttpListener.isHead(ctx)) {
       // It must not end the subscriber's current stream.
       HttpListener.stream(ctx, type);
@@ -209,12 +228,13 @@ final class MessageRoutes {
               reader.open(query, subscriptions, ApiAuthorizer.callerOf(ctx).shareOwner());
           try (Feed feed = reading.feed()) {
             HttpListener.stream(ctx, type);
-            write(ctx, feed, new GapWatch(feed, wantsGaps), reading.cursor());
+            write(ctx, form, feed, new GapWatch(feed, wantsGaps), reading.cursor());
           }
         });
   }
 
-  private void write(Context ctx, Feed feed, GapWatch gaps, OptionalLong cursor)
+  private void write(
+      Context ctx, MessageEvents.Form form, Feed feed, GapWatch gaps, OptionalLong cursor)
       throws InterruptedException {
     try {
       OutputStream out = ctx.res().getOutputStream();
@@ -225,7 +245,7 @@ final class MessageRoutes {
       out.write(HttpDeliveries.HEARTBEAT);
       ctx.res().flushBuffer();
       while (!streams.closing()) {
-        writeBatch(ctx, out, feed, gaps.next(heartbeat));
+        writeBatch(ctx, form, out, feed, gaps.next(heartbeat));
         HttpDeliveries.writeGap(out, gaps);
       }
     } catch (ApiException refused) {
@@ -236,9 +256,10 @@ final class MessageRoutes {
     }
   }
 
-  private void writeBatch(Context ctx, OutputStream out, Feed feed, List<Delivered> rows)
+  private void writeBatch(
+      Context ctx, MessageEvents.Form form, OutputStream out, Feed feed, List<Delivered> rows)
       throws IOException {
-    MessageEvents events = new MessageEvents(ctx, out);
+    MessageEvents events = new MessageEvents(form, out);
     if (rows.isEmpty()) {
       out.write(HttpDeliveries.HEARTBEAT);
     }

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.node.api.auth.Grant;
+import dev.sorcha.peer.node.api.auth.Right;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
@@ -19,6 +20,7 @@ import dev.sorcha.peer.node.api.service.RejectedItems;
 import dev.sorcha.peer.node.api.service.Rejections;
 import dev.sorcha.peer.node.api.service.Services;
 import dev.sorcha.peer.node.api.service.StoredSubscribers;
+import dev.sorcha.peer.node.store.delivery.CountedRejections;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The routes that keep, list, retry and discard what subscribers have rejected. */
 final class RejectionRoutes {
@@ -83,9 +86,20 @@ final class RejectionRoutes {
       }
     }
     List<RejectionJson.Counted> counted =
-        rejections.counted(name).stream().map(RejectionJson.Counted::of).toList();
+        rejections.counted(name).stream()
+            .filter(it -> mayRead(ApiAuthorizer.callerOf(ctx), it))
+            .map(RejectionJson.Counted::of)
+            .toList();
     HttpListener.json(
         ctx, 200, new RejectionJson.Page(RejectionJson.Page.SCHEMA, name, rows, counted));
+  }
+
+  /** A count names no topics, so the messages at both of its ends stand for them. */
+  private boolean mayRead(Grant caller, CountedRejections counted) {
+    return caller.has(Right.READ)
+        || Stream.of(counted.firstPosition(), counted.lastPosition())
+            .map(messages::topicAt)
+            .allMatch(it -> it.filter(topic -> caller.has(Right.READ, topic)).isPresent());
   }
 
   /**

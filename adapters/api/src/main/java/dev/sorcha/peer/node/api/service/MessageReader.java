@@ -172,6 +172,13 @@ public final class MessageReader {
         .map(entry -> Delivered.of(entry, position));
   }
 
+  /** Returns the topic of the message at a position, unless it is pruned. */
+  public Optional<String> topicAt(long position) {
+    return rowAt(new MessageSelection(TopicFilter.ALL, true), position)
+        .flatMap(Delivered::message)
+        .map(entry -> MessageSelection.topicOf(entry.listing()));
+  }
+
   /** Returns an opener that leaves payloads above 1 MiB on the disk until they are read. */
   public MessageOpener opener() {
     return new MessageOpener(reader, topics, Frame.MAX_WHOLE);

@@ -60,14 +60,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -585,6 +591,41 @@ final class TopicsIT {
     assertThat(codeOf(get("/messages?after=99"))).isEqualTo("CURSOR_AHEAD");
     assertThat(codeOf(get("/messages?after=3&afterId=" + "a".repeat(64))))
         .isEqualTo("CURSOR_AHEAD");
+  }
+
+  @Test
+  void pageFromTheOldestMessageIsNotStoppedByPruningDuringTheRead() throws Exception {
+    node.keepOnly(20);
+    AtomicBoolean isOver = new AtomicBoolean();
+    Callable<Set<String>> reader =
+        () -> {
+          Set<String> codes = new HashSet<>();
+          do {
+            codes.add(codeOf(get("/messages?topics=orders&limit=1")));
+          } while (!isOver.get());
+          return codes;
+        };
+
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var readers = Stream.generate(() -> threads.submit(reader)).limit(6).toList();
+      try {
+        for (int number = 1; number <= 200; number++) {
+          receive("orders", number, "x".repeat(30_000));
+        }
+      } finally {
+        isOver.set(true);
+      }
+      for (var codes : readers) {
+        assertThat(codes.get()).containsOnly("");
+      }
+    }
+  }
+
+  @Test
+  void badFormOfAStreamIsRefusedBeforeItsSubscriberIsCreated() throws Exception {
+    assertThat(send("/messages/stream?subscriber=oops&raw=true&compact=yes", null).statusCode())
+        .isEqualTo(400);
+    assertThat(get("/subscribers").toString()).doesNotContain("oops");
   }
 
   @Test
