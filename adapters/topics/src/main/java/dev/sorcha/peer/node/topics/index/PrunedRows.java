@@ -87,14 +87,19 @@ final class PrunedRows {
         .sorted(Comparator.comparingLong(IndexEntry::last))
         .map(Mark::of)
         .forEach(it -> byListing.computeIfAbsent(it.listing(), _ -> new ArrayList<>()).add(it));
+    // A search writes all changed postings, so the searches come before the changes.
+    Map<Run, List<Mark>> byRun = new LinkedHashMap<>();
     for (List<Mark> marks : byListing.values()) {
       for (int from = 0, to = 0; from < marks.size(); from = to) {
         Run run = runAround(marks.get(from));
         while (to < marks.size() && marks.get(to).last() < run.before()) {
           to++;
         }
-        addTo(run, marks.subList(from, to));
+        byRun.put(run, marks.subList(from, to));
       }
+    }
+    for (Map.Entry<Run, List<Mark>> each : byRun.entrySet()) {
+      addTo(each.getKey(), each.getValue());
     }
   }
 

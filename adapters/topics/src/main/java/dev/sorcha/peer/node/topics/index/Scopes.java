@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.topics.index;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.sorcha.peer.core.model.PeerId;
@@ -29,8 +31,24 @@ record Scopes(List<String> keys) {
     PRUNED
   }
 
+  private record Kind(Table table, String listing, String origin, boolean isKeyValid) {}
+
+  /** About a megabyte. */
+  private static final int MAX_CACHED = 1_024;
+
+  /** Each row needs several hashes, and the rows of a stream need the same ones. */
+  private static final Map<Kind, Scopes> CACHE = new ConcurrentHashMap<>();
+
   /** Returns all scopes of a row. One whose topic is forgotten has none. */
   static Scopes ofRow(Table table, String listing, String origin, boolean isKeyValid) {
+    if (CACHE.size() >= MAX_CACHED) {
+      CACHE.clear();
+    }
+    return CACHE.computeIfAbsent(
+        new Kind(table, listing, origin, isKeyValid), _ -> hash(table, listing, origin, isKeyValid));
+  }
+
+  private static Scopes hash(Table table, String listing, String origin, boolean isKeyValid) {
     String topic = MessageSelection.topicOf(listing);
     List<String> keys = new ArrayList<>();
     for (String pattern : topic.isEmpty() ? List.<String>of() : patternsOf(topic)) {
@@ -38,7 +56,7 @@ record Scopes(List<String> keys) {
       keys.add(key(table, listed, ALL_ORIGINS, isKeyValid));
       keys.add(key(table, listed, origin, isKeyValid));
     }
-    return new Scopes(keys);
+    return new Scopes(List.copyOf(keys));
   }
 
   private static List<String> patternsOf(String topic) {
