@@ -28,6 +28,7 @@ public final class KeyDirectory implements TrustRules.Watcher {
   private final SigningKeyStore rows;
   private final RetiredKeys retired;
   private final AdmittedKeys admitted;
+  private final PeerId ownKey;
 
   private KeyDirectory(NetworkSetup setup, TransactionStore store, InstantSource clock) {
     this.setup = setup;
@@ -35,9 +36,8 @@ public final class KeyDirectory implements TrustRules.Watcher {
     rows = store.signingKeys();
     Map<String, byte[]> saved = load(rows);
     retired = new RetiredKeys(new KeyTable("retired", rows, saved), store);
-    admitted =
-        new AdmittedKeys(
-            new KeyTable("admitted", rows, saved), store, setup.rules(), setup.identity().id());
+    ownKey = setup.identity().id();
+    admitted = new AdmittedKeys(new KeyTable("admitted", rows, saved), store, setup.rules(), ownKey);
   }
 
   /** Begins to follow the rules of trust. No peer may have connected yet. */
@@ -74,7 +74,7 @@ public final class KeyDirectory implements TrustRules.Watcher {
    */
   public Origin originOf(PeerId key, Optional<Roster> roster) {
     boolean hasStrangers = setup.network().isPresent() && setup.isClosed();
-    Origin origin = Origin.of(key, roster, hasStrangers && !key.equals(setup.identity().id()));
+    Origin origin = Origin.of(key, roster, hasStrangers && !key.equals(ownKey));
     if (origin.standing() == Origin.Standing.UNKNOWN) {
       KeyRecord known = admitted.of(key);
       origin =

@@ -63,7 +63,7 @@ public final class Fragmenter {
     int max = window.nextBytes(nowNanos);
     Position from = begun.remove(lane);
     if (from == null) {
-      from = begin(lane, frame, max);
+      from = begin(lane, frame, max, nowNanos);
     }
     int end = Math.min(from.offset() + max, frame.size());
     heldByPeer.remove(from.key());
@@ -110,14 +110,17 @@ public final class Fragmenter {
     return window.isFast();
   }
 
-  private Position begin(Lane lane, ByteString frame, int max) {
+  private Position begin(Lane lane, ByteString frame, int max, long nowNanos) {
     if (lane != Lane.BULK) {
       return new Position(lane == Lane.PRIORITY ? PRIORITY_KEY : ORDINARY_KEY, 0);
     }
     boolean mayContinue =
         heldByPeer.keySet().stream().anyMatch(key -> key != PRIORITY_KEY && key != ORDINARY_KEY);
-    // A fast line takes whole frames, and saves the hash.
-    long key = frame.size() <= max && !mayContinue ? 0 : keyOf(frame);
+    if (!mayContinue && (frame.size() <= max || window.isFast())) {
+      // Repeating this frame costs less than its hash. Its parts only need a key of their own.
+      return new Position(frame.size() <= max ? 0 : nowNanos | Long.MIN_VALUE, 0);
+    }
+    long key = keyOf(frame);
     int held = heldByPeer.getOrDefault(key, 0);
     return new Position(key, held > 0 && held < frame.size() ? held : 0);
   }

@@ -27,6 +27,7 @@ public final class EnvelopeSigner {
   private final KnownSignatures known;
   private final PrivateKey key;
   private final ByteString publicKey;
+  private final PeerId id;
 
   /** Parsed on first use, so that a node without topics does not load the library. */
   private @Nullable AsymmetricKeyParameter parsed;
@@ -42,11 +43,12 @@ public final class EnvelopeSigner {
     this.known = known;
     this.key = pair.getPrivate();
     this.publicKey = ByteString.copyFrom(pair.getPublic().getEncoded());
+    this.id = new PeerId(TxId.hash(publicKey.toByteArray()).hex());
   }
 
   /** The peer ID of the key. */
   public PeerId id() {
-    return new PeerId(TxId.hash(publicKey.toByteArray()).hex());
+    return id;
   }
 
   ByteString publicKey() {
