@@ -37,7 +37,8 @@ public final class KeyDirectory implements TrustRules.Watcher {
     Map<String, byte[]> saved = load(rows);
     retired = new RetiredKeys(new KeyTable("retired", rows, saved), store);
     ownKey = setup.identity().id();
-    admitted = new AdmittedKeys(new KeyTable("admitted", rows, saved), store, setup.rules(), ownKey);
+    admitted =
+        new AdmittedKeys(new KeyTable("admitted", rows, saved), store, setup.rules(), ownKey);
   }
 
   /** Begins to follow the rules of trust. No peer may have connected yet. */

@@ -1,7 +1,5 @@
 package dev.sorcha.peer.node.topics.index;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.sorcha.peer.core.model.PeerId;
@@ -9,6 +7,8 @@ import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -45,7 +45,8 @@ record Scopes(List<String> keys) {
       CACHE.clear();
     }
     return CACHE.computeIfAbsent(
-        new Kind(table, listing, origin, isKeyValid), _ -> hash(table, listing, origin, isKeyValid));
+        new Kind(table, listing, origin, isKeyValid),
+        _ -> hash(table, listing, origin, isKeyValid));
   }
 
   private static Scopes hash(Table table, String listing, String origin, boolean isKeyValid) {
