@@ -9,8 +9,10 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.loop.CoreInbox;
+import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.support.Blamed;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -24,10 +26,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,6 +80,21 @@ public final class Nodes implements AutoCloseable {
   PeerNode startConfined(NodeSettings settings) throws StartException {
     Wire wire = pipeline -> pipeline.addLast(new OwnPortsOnly());
     PeerNode node = PeerNode.start(settings, StartupLog.SILENT, wire);
+    running.add(node);
+    return node;
+  }
+
+  /** Starts a confined node whose wall clock begins at this time. */
+  PeerNode startConfinedAt(Instant time, NodeSettings settings) throws StartException {
+    Clock wall = Clock.offset(Clock.systemUTC(), Duration.between(Instant.now(), time));
+    var environment =
+        new Environment(
+            TransactionStore::open,
+            pipeline -> pipeline.addLast(new OwnPortsOnly()),
+            Map.of(),
+            UnaryOperator.identity(),
+            new NodeClock(wall, System::nanoTime));
+    PeerNode node = new Assembly(settings, StartupLog.SILENT, environment).start();
     running.add(node);
     return node;
   }

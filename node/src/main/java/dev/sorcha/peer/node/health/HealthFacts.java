@@ -115,7 +115,8 @@ final class HealthFacts {
         storage(store, stored),
         machine(),
         node.observations().facts(node.network().port().clockOffset()),
-        GapFacts.of(gaps, losses(status), dismissed, store.cursorProblem(), Instant.now()),
+        GapFacts.of(
+            gaps, losses(status), dismissed, store.cursorProblem(), context.wallClock().instant()),
         membership,
         node.names().current(),
         node.network().port().connector().carriersByPeer(),

@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,9 @@ final class ReleasedLeafDataIT {
   private static final Path DATA = Checkout.file("tests/data/" + COMMIT);
   private static final String HUB = "state.txt";
   private static final String LEAF = "leaf.txt";
+
+  /** Shortly after the data was written. A gap is a finding for only a day. */
+  private static final Instant SAME_DAY = Instant.parse("2026-12-31T23:00:00Z");
 
   private final Path root;
   @AutoClose private final Nodes nodes;
@@ -148,7 +152,7 @@ final class ReleasedLeafDataIT {
     assertThat(leaf.messagesAfter(21)).isEqualTo(lines(LEAF, "then"));
   }
 
-  /** Starts a node with the settings that it had when it wrote its folder. */
+  /** Starts a node with the settings and the date that it had when it wrote its folder. */
   private ReportedState start(String name, PeerNode... bootstrap) throws Exception {
     ReleasedData.forgetPeers(root.resolve(name));
     var settings =
@@ -162,7 +166,7 @@ final class ReleasedLeafDataIT {
                 it.gossip = it.gossip.withMaxTransactionBytes(400 << 10);
               }
             });
-    return new ReportedState(nodes.startConfined(settings), root.resolve(name));
+    return new ReportedState(nodes.startConfinedAt(SAME_DAY, settings), root.resolve(name));
   }
 
   private static void assertIsTheHub(ReportedState hub) throws Exception {
