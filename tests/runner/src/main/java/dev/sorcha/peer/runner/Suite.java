@@ -33,7 +33,10 @@ record Suite(Path module, Kind kind, String tags, Queue<String> waiting) {
     INTEGRATION,
     /** Classes named {@code *Test}. */
     UNIT,
-    /** These tests only compute, so they run with a low priority while others wait. */
+    /**
+     * Tests of the core, the simulator and whole lives use virtual time. They only compute, so they
+     * run with a low priority while others wait.
+     */
     SIMULATION;
 
     boolean needsSingleJvm() {
@@ -47,7 +50,9 @@ record Suite(Path module, Kind kind, String tags, Queue<String> waiting) {
     List<String> integrations = classes(module, tags, selected.and(name -> name.endsWith("IT")));
     boolean isPure = module.endsWith("core") || module.endsWith("sim");
     List<Suite> suites = new ArrayList<>();
-    suites.add(of(module, isPure ? Kind.SIMULATION : Kind.UNIT, tags, units));
+    Predicate<String> isSimulated = name -> isPure || name.contains(".lifetime.");
+    suites.add(of(module, Kind.UNIT, tags, units.stream().filter(isSimulated.negate()).toList()));
+    suites.add(of(module, Kind.SIMULATION, tags, units.stream().filter(isSimulated).toList()));
     if (module.endsWith("tests/system")) {
       suites.add(of(module, Kind.LAB, "(" + tags + ") & lab", integrations));
       suites.add(of(module, Kind.INTEGRATION, "(" + tags + ") & !lab", integrations));

@@ -71,8 +71,8 @@ final class TestJvm {
     }
     command.add(jdkProgram("java"));
     command.addAll(OPTIONS);
-    // Only the simulator's tests run for long enough to repay the optimising compiler.
-    if (!suite.module().endsWith("sim")) {
+    // Only the simulator and whole lives run for long enough to repay the optimising compiler.
+    if (suite.kind() != Suite.Kind.SIMULATION || suite.module().endsWith("core")) {
       command.add("-XX:TieredStopAtLevel=1");
     }
     command.addAll(options);
