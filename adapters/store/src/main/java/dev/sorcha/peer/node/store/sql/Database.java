@@ -174,7 +174,7 @@ public record Database(Path file, Schema schema, long maxPages) implements Conne
     config.setBusyTimeout(5_000);
     // Otherwise the driver asks for the row number after every insert: a tenth of its time.
     config.setGetGeneratedKeys(false);
-    return config.createConnection("jdbc:sqlite:" + file.toAbsolutePath());
+    return new CachingConnection(file.toAbsolutePath(), config);
   }
 
   /** Reads a file that nobody writes and that has no write-ahead log. It creates no other files. */

@@ -35,7 +35,24 @@ public final class Sql {
     void on(Connection connection) throws SQLException;
   }
 
+  /** Binds and runs a statement, and closes its results. */
+  public interface StatementUse<T> {
+    T apply(PreparedStatement statement) throws SQLException;
+  }
+
   private Sql() {}
+
+  /** Lends a prepared statement, which a connection of {@link Database} keeps for its next use. */
+  public static <T> T withStatement(Connection on, String sql, StatementUse<T> use)
+      throws SQLException {
+    // SQLite runs some pragmas while it prepares them.
+    if (on instanceof CachingConnection caching && !sql.startsWith("PRAGMA")) {
+      return caching.withStatement(sql, use);
+    }
+    try (PreparedStatement statement = on.prepareStatement(sql)) {
+      return use.apply(statement);
+    }
+  }
 
   /**
    * Runs statements in one transaction, and undoes them after an error.
@@ -69,29 +86,30 @@ public final class Sql {
 
   /** Returns the number of changed rows. */
   public static int update(Connection on, String sql, Object... values) throws SQLException {
-    try (PreparedStatement statement = on.prepareStatement(sql)) {
-      return bind(statement, List.of(values)).executeUpdate();
-    }
+    return withStatement(on, sql, statement -> bind(statement, List.of(values)).executeUpdate());
   }
 
-  /** Prepares a statement once, and runs it with the values of each item. */
+  /** Runs a statement with the values of each item. */
   public static <T> void updateEach(
       Connection on, String sql, List<T> items, Function<T, List<?>> values) throws SQLException {
-    try (PreparedStatement statement = on.prepareStatement(sql)) {
-      for (T item : items) {
-        bind(statement, values.apply(item)).executeUpdate();
-      }
+    for (T item : items) {
+      withStatement(on, sql, statement -> bind(statement, values.apply(item)).executeUpdate());
     }
   }
 
   public static void each(Connection on, String sql, RowHandler handler, Object... values)
       throws SQLException {
-    try (PreparedStatement statement = on.prepareStatement(sql);
-        ResultSet rows = bind(statement, List.of(values)).executeQuery()) {
-      while (rows.next()) {
-        handler.handle(rows);
-      }
-    }
+    withStatement(
+        on,
+        sql,
+        statement -> {
+          try (ResultSet rows = bind(statement, List.of(values)).executeQuery()) {
+            while (rows.next()) {
+              handler.handle(rows);
+            }
+          }
+          return true;
+        });
   }
 
   public static <T> List<T> list(Connection on, String sql, Row<T> row, Object... values)

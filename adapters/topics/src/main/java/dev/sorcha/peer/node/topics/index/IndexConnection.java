@@ -7,18 +7,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
-/** A connection that keeps its statements prepared, because each envelope runs several. */
+/** A connection to the index, with the postings of its open transaction. */
 final class IndexConnection implements AutoCloseable {
-  private static final int MAX_STATEMENTS = 128;
-
   private final Connection connection;
-
-  /** The least recently used first. */
-  private final LinkedHashMap<String, PreparedStatement> statements = new LinkedHashMap<>();
 
   /** Their unwritten changes belong to the open transaction, and end with this connection. */
   private final Postings postings = new Postings(this);
@@ -42,16 +36,16 @@ final class IndexConnection implements AutoCloseable {
 
   /** Returns the number of changed rows. */
   int update(String sql, Object... values) throws SQLException {
-    PreparedStatement statement = bind(sql, values);
-    int changed = statement.executeUpdate();
-    // A value may be a whole envelope.
-    statement.clearParameters();
-    return changed;
+    return Sql.withStatement(connection, sql, statement -> bind(statement, values).executeUpdate());
   }
 
   List<Row> rows(String sql, Object... values) throws SQLException {
+    return Sql.withStatement(connection, sql, statement -> rowsOf(bind(statement, values)));
+  }
+
+  private static List<Row> rowsOf(PreparedStatement query) throws SQLException {
     List<Row> rows = new ArrayList<>();
-    try (ResultSet result = bind(sql, values).executeQuery()) {
+    try (ResultSet result = query.executeQuery()) {
       int columns = result.getMetaData().getColumnCount();
       while (result.next()) {
         rows.add(new Row(result, columns));
@@ -70,15 +64,8 @@ final class IndexConnection implements AutoCloseable {
     return first(sql, values).map(row -> row.number(0)).orElse(0L);
   }
 
-  private PreparedStatement bind(String sql, Object... values) throws SQLException {
-    PreparedStatement statement = statements.get(sql);
-    if (statement == null) {
-      statement = connection.prepareStatement(sql);
-    }
-    statements.putLast(sql, statement);
-    if (statements.size() > MAX_STATEMENTS) {
-      statements.pollFirstEntry().getValue().close();
-    }
+  private static PreparedStatement bind(PreparedStatement statement, Object[] values)
+      throws SQLException {
     for (int i = 0; i < values.length; i++) {
       statement.setObject(i + 1, values[i]);
     }
