@@ -301,9 +301,10 @@ public final class Roster {
 
   /** When a key was replaced or its member removed, whichever came first. */
   public Optional<Instant> retiredAt(PeerId key) {
-    return Stream.concat(lineage.naming(key).stream(), memberRemovalOf(key).stream())
-        .map(Removal::at)
-        .min(Comparator.naturalOrder());
+    Optional<Instant> named = lineage.naming(key).map(Removal::at);
+    return memberRemovalOf(key)
+        .map(removal -> named.filter(removal.at()::isAfter).orElse(removal.at()))
+        .or(() -> named);
   }
 
   /**

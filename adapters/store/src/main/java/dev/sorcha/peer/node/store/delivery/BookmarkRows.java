@@ -13,14 +13,25 @@ public final class BookmarkRows {
 
   /** Returns every subscriber of topics with its bookmark, by name. */
   public static Map<Subscriber, Bookmark> all(Connection on) throws SQLException {
+    return where(on, "TRUE");
+  }
+
+  /** Returns the subscriber of topics that has this name, if any, with its bookmark. */
+  public static Map<Subscriber, Bookmark> of(Connection on, String name) throws SQLException {
+    return where(on, "name = ?", name);
+  }
+
+  private static Map<Subscriber, Bookmark> where(Connection on, String condition, Object... values)
+      throws SQLException {
     Map<Subscriber, Bookmark> all = new LinkedHashMap<>();
     Sql.each(
         on,
-        "SELECT * FROM subscribers WHERE topics IS NOT NULL ORDER BY name",
+        "SELECT * FROM subscribers WHERE topics IS NOT NULL AND " + condition + " ORDER BY name",
         row ->
             all.put(
                 SubscriberRows.subscriber(row),
-                new Bookmark(row.getLong("bookmark_sequence"), row.getLong("bookmark_position"))));
+                new Bookmark(row.getLong("bookmark_sequence"), row.getLong("bookmark_position"))),
+        values);
     return all;
   }
 

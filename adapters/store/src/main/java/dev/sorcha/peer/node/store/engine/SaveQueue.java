@@ -167,8 +167,12 @@ final class SaveQueue {
     List<Change> group = new ArrayList<>();
     long bytes = move(waiting, group, GROUP, GROUP_BYTES);
     removedCount += group.size();
-    bodies = group.stream().filter(Change.OfBody.class::isInstance).count();
-    hasSubmissions = group.stream().anyMatch(Change.Accept.class::isInstance);
+    bodies = 0;
+    hasSubmissions = false;
+    for (Change change : group) {
+      bodies += change instanceof Change.OfBody ? 1 : 0;
+      hasSubmissions |= change instanceof Change.Accept;
+    }
     int chunks = group.isEmpty() ? BULK_ALONE : BULK_BESIDE;
     bytes += move(bulk, group, group.size() + chunks, Long.MAX_VALUE);
     takenBytes += bytes;

@@ -89,6 +89,11 @@ public final class SubscriberStore {
     return reader.query(BookmarkRows::all);
   }
 
+  /** Returns the subscriber of topics that has this name, if any, with its bookmark. */
+  public Map<Subscriber, Bookmark> bookmarkOf(String name) throws StoreException {
+    return reader.query(on -> BookmarkRows.of(on, name));
+  }
+
   /** Saves bookmarks, as {@link BookmarkRows#write} describes. */
   public CompletableFuture<?> setBookmarks(
       Map<Subscriber, Bookmark> bookmarks, boolean movesCursors) {

@@ -44,11 +44,13 @@ final class AgeTracker {
 
   /** Records the last row of this moment; returns the last row that has reached an age. */
   long expiredThrough(Duration age, long last, long nowNanos) {
+    // This runs after every write, and Duration would divide with BigDecimal.
+    long intervalNanos = NANOSECONDS.convert(age) / MARKS;
     boolean isMarkDue =
         marks.isEmpty()
             ? last > 0
             : last > marks.getLast().through()
-                && hasReached(marks.getLast(), age.dividedBy(MARKS), nowNanos);
+                && nowNanos - marks.getLast().atNanos() >= intervalNanos;
     if (isMarkDue) {
       marks.add(new Mark(last, nowNanos));
     }

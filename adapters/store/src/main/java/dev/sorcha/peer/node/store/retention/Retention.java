@@ -393,8 +393,10 @@ public final class Retention {
         ages.advance(keep.peers().age(), keep.own().age(), transactions.last(), countsEarlierRuns);
     expiredThrough = Math.max(expired.peers(), expired.own());
     trackPartition();
-    unsaved.removeIf(outbox::has);
-    released(unsaved.stream().limit(BATCH).toList());
+    if (!unsaved.isEmpty()) {
+      unsaved.removeIf(outbox::has);
+      released(unsaved.stream().limit(BATCH).toList());
+    }
     // Old pending transactions must not displace the IDs that peers expect this node to recognise.
     long overRows = mayForgetIds ? over(sums.ids() - horizon.exemptIds(), maxIds(), toGoalRows) : 0;
     long forDisk = relief.pruneThrough();

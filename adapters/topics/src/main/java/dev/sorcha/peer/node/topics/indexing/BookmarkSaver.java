@@ -97,10 +97,9 @@ final class BookmarkSaver {
   /** Returns a subscriber's bookmark exactly at a new cursor, if a short search finds one. */
   Map<Subscriber, Bookmark> exactlyAt(String name, long cursor, long indexedThrough)
       throws StoreException {
-    for (Map.Entry<Subscriber, Bookmark> each : store.subscribers().bookmarks().entrySet()) {
+    for (Map.Entry<Subscriber, Bookmark> each : store.subscribers().bookmarkOf(name).entrySet()) {
       Subscriber reader = each.getKey();
-      if (reader.name().equals(name)
-          && indexedThrough - each.getValue().sequence() <= MAX_SHORT_SEARCH) {
+      if (indexedThrough - each.getValue().sequence() <= MAX_SHORT_SEARCH) {
         Bookmark bookmark =
             BookmarkSearch.next(
                     shared.file(), shared.index(), reader, cursor, each.getValue(), indexedThrough)
