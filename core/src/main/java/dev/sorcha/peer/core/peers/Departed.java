@@ -110,10 +110,6 @@ final class Departed {
     return entries.size();
   }
 
-  boolean contains(PeerId peer) {
-    return entries.containsKey(peer);
-  }
-
   Collection<Entry> entries() {
     return entries.values();
   }

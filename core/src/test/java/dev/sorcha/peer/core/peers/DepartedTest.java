@@ -230,14 +230,14 @@ final class DepartedTest {
     }
     assertThat(departed.size()).isEqualTo(1_000);
     for (int i = 1; i <= 600; i++) {
-      assertThat(departed.contains(peer(i))).isTrue();
+      assertThat(departed.find(peer(i))).isPresent();
     }
     for (int i = 10_000; i < 10_700; i++) {
       departed.add(entry(i, true), START, random);
     }
     assertThat(departed.size()).isEqualTo(1_000);
-    assertThat(departed.contains(peer(300))).isFalse();
-    assertThat(departed.contains(peer(301))).isTrue();
+    assertThat(departed.find(peer(300))).isEmpty();
+    assertThat(departed.find(peer(301))).isPresent();
   }
 
   @Test

@@ -7,8 +7,6 @@ import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -31,25 +29,8 @@ record Scopes(List<String> keys) {
     PRUNED
   }
 
-  private record Kind(Table table, String listing, String origin, boolean isKeyValid) {}
-
-  /** About a megabyte. */
-  private static final int MAX_CACHED = 1_024;
-
-  /** Each row needs several hashes, and the rows of a stream need the same ones. */
-  private static final Map<Kind, Scopes> CACHE = new ConcurrentHashMap<>();
-
   /** Returns all scopes of a row. One whose topic is forgotten has none. */
   static Scopes ofRow(Table table, String listing, String origin, boolean isKeyValid) {
-    if (CACHE.size() >= MAX_CACHED) {
-      CACHE.clear();
-    }
-    return CACHE.computeIfAbsent(
-        new Kind(table, listing, origin, isKeyValid),
-        _ -> hash(table, listing, origin, isKeyValid));
-  }
-
-  private static Scopes hash(Table table, String listing, String origin, boolean isKeyValid) {
     String topic = MessageSelection.topicOf(listing);
     List<String> keys = new ArrayList<>();
     for (String pattern : topic.isEmpty() ? List.<String>of() : patternsOf(topic)) {
@@ -57,7 +38,7 @@ record Scopes(List<String> keys) {
       keys.add(key(table, listed, ALL_ORIGINS, isKeyValid));
       keys.add(key(table, listed, origin, isKeyValid));
     }
-    return new Scopes(List.copyOf(keys));
+    return new Scopes(keys);
   }
 
   private static List<String> patternsOf(String topic) {
