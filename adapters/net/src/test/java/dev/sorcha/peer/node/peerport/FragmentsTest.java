@@ -108,6 +108,25 @@ final class FragmentsTest {
   }
 
   @Test
+  void frameThatAFastLineHasNotHashedBeginsAgainOnTheNextLink() throws Exception {
+    Fragmenter sender = new Fragmenter(List.of());
+    for (int round = 0; round < 2; round++) {
+      Fragment last;
+      do {
+        last = sender.next(Lane.BULK, FRAME.substring(0, 80_000), 0);
+      } while (!Fragmenter.isLast(last));
+      sender.onReceipts(Integer.MAX_VALUE, 0, 0);
+    }
+    assertThat(sender.isLineFast()).isTrue();
+    assertThat(receiver.add(sender.next(Lane.BULK, FRAME, 0))).isEmpty();
+
+    send(1, 8_000, 0.6, Double.MAX_VALUE);
+
+    assertThat(arrived).containsExactly(FRAME);
+    assertThat(sentBytes).isEqualTo(FRAME.size());
+  }
+
+  @Test
   void frameContinuesAfterEveryDrop() throws Exception {
     InterruptedFrames interrupted = new InterruptedFrames();
     for (int link = 0; link < 3; link++) {

@@ -20,6 +20,8 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
 import dev.sorcha.peer.node.store.delivery.SubscriberRows;
+import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
 import dev.sorcha.peer.wire.node.v1.GetRequest;
 import dev.sorcha.peer.wire.node.v1.GetStatusRequest;
@@ -41,6 +43,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -430,6 +433,25 @@ final class SharesIT {
         .contains("tea")
         .doesNotContain("secret", "wages");
     assertThat(send("erp", "GET", BILLING + "/rejections", "").body()).contains("secret");
+  }
+
+  @Test
+  void countsOfAWithdrawnTopicAreListedOnlyForItsReaders() throws Exception {
+    rejectWagesAndAPrice();
+    String payroll = "a".repeat(64);
+    String shop = "b".repeat(64);
+    // The node itself would begin to count only after a thousand rejections for each origin.
+    Path file = node.files().stream().filter(it -> it.endsWith("tx_queue.db")).findAny().get();
+    try (Connection on = Database.connect(file, false)) {
+      String count = "INSERT INTO counted_rejections VALUES ('billing', ?1, 1, ?2, ?2, 0)";
+      Sql.update(on, count, payroll, 1);
+      Sql.update(on, count, shop, WAGES + 1);
+    }
+
+    assertThat(send("till", "GET", BILLING + "/rejections", "").body())
+        .contains(shop)
+        .doesNotContain(payroll);
+    assertThat(send("erp", "GET", BILLING + "/rejections", "").body()).contains(shop, payroll);
   }
 
   @Test
