@@ -35,14 +35,16 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>{@code -Dleaves.count=200} sets the number of leaves, and {@code -Dleaves.backlog=20} the
  * prices and the sales of each during the outage. {@code -Dleaves.idleTopics=100000} also compares
- * the hubs' CPU time for a price before and after they have stored that many further topics, which
- * no leaf receives. It needs Linux.
+ * the hubs' CPU time for a price before and after they have stored that many further topics, of
+ * which each leaf has received an equal part. It needs Linux.
  */
 @Tag("long")
 final class LeafBenchmarkIT {
   private static final int LEAVES = Integer.getInteger("leaves.count", 20);
   private static final int BACKLOG = Integer.getInteger("leaves.backlog", 20);
-  private static final int IDLE_TOPICS = Integer.getInteger("leaves.idleTopics", 0);
+  private static final int IDLE_TOPICS_PER_LEAF =
+      Integer.getInteger("leaves.idleTopics", 0) / LEAVES;
+  private static final int IDLE_TOPICS = IDLE_TOPICS_PER_LEAF * LEAVES;
   private static final int SINGLE_PRICES = 10;
   private static final int TOPICS_PER_REQUEST = 250;
   private static final int MESSAGE_BYTES = 256;
@@ -91,8 +93,8 @@ final class LeafBenchmarkIT {
           FEW_THREADS,
           shop ->
               assertThat(shop.status("lastSequence"))
-                  .as("the prices and its own sales at " + shop.name)
-                  .isEqualTo(prices + BACKLOG));
+                  .as("its idle topics, the prices and its own sales at " + shop.name)
+                  .isEqualTo(IDLE_TOPICS_PER_LEAF + prices + BACKLOG));
       assertThat(listeners.values()).flatMap(Listener::faults).isEmpty();
       for (Site hub : hubs) {
         System.out.println(
@@ -134,7 +136,8 @@ final class LeafBenchmarkIT {
     String invitation =
         invite(
             """
-            {"name":"shop","uses":%d,"role":"leaf","receive":["prices"],"publish":["sales.*"]}
+            {"name":"shop","uses":%d,"role":"leaf",
+             "receive":["prices","to.{name}.*"],"publish":["sales.*"]}
             """
                 .formatted(LEAVES));
     for (int i = 1; i <= LEAVES; i++) {
@@ -190,13 +193,14 @@ final class LeafBenchmarkIT {
   }
 
   private void compareWithIdleTopics() throws Exception {
-    double without = hubSecondsPerPrice();
+    double without = hubSecondsPerPrice(0);
     long began = System.nanoTime();
     for (int first = 0; first < IDLE_TOPICS; first += TOPICS_PER_REQUEST) {
       publishInIdleTopics(first, Math.min(first + TOPICS_PER_REQUEST, IDLE_TOPICS));
     }
     report("both hubs had the idle topics", awaitMessages(hubs, IDLE_TOPICS + prices) - began);
-    double with = hubSecondsPerPrice();
+    report("all leaves had theirs", awaitMessages(shops, IDLE_TOPICS_PER_LEAF + prices) - began);
+    double with = hubSecondsPerPrice(IDLE_TOPICS_PER_LEAF);
     System.out.printf(
         Locale.ROOT,
         "a price took %.3f CPU seconds at each hub, and %.3f with %d idle topics: %.2f times%n",
@@ -207,12 +211,12 @@ final class LeafBenchmarkIT {
   }
 
   /** Returns the median, which leaves out the work that follows a large import. */
-  private double hubSecondsPerPrice() throws Exception {
+  private double hubSecondsPerPrice(int idleTopicsPerLeaf) throws Exception {
     double[] seconds = new double[SINGLE_PRICES];
     for (int i = 0; i < SINGLE_PRICES; i++) {
       double before = hubCpuSeconds();
       publishPrice();
-      var _ = awaitMessages(shops, prices);
+      var _ = awaitMessages(shops, idleTopicsPerLeaf + prices);
       seconds[i] = (hubCpuSeconds() - before) / launched.size();
     }
     Arrays.sort(seconds);
@@ -227,7 +231,7 @@ final class LeafBenchmarkIT {
     var body = new ByteArrayOutputStream();
     var out = new DataOutputStream(body);
     for (int number = first; number < end; number++) {
-      out.writeUTF("article." + number);
+      out.writeUTF("to.shop-" + (number / IDLE_TOPICS_PER_LEAF + 1) + ".article-" + number);
       // One request without a key, with one message without headers.
       for (int field : new int[] {1, 0, 1, 0}) {
         out.writeShort(field);
@@ -259,7 +263,9 @@ final class LeafBenchmarkIT {
     long began = System.nanoTime();
     report("the outage ended", began - cutAt);
     connectLines();
-    report("all leaves had all prices", awaitMessages(shops, prices + BACKLOG) - began);
+    report(
+        "all leaves had all prices",
+        awaitMessages(shops, IDLE_TOPICS_PER_LEAF + prices + BACKLOG) - began);
     report(
         "both hubs had all sales",
         awaitMessages(hubs, IDLE_TOPICS + prices + LEAVES * BACKLOG) - began);
