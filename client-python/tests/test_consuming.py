@@ -16,9 +16,11 @@ from sorcha_peer import AsyncPeer, Delivery, FailurePolicy, Gap, Message, Peer, 
 
 
 def publish(peer: Peer, topic: str, *texts: str) -> None:
-    for text in texts:
-        peer.topic(topic).send(text)
+    """Returns when readers can see the messages. The node indexes them only after it has responded."""
+    futures = [peer.topic(topic).send(text) for text in texts]
     peer.flush()
+    last = futures[-1].result(0).number
+    assert any(message.number == last for message in peer.topic(topic).messages(0))
 
 
 def state(peer: Peer, name: str) -> dict[str, Any]:
@@ -233,7 +235,9 @@ def test_asyncio_publishes_and_consumes(node: Path, peer: Peer, name: str, endin
                     await asyncio.Event().wait()
 
             await asyncio.gather(*(client.topic(name).publish(text) for text in "abcd"))
-            assert (await anext(client.topic(name).messages(0))).text == "a"
+            messages = client.topic(name).messages(0)
+            assert [(await anext(messages)).text for _ in "abcd"] == list("abcd")
+            await messages.aclose()
             consuming = asyncio.create_task(subscriber.consume(handle))
             await asyncio.wait([consuming], timeout=TIMEOUT)
             assert consuming.cancelled() if ending == "cancel" else consuming.result() is None

@@ -5,7 +5,7 @@ import subprocess
 import sys
 from collections.abc import Callable
 from concurrent.futures import Future
-from itertools import islice
+from itertools import islice, takewhile
 from pathlib import Path
 
 import pytest
@@ -17,7 +17,10 @@ HOUR = 3600
 
 
 def stored(peer: Peer, topic: str) -> list[str]:
-    return [message["text"] for message in peer.request("GET", f"/messages?topics={topic}")["messages"]]
+    """Reads up to a final message, because the node indexes a message only after it has responded."""
+    peer.topic(topic).publish("end")
+    texts = (message.text for message in peer.topic(topic).messages(0))
+    return list(takewhile(lambda text: text != "end", texts))
 
 
 @pytest.mark.parametrize("size", [0, 100, 600_000])
@@ -115,6 +118,7 @@ def test_a_cancelled_message_is_left_out(peer: Peer, name: str) -> None:
     futures = [topic.send(text) for text in "abc"]
     futures[1].cancel()
     topic.flush()
+    assert [futures[0].result(0).number, futures[2].result(0).number] == [1, 2]
     assert stored(peer, name) == ["a", "c"]
 
 
