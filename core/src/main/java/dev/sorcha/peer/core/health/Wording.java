@@ -29,6 +29,7 @@ public final class Wording {
   public static String ofRefusal(String detail) {
     return detail
         .replace("the peer's", "this node's")
+        .replace("this clock says", "the peer's clock says")
         .replace("the peer has", "this node has")
         .replace("this network's authority: invite it", "the network's authority");
   }
