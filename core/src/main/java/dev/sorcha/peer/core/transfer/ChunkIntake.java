@@ -121,6 +121,7 @@ final class ChunkIntake {
     if (askedAt != null) {
       source.window.onServed(Duration.between(askedAt, now));
     }
+    source.releaseLostBefore(chunkIndex);
     // A late chunk may have been requested from another source meanwhile.
     transfer.sources.values().forEach(other -> other.asked.remove(chunkIndex));
     source.since = now;

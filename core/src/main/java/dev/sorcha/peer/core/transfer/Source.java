@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.transfer;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 
 /** A peer that announced a large transaction. */
 final class Source {
@@ -34,6 +35,9 @@ final class Source {
   /** Positions of the requested chunks that have not arrived, with the time of each request. */
   final LinkedHashMap<Integer, Instant> asked = new LinkedHashMap<>();
 
+  /** The chunks that were requested when a duplicate link closed, oldest first. */
+  private List<Integer> possiblyLost = List.of();
+
   final ChunkWindow window;
 
   /** Whether the peer has sent the manifest in force. It answers for that even after a failure. */
@@ -51,6 +55,20 @@ final class Source {
     this.sizeBytes = sizeBytes;
     this.wantsCustody = wantsCustody;
     this.since = now;
+  }
+
+  /** Notes that any of the requested chunks may be lost, and returns the one requested last. */
+  int markPossiblyLost() {
+    possiblyLost = List.copyOf(asked.keySet());
+    return possiblyLost.getLast();
+  }
+
+  /** A peer serves chunks in order, so the last of those shows which others are really lost. */
+  void releaseLostBefore(int arrivedIndex) {
+    if (!possiblyLost.isEmpty() && possiblyLost.getLast() == arrivedIndex) {
+      possiblyLost.forEach(asked::remove);
+      possiblyLost = List.of();
+    }
   }
 
   /** Whether an answer is awaited. */

@@ -171,6 +171,24 @@ public final class Transfers {
     requests.look();
   }
 
+  /**
+   * One of two links to a peer has closed, and requests or responses may be lost with it. Usually
+   * none is, so only the last request is repeated.
+   */
+  public void onDuplicateGone(PeerId peer, Effects out) {
+    for (Transfer transfer : transfers.values()) {
+      Source source = transfer.sources.get(peer);
+      if (source == null || !source.isBusy()) {
+        continue;
+      }
+      if (source.standing == Source.Standing.ASKED) {
+        out.send(peer, new Frame.Large.AskContents(transfer.id));
+      } else if (source.standing == Source.Standing.VOUCHES) {
+        out.send(peer, new Frame.Large.AskPieces(transfer.id, List.of(source.markPossiblyLost())));
+      }
+    }
+  }
+
   /** Ends a batch: sends the requests that the bounds allow. */
   public void onBatchEnded(Instant now, Effects out) {
     requests.onBatchEnded(now, out);

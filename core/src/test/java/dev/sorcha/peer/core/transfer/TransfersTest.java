@@ -533,6 +533,31 @@ final class TransfersTest {
   }
 
   @Test
+  void chunksThatSurviveADuplicateLinkAreNotRequestedAgainExceptTheLast() {
+    begins(A);
+    begins(B);
+    List<Integer> inFlight = asked(A);
+
+    then(out -> transfers.onDuplicateGone(A, out));
+    asked(B).forEach(chunkIndex -> sends(B, chunkIndex, Pieces.of(body, chunkIndex)));
+    inFlight.forEach(chunkIndex -> sends(A, chunkIndex, Pieces.of(body, chunkIndex)));
+
+    assertThat(asked(B)).doesNotContainAnyElementsOf(inFlight);
+    assertThat(asked(A)).filteredOn(inFlight::contains).containsExactly(inFlight.getLast());
+  }
+
+  @Test
+  void chunksThatAreLostWithADuplicateLinkArriveWithoutATimeout() {
+    begins(A);
+    assertThat(asked(A)).hasSize(4);
+
+    then(out -> transfers.onDuplicateGone(A, out));
+    served(A);
+
+    assertThat(isKept()).isTrue();
+  }
+
+  @Test
   void resumesAfterAnOutageOfHours() {
     begins(A);
     asked(A).forEach(chunkIndex -> sends(A, chunkIndex, Pieces.of(body, chunkIndex)));

@@ -117,8 +117,8 @@ public final class LargeBodies {
     server.onPeerDown(peer, out);
   }
 
-  public void repeatRequests(PeerId peer) {
-    transfers.onTransportChanged(peer);
+  public void onDuplicateGone(PeerId peer, Effects out) {
+    transfers.onDuplicateGone(peer, out);
   }
 
   public void onBatchEnded(Instant now, Effects out) {

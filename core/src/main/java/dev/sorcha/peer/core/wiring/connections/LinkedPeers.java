@@ -142,7 +142,7 @@ public final class LinkedPeers {
     } else if (outcome == LinkOutcome.RENEWED) {
       peer.ifPresent(id -> lifecycle.onRenewed(id, now, out));
     } else if (wasUsable) {
-      peer.ifPresent(lifecycle::onDuplicateGone);
+      peer.ifPresent(id -> lifecycle.onDuplicateGone(id, out));
     }
     peer.ifPresent(dialling::rememberTransport);
     dialling.reconsider();

@@ -99,8 +99,8 @@ public final class PeerLifecycle implements MembershipControl.Connections {
   }
 
   /** One of two links to a peer has closed, and may have had responses on their way. */
-  void onDuplicateGone(PeerId peer) {
-    transactions.onDuplicateGone(peer);
+  void onDuplicateGone(PeerId peer, Effects out) {
+    transactions.onDuplicateGone(peer, out);
   }
 
   /** Recent transactions to announce to a peer that has just become reachable. */

@@ -80,8 +80,8 @@ public final class TransactionPeers {
     catchUp.onLinkGone(peer, out);
   }
 
-  void onDuplicateGone(PeerId peer) {
-    large.repeatRequests(peer);
+  void onDuplicateGone(PeerId peer, Effects out) {
+    large.onDuplicateGone(peer, out);
   }
 
   void onDown(PeerId peer, Instant now, Effects out) {
