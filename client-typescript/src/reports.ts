@@ -86,7 +86,7 @@ export interface TopicStatistics {
   readonly bytes: number;
   readonly lastAt: number;
   readonly origins: readonly Origin[];
-  /** The messages of keys that were never a full member's, which the other figures leave out. */
+  /** The messages of keys that were never allowed to publish them, which the other figures leave out. */
   readonly fromStrangers: number;
 }
 

@@ -27,7 +27,7 @@ export interface TopicOptions {
    * send them at once. The default is 0.
    */
   lingerMillis?: number | undefined;
-  /** Also reads the messages of keys that were never a full member's. */
+  /** Also reads the messages of keys that were never allowed to publish them. */
   strangers?: boolean;
   /**
    * Reads only the messages of these 1 to 64 origins: certified names of members, or full IDs. Readers fail if the node

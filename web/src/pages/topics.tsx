@@ -89,7 +89,7 @@ export function TopicsPage() {
         <div class="tiles">
           {waiting > 0 && <Tile label="Waiting envelopes" value={count(waiting)} note="for earlier messages" />}
           {invalid > 0 && <Tile label="Invalid envelopes" value={count(invalid)} note="malformed, wrongly signed or from another network" tone="warn" />}
-          {strangers > 0 && <Tile label="Messages from strangers" value={count(strangers)} note="signed by keys that were never a full member's" tone="warn" />}
+          {strangers > 0 && <Tile label="Messages from strangers" value={count(strangers)} note="signed by keys that were never allowed to publish them" tone="warn" />}
         </div>
       )}
       {waiting > 0 && <Waits topics={filter} />}

@@ -130,7 +130,7 @@ public final class Topic {
         client, patterns, Objects.requireNonNull(copies), withStrangers, signers, linger);
   }
 
-  /** Returns this topic with the messages of keys that were never a full member's, too. */
+  /** Returns this topic with the messages of keys that were never allowed to publish them, too. */
   public Topic withStrangers() {
     return new Topic(client, patterns, wait, true, signers, linger);
   }

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param subscriber name under which the node keeps the cursor
  * @param after cursor with which a new subscriber begins; null for the next transaction
  * @param topics patterns of the topics whose messages are written; null for transactions
- * @param strangers whether to include the messages of keys that were never a full member's
+ * @param strangers whether to include the messages of keys that were never allowed to publish them
  * @param origins the names or IDs of the only origins whose messages are written; null for all
  * @param validKeysOnly whether the key of a message must have been valid on arrival
  * @param onLate {@code reject} or {@code forward}, for late and reused messages

@@ -24,6 +24,8 @@ final class CommandReference {
   private static final Pattern EXPLAINED_EXAMPLE =
       Pattern.compile("(?m)^(sorcha-peer .*? {2,})(?=[^ #])");
 
+  private static final int MAX_SYNOPSIS_LENGTH = 1_000;
+
   private record Argument(String label, String meaning) {}
 
   private final StringBuilder out = new StringBuilder();
@@ -60,6 +62,8 @@ final class CommandReference {
 
   private void command(String name, CommandSpec command) {
     block((name.contains(" ") ? "### " : "## ") + name);
+    // A synopsis that is wrapped can break inside a value such as HOST:PORT.
+    command.usageMessage().autoWidth(false).width(MAX_SYNOPSIS_LENGTH);
     String synopsis = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF)).synopsis(0);
     block("`" + synopsis.replace("sorcha-peer ", "").strip().replaceAll("\\s+", " ") + "`");
     paragraphs(command.usageMessage().description());

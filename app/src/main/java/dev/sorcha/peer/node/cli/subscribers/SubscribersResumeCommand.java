@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
         "A node suspends a subscriber when it must prune transactions that the subscriber has not"
             + " acknowledged, or when the subscriber reaches a damaged or lost part of the log."
             + " Resume soon: the node fetches missing transactions from peers, which"
-            + " keep them for an hour by default (TransactionCacheTTL).")
+            + " by default keep them for a week in a private network, and for an hour in an open"
+            + " one (TransactionCacheTTL).")
 final class SubscribersResumeCommand extends NodeCommand {
 
   @Parameters(paramLabel = "NAME", description = "Name of a subscriber.")

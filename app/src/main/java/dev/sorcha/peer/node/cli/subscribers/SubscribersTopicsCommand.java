@@ -35,7 +35,7 @@ final class SubscribersTopicsCommand extends SubscriberCommand {
 
   @Option(
       names = "--strangers",
-      description = "Also deliver messages of keys that were never a full member's.")
+      description = "Also deliver messages of keys that were never allowed to publish them.")
   private boolean strangers;
 
   @Mixin private OriginOptions signers = new OriginOptions();

@@ -54,7 +54,8 @@ import picocli.CommandLine.Parameters;
       "  seq 1000 | sorcha-peer publish numbers --lines",
       "",
       "Prints the envelope's hash, the topic, the numbers of the messages, and 'new' or 'already'"
-          + " when they are on disk. Equal payloads are separate messages. If an outcome is"
+          + " when they are on disk. A terminal shows the first message's ID instead of the hash."
+          + " Equal payloads are separate messages. If an outcome is"
           + " unknown, the command retries for about ten seconds, which creates no second message.",
       "",
       "Exit status 3: no node answers; 5: timed out; 6: the node refuses; 75: try again later."

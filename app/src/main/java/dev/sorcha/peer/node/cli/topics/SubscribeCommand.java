@@ -90,7 +90,7 @@ public final class SubscribeCommand extends NodeCommand {
   @Option(
       names = "--strangers",
       description =
-          "In a private network, also show messages of keys that were never a full member's.")
+          "In a private network, also show messages of keys that were never allowed to publish them.")
   private boolean strangers;
 
   @Option(

@@ -124,7 +124,7 @@ public final class TopicsCommand extends WatchableCommand {
           .say(
               "not counted: "
                   + Formats.count(fromStrangers, "message")
-                  + " of keys that were never a full member's; subscribe with --strangers to see"
+                  + " of keys that were never allowed to publish them; subscribe with --strangers to see"
                   + " them");
     }
     if (list.waiting() > 0) {

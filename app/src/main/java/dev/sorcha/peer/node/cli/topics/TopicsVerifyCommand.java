@@ -42,7 +42,7 @@ import tools.jackson.databind.node.ObjectNode;
     footer =
         "Anyone can sign with a key of their own, so give --root, or the key's peer ID as --origin."
             + " Exit status 1: the envelope is invalid, another key has signed it, or with --root,"
-            + " the key was not a full member's at the signed time.")
+            + " the key was not allowed to publish it at the signed time.")
 final class TopicsVerifyCommand extends Subcommand {
 
   @Parameters(paramLabel = "FILE", description = "The envelope, or - for standard input.")

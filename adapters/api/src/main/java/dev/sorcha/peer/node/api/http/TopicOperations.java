@@ -40,7 +40,7 @@ final class TopicOperations {
       text("topics", "Names or prefixes such as stock.*, separated by commas; by default all");
 
   private static final Query STRANGERS =
-      flag("strangers", "Also messages of keys that were never a full member's");
+      flag("strangers", "Also messages of keys that were never allowed to publish them");
 
   private static final List<Query> SELECTION =
       List.of(

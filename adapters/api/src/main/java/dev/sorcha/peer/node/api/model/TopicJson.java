@@ -232,7 +232,7 @@ public final class TopicJson {
    * What this node keeps of a topic.
    *
    * @param bytes the size of its envelopes
-   * @param fromStrangers messages of keys that were never a full member's, which the other figures
+   * @param fromStrangers messages of keys that were never allowed to publish them, which the other figures
    *     leave out
    */
   public record TopicRow(

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * The messages that a reader wants.
  *
- * @param withStrangers whether it also wants those of keys that were never a full member's
+ * @param withStrangers whether it also wants those of keys that were never allowed to publish them
  */
 public record MessageSelection(TopicFilter topics, boolean withStrangers, OriginFilter signers) {
 
