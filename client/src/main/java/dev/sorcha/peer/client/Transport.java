@@ -172,7 +172,8 @@ public interface Transport {
    * @param prefetch the limit of unacknowledged deliveries of a shared stream; 0 if not shared
    * @param ackTimeout the time after which the node reassigns a delivery of a shared stream
    * @param topics the patterns and conditions of a reader of messages; empty for transactions
-   * @param withStrangers whether it also wants messages of keys that were never allowed to publish them
+   * @param withStrangers whether it also wants messages of keys that were never allowed to publish
+   *     them
    * @param since the time at which a new subscriber starts, instead of {@code after}
    * @param window the limit of unacknowledged messages of a subscriber that is not shared
    */

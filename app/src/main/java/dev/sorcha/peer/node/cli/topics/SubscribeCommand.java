@@ -90,7 +90,8 @@ public final class SubscribeCommand extends NodeCommand {
   @Option(
       names = "--strangers",
       description =
-          "In a private network, also show messages of keys that were never allowed to publish them.")
+          "In a private network, also show messages of keys that were never allowed to publish"
+              + " them.")
   private boolean strangers;
 
   @Option(

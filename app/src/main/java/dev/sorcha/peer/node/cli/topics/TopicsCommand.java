@@ -124,8 +124,8 @@ public final class TopicsCommand extends WatchableCommand {
           .say(
               "not counted: "
                   + Formats.count(fromStrangers, "message")
-                  + " of keys that were never allowed to publish them; subscribe with --strangers to see"
-                  + " them");
+                  + " of keys that were never allowed to publish them; subscribe with --strangers"
+                  + " to see them");
     }
     if (list.waiting() > 0) {
       console()

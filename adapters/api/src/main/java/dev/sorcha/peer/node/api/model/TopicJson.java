@@ -232,8 +232,8 @@ public final class TopicJson {
    * What this node keeps of a topic.
    *
    * @param bytes the size of its envelopes
-   * @param fromStrangers messages of keys that were never allowed to publish them, which the other figures
-   *     leave out
+   * @param fromStrangers messages of keys that were never allowed to publish them, which the other
+   *     figures leave out
    */
   public record TopicRow(
       String name,
