@@ -76,6 +76,18 @@ public final class Targets {
     }
   }
 
+  /**
+   * Jazzer calls this before it starts its timers. It instruments each class at its first use,
+   * which would otherwise count as the time of one input, and look like a parser that hangs.
+   */
+  public static void fuzzerInitialize() throws Exception {
+    for (FuzzTarget target : Chosen.TARGETS) {
+      for (byte[] example : target.examples()) {
+        target.check(example);
+      }
+    }
+  }
+
   /** The entry point of Jazzer. */
   public static void fuzzerTestOneInput(byte[] input) throws Exception {
     if (input.length > 0) {
