@@ -34,8 +34,11 @@ final class Climb {
   /** The key that answered, on any transport. */
   Optional<PeerId> presented = Optional.empty();
 
-  /** Whether a transport timed out. A busy moment at either end may have caused that, too. */
-  boolean hasTimedOut;
+  /**
+   * Whether a transport timed out or lost its connection. That need not mean that it is blocked:
+   * the peer may have been busy, or restarting behind a proxy.
+   */
+  boolean mayBeTransient;
 
   private final List<String> story = new ArrayList<>();
 
@@ -50,7 +53,8 @@ final class Climb {
   /** The current transport failed. */
   void failed(Failure failure, Instant now) {
     Duration took = Duration.between(transportBegun, now);
-    hasTimedOut |= failure.kind() == Failure.Kind.TIMED_OUT;
+    mayBeTransient |=
+        failure.kind() == Failure.Kind.TIMED_OUT || failure.kind() == Failure.Kind.UNREACHABLE;
     String detail = failure.detail().isEmpty() ? "" : " (" + failure.detail() + ")";
     String what =
         switch (failure.kind()) {

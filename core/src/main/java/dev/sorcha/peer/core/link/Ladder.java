@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>A dial begins at the last working transport, or at the preferred one, and goes down as long as
  * a lower transport may help. The ladder remembers the transport that works. It tries better ones
- * again after a while, sooner after a mere time-out, and when the network changes. A wrong key or a
- * refused handshake never leads to a lower transport (threat O3).
+ * again after a while, sooner if the failure may be transient, and when the network changes. A
+ * wrong key or a refused handshake never leads to a lower transport (threat O3).
  */
 public final class Ladder {
 
@@ -38,8 +38,8 @@ public final class Ladder {
   private static final Duration YOUNG = Duration.ofSeconds(10);
 
   /**
-   * Divisors of the pause before the first retries of a transport that has timed out. The peer may
-   * only have been busy, and without a stream this node cannot find what it was not told.
+   * Divisors of the pause before the first retries after a failure that may be transient. Without a
+   * stream, this node cannot find what it was not told.
    */
   private static final List<Integer> RETRY_DIVISORS = List.of(100, 10);
 
@@ -245,7 +245,7 @@ public final class Ladder {
 
   private void climbAfter(Climb failed, TransportResults results, Instant now, Effects out) {
     Duration pause = config.climbInterval();
-    if (failed.hasTimedOut && results.earlyRetries < RETRY_DIVISORS.size()) {
+    if (failed.mayBeTransient && results.earlyRetries < RETRY_DIVISORS.size()) {
       pause = pause.dividedBy(RETRY_DIVISORS.get(results.earlyRetries++));
     }
     climbLater(results, pause, now, out);

@@ -20,7 +20,7 @@ final class TransportResults {
   /** Time of the next try of better transports. */
   Instant climbAt = Instant.MAX;
 
-  /** How often a time-out has shortened the pause since the node fell back to this transport. */
+  /** How often the pause was shortened since the node fell back to this transport. */
   int earlyRetries;
 
   /** Consecutive short-lived streams. */

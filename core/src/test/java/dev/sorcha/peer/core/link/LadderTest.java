@@ -175,6 +175,18 @@ final class LadderTest {
   }
 
   @Test
+  void returnsToAStreamWithinSecondsIfARestartingHubHasCutTheHandshake() {
+    dial();
+    fails(Protocol.GRPC_STREAM, DialStage.HANDSHAKE, Failure.Kind.UNREACHABLE);
+    answers(Protocol.REST);
+    assertThat(chosen().rung()).isEqualTo(Protocol.REST);
+
+    links.onClimbDue(now.plusSeconds(8), out);
+
+    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+  }
+
+  @Test
   void retriesRefusedRungAfterTenMinutes() {
     dial();
     fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
