@@ -14,6 +14,8 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Request;
+import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -88,6 +90,42 @@ final class ImportsTest {
     assertThat(node.framesTo(neighbour, node.written()))
         .noneMatch(frame -> frame instanceof Frame.Announce || frame instanceof Frame.Push);
     assertThat(listedFor(neighbour)).containsExactly(has(ONE));
+  }
+
+  @Test
+  void peerWithoutAStreamIsToldOfARecentTransactionButNotOfAnOldOne() {
+    node.calls(1, new Request.Poll(0));
+
+    imports(false, TWO);
+    node.happens(new Input.Kept(TWO.id()));
+    imports(true, ONE);
+    node.happens(new Input.Kept(ONE.id()));
+
+    assertThat(newsInPolls()).containsExactly(has(ONE));
+  }
+
+  @Test
+  void peerWithoutAStreamIsToldOfALargeTransaction() {
+    Transaction large = txOf(Frame.MAX_WHOLE + 1);
+    List<Chunk> chunks = Chunk.allOf(large);
+    node.calls(1, new Request.Poll(0));
+
+    node.happens(
+        new Input.ImportedLarge(large.id(), chunks, WRITER, Optional.empty(), new ReplyTo<>(7)));
+    for (int chunkIndex = 0; chunkIndex < chunks.size(); chunkIndex++) {
+      node.happens(new Input.Staged(large.id(), chunkIndex));
+    }
+    node.happens(new Input.Kept(large.id()));
+
+    assertThat(newsInPolls()).containsExactly(has(large));
+  }
+
+  private List<Announcement> newsInPolls() {
+    return only(Effect.Respond.class, node.written()).stream()
+        .map(Effect.Respond::response)
+        .filter(Response.News.class::isInstance)
+        .flatMap(news -> ((Response.News) news).entries().stream())
+        .toList();
   }
 
   @Test

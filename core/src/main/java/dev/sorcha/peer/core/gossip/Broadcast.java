@@ -110,8 +110,8 @@ public final class Broadcast {
     isDependent = dependsOnAnnouncements;
   }
 
-  /** Announces a transaction that this node has caught up on to the peers that cannot do so. */
-  void spreadToDependents(Announcement what, Collection<PeerId> informed) {
+  /** Announces a transaction from a log, a round or a file to the peers that cannot catch up. */
+  public void spreadToDependents(Announcement what, Collection<PeerId> informed) {
     if (!config.announces() || neighbours.allTakePushes()) {
       return;
     }

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores transactions that an operator reads from a file, as those of the node that wrote it. They
- * are not announced: neighbours find them by reconciliation and fetch them at their own pace. Old
- * ones keep their date, so that only neighbours that have missed them read them from the log.
+ * Stores transactions that an operator reads from a file, as those of the node that wrote it.
+ * Neighbours find them by reconciliation and fetch them at their own pace, so they are announced
+ * only to those that cannot reconcile. Old ones keep their date, so that only neighbours that have
+ * missed them read them from the log.
  *
  * <p>The caller gets its answer after the fsync and sends one batch at a time, which bounds this
  * class.
@@ -83,6 +84,7 @@ public final class Imports {
         // One fsync covers all earlier commits.
         boolean urgent = !each.hasNext();
         if (imported.oldAt().isEmpty()) {
+          announceIfNew(new Announcement(transaction.id(), transaction.size()), imported.from());
           gossip.holdings().onImported(transaction, imported.from(), urgent, out);
         } else {
           out.save(new Change.Keep(transaction, imported.from(), urgent, false, imported.oldAt()));
@@ -127,7 +129,9 @@ public final class Imports {
     if (body != null) {
       large.onImportEnded(id);
       if (body.oldAt.isEmpty()) {
-        gossip.onLargeHeld(new Announcement(id, body.sizeBytes), List.of());
+        Announcement what = new Announcement(id, body.sizeBytes);
+        announceIfNew(what, body.from);
+        gossip.onLargeHeld(what, List.of());
       }
     }
     Batch batch = saving.remove(id);
@@ -169,6 +173,12 @@ public final class Imports {
       batch.problem = Optional.of(why);
       batch.detail = detail;
       answerIfDone(batch, out);
+    }
+  }
+
+  private void announceIfNew(Announcement what, PeerId writer) {
+    if (!gossip.holdings().isSeen(what.id())) {
+      gossip.broadcast().spreadToDependents(what, List.of(writer));
     }
   }
 

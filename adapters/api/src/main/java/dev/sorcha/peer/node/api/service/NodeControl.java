@@ -38,8 +38,7 @@ public interface NodeControl {
   NetworkAdmin network();
 
   /**
-   * Stores transactions from a file without announcing them, one batch at a time. Completes after
-   * the fsync.
+   * Stores transactions from a file, one batch at a time. Completes after the fsync.
    *
    * @param transactions at most 1,024 of up to 1 MiB each, or a single larger one
    * @param from the node that wrote the file
