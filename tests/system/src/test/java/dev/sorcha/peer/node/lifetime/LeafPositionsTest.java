@@ -144,6 +144,25 @@ final class LeafPositionsTest {
     });
   }
 
+  /** The index learns of pruning up to a second after the log. */
+  @Test
+  void whatWasPrunedJustBeforeTheGrantIsNoGap() {
+    live((script, hub, shop) -> {
+      script.publish(hub, "orders", 0);
+      script.pass(Script.EXCHANGE);
+      Tracked order = script.envelopes().getFirst();
+      for (int i = 0; i < BEYOND_RETENTION && hub.holds(order.id()); i++) {
+        script.submit(hub, 1, Duration.ofMillis(20));
+      }
+      assertThat(hub.holds(order.id())).isFalse();
+      grant(script, shop, "stock,orders");
+      script.publish(hub, 1);
+      script.pass(Script.EVICTION);
+
+      expect(script, shop, 0, "1");
+    });
+  }
+
   @Test
   void whatWasPrunedAfterTheGrantIsAGap() {
     live((script, hub, shop) -> {
@@ -281,9 +300,13 @@ final class LeafPositionsTest {
   }
 
   private static void receive(Script script, Node shop, String patterns) {
+    grant(script, shop, patterns);
+    script.pass(Duration.ofSeconds(10));
+  }
+
+  private static void grant(Script script, Node shop, String patterns) {
     script.lifetime.world.leaves.change(
         shop, shop.rights.now().with(LeafRights.Kind.RECEIVE, LeafRights.split(patterns)));
-    script.pass(Duration.ofSeconds(10));
   }
 
   private static void prune(Script script, Node hub) {

@@ -36,8 +36,26 @@ public final class LeafRows {
   }
 
   /** A delivered envelope, with the time of its arrival. */
-  public record Stored(long position, long time, String topic, Announcement what)
-      implements OfTopic {}
+  public record Stored(IndexEntry entry) implements OfTopic {
+    @Override
+    public long position() {
+      return entry.last();
+    }
+
+    @Override
+    public long time() {
+      return entry.receivedAt();
+    }
+
+    @Override
+    public String topic() {
+      return entry.listing();
+    }
+
+    public Announcement what() {
+      return new Announcement(entry.hash(), entry.sizeBytes());
+    }
+  }
 
   /** The last of some pruned envelopes of a branch, with the latest of their arrivals. */
   public record Pruned(long position, long time, String topic, TxId hash) implements OfTopic {}
@@ -85,7 +103,7 @@ public final class LeafRows {
           .filter(it -> TopicPatterns.matches(patterns, it.listing()))
           .filter(it -> !TopicPatterns.matches(except, it.listing()))
           .limit(max)
-          .forEach(entry -> items.add(storedOf(entry)));
+          .forEach(entry -> items.add(new Stored(entry)));
     } else {
       items.addAll(file.query(on -> inFile(on, patterns, except, after, through, since, max)));
     }
@@ -132,7 +150,7 @@ public final class LeafRows {
             max,
             read,
             at -> IndexRows.select(on, clauses, at.toString(), since))
-        .forEach(entry -> items.add(storedOf(entry)));
+        .forEach(entry -> items.add(new Stored(entry)));
     rows.find(
             Table.PRUNED,
             after,
@@ -142,14 +160,6 @@ public final class LeafRows {
             at -> on.rows(columns + clauses, at.toString(), since))
         .forEach(row -> items.add(prunedOf(row)));
     return items;
-  }
-
-  private static Item storedOf(IndexEntry entry) {
-    return new Stored(
-        entry.last(),
-        entry.receivedAt(),
-        entry.listing(),
-        new Announcement(entry.hash(), entry.sizeBytes()));
   }
 
   /** A row whose origin or topic is forgotten stands for other streams too. */

@@ -123,10 +123,7 @@ public final class HintListing {
             patterns, receiver, Math.max(request.after(), cursor.orElse(0)), 0, oldest),
         it ->
             it.last() > interest.readThrough(it.listing())
-                && interest.judge(
-                        new LeafRows.Stored(it.last(), it.receivedAt(), it.listing(), announce(it)),
-                        oldest)
-                    == LeafInterest.Verdict.LIST);
+                && interest.judge(new LeafRows.Stored(it), oldest) == LeafInterest.Verdict.LIST);
   }
 
   private long timeOf(Optional<Duration> age) {

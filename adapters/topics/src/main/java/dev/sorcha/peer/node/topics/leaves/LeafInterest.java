@@ -41,11 +41,15 @@ record LeafInterest(
                   .anyMatch(it -> readThrough(it) < gap.position() && gap.time() >= grantOf(it))
               ? Verdict.LIST
               : Verdict.SKIP;
-      case LeafRows.Stored stored when stored.time() < grantOf(stored.topic()) ->
+      case LeafRows.Stored stored when predatesGrant(stored) ->
           stored.time() < wantedFrom(stored.topic(), oldest) ? Verdict.SKIP : Verdict.LIST;
-      case LeafRows.Pruned pruned when pruned.time() < grantOf(pruned.topic()) -> Verdict.SKIP;
+      case LeafRows.Pruned pruned when predatesGrant(pruned) -> Verdict.SKIP;
       case LeafRows.OfTopic _ -> item.time() < oldest ? Verdict.OMIT : Verdict.LIST;
     };
+  }
+
+  boolean predatesGrant(LeafRows.OfTopic item) {
+    return item.time() < grantOf(item.topic());
   }
 
   /** When a topic or pattern was added; 0 if the leaf has always had it, or if that is unknown. */

@@ -16,6 +16,7 @@ import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.LeafRows;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import java.time.Duration;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides what a page of the index lists for a leaf. Times are not in the order of positions here,
@@ -205,6 +208,7 @@ final class LeafListing {
     List<Loss> losses = new ArrayList<>();
     List<PageDetails.Omission> omitted = List.of();
     List<LeafRows.Item> items = unreadAfter(start, interest);
+    Set<Long> justPruned = justPrunedAmong(items, interest);
     boolean isLast = items.size() < LeafPage.MAX;
     long next = start;
     long bytes = 0;
@@ -217,6 +221,7 @@ final class LeafListing {
       boolean isNew = request.query().isCursorRecent() && interest.isContinuous(item);
       LeafInterest.Verdict verdict = interest.judge(item, isNew ? 0 : oldest);
       if (verdict == LeafInterest.Verdict.SKIP
+          || (item instanceof LeafRows.Stored && justPruned.contains(next))
           || (item instanceof LeafRows.Unknown && next == waived)) {
         continue;
       }
@@ -248,6 +253,23 @@ final class LeafListing {
     }
     long remaining = LeafReaders.backlog(index, request.leaf(), patterns, next).messages();
     return new LeafPage(start, entries, next, remaining, details);
+  }
+
+  /**
+   * Returns the positions of the envelopes that predate their topic's grant, and that the log has
+   * pruned since the index last checked. If they were listed, the leaf would report them as lost.
+   */
+  private Set<Long> justPrunedAmong(List<LeafRows.Item> items, LeafInterest interest)
+      throws StoreException {
+    List<IndexEntry> beforeGrant = new ArrayList<>();
+    for (LeafRows.Item item : items) {
+      if (item instanceof LeafRows.Stored stored && interest.predatesGrant(stored)) {
+        beforeGrant.add(stored.entry());
+      }
+    }
+    return index.prunedAmong(beforeGrant).stream()
+        .map(IndexEntry::last)
+        .collect(Collectors.toSet());
   }
 
   /** The ID is the same at each listing, so that a leaf reports the gap once. */
