@@ -140,7 +140,7 @@ part_long() {
   # Tests with launched nodes need some room, so even a large machine gets only four.
   [ -n "${3:-}" ] || lanes=$(getconf _NPROCESSORS_ONLN)
   [ "$lanes" -le 4 ] || lanes=4
-  echo "verify: running the random tests for at most about $1 minutes"
+  echo "verify: running the random tests for about $1 minutes"
   for ((lane = 0; lane < lanes; lane++)); do
     (cd tests/system && exec java -ea -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -cp "$class_path" \
       dev.sorcha.peer.seeds.SeedSearch "$OLDPWD/$reports/long" "$seconds" "$lane" "$lanes" "${@:2}") &

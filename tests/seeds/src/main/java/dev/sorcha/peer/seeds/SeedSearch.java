@@ -35,6 +35,9 @@ public final class SeedSearch {
   /** A search of this length, as in {@code ./verify --all}, must reach every situation. */
   private static final Duration FULL_SEARCH = Duration.ofMinutes(15);
 
+  /** The rarest situations occur in about one life in forty. */
+  static final int MAX_EXTRA_SEEDS = 200;
+
   private final RandomTests tests;
   private final Path logs;
   private final PrintStream report;
@@ -94,13 +97,12 @@ public final class SeedSearch {
     TimeShares shares = new TimeShares(order, tests::isMain);
     Optional<String> test = shares.next(budget.minus(since(began)));
     while (test.isPresent()) {
-      long start = System.nanoTime();
-      Outcome outcome = run(new Run(test.get(), random.nextInt(Seeds.MAX)));
-      shares.onRun(test.get(), since(start), outcome == Outcome.FAILED);
-      if (outcome == Outcome.SKIPPED) {
-        shares.remove(test.get());
-      }
+      runNewSeed(test.get(), shares);
       test = shares.next(budget.minus(since(began)));
+    }
+    boolean isFullSearch = budget.compareTo(FULL_SEARCH) >= 0;
+    if (isFullSearch) {
+      seekMissingSituations(shares);
     }
     for (String name : names) {
       TimeShares.Share share = shares.all().get(name);
@@ -108,8 +110,26 @@ public final class SeedSearch {
         report.printf("%7d new seeds, %d failed  %s%n", share.runs(), share.failures(), name);
       }
     }
-    reportSituations(budget.compareTo(FULL_SEARCH) >= 0);
+    reportSituations(isFullSearch);
     tests.excused().lines().forEach(report::println);
+  }
+
+  /** Runs the main tests beyond the budget, because a slow machine may draw too few seeds in it. */
+  void seekMissingSituations(TimeShares shares) throws IOException {
+    for (int i = 0; i < MAX_EXTRA_SEEDS && !failed && tests.reached().containsValue(0L); i++) {
+      for (String test : shares.all().keySet().stream().filter(tests::isMain).toList()) {
+        runNewSeed(test, shares);
+      }
+    }
+  }
+
+  private void runNewSeed(String test, TimeShares shares) throws IOException {
+    long start = System.nanoTime();
+    Outcome outcome = run(new Run(test, random.nextInt(Seeds.MAX)));
+    shares.onRun(test, since(start), outcome == Outcome.FAILED);
+    if (outcome == Outcome.SKIPPED) {
+      shares.remove(test);
+    }
   }
 
   /** Prints how often each situation was reached. In a full search, a count of 0 is a failure. */

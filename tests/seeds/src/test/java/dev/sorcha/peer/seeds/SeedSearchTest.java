@@ -49,6 +49,15 @@ final class SeedSearchTest {
     }
   }
 
+  static final class SampleWinter {
+    @Test
+    @Tag("random")
+    @Tag(SeedSearch.MAIN_TAG)
+    void live(TestReporter reporter) {
+      reporter.publishEntry(SeedSearch.REACHED + "SNOW", Seeds.next(1) == 1 ? "0" : "1");
+    }
+  }
+
   private SeedSearch newSearch() throws IOException {
     return new SeedSearch(tests, folder, new PrintStream(report, true, UTF_8));
   }
@@ -105,6 +114,21 @@ final class SeedSearchTest {
     search.reportSituations(true);
     assertThat(search.hasFailed()).isTrue();
     assertThat(report.toString(UTF_8)).contains("2 seeds reached RAIN", "no seed reached SNOW");
+  }
+
+  @Test
+  void searchContinuesUntilEverySituationIsReachedOrUpToALimit() throws IOException {
+    assertThat(extraSeedsOf(SampleWinter.class)).isEqualTo(1);
+    assertThat(extraSeedsOf(SampleLife.class)).isEqualTo(SeedSearch.MAX_EXTRA_SEEDS);
+  }
+
+  private int extraSeedsOf(Class<?> sample) throws IOException {
+    RandomTests lives = new RandomTests(List.of(selectClass(sample)));
+    lives.run(lives.names().getFirst(), 1, folder.resolve("log"));
+    TimeShares shares = new TimeShares(lives.names(), lives::isMain);
+    new SeedSearch(lives, folder, new PrintStream(report, true, UTF_8))
+        .seekMissingSituations(shares);
+    return shares.all().values().stream().mapToInt(TimeShares.Share::runs).sum();
   }
 
   @Test
