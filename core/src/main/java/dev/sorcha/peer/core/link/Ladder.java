@@ -210,10 +210,11 @@ public final class Ladder {
   void onStreamDied(PeerId peer, PeerAddress at, Duration lived, Instant now, Effects out) {
     TransportResults results = of(peer);
     results.diedYoung = lived.compareTo(YOUNG) < 0 ? results.diedYoung + 1 : 0;
+    results.youngFallbacks = results.diedYoung == 0 ? 0 : results.youngFallbacks;
     if (results.diedYoung >= YOUNG_DEATHS && !usesOnlyStreams) {
       results.diedYoung = 0;
       results.kept = Optional.of(Protocol.GRPC);
-      climbLater(results, config.climbInterval(), now, out);
+      climbLater(results, pauseAfter(results.youngFallbacks++), now, out);
       String reason =
           YOUNG_DEATHS
               + " streams in a row died within "
@@ -245,10 +246,18 @@ public final class Ladder {
 
   private void climbAfter(Climb failed, TransportResults results, Instant now, Effects out) {
     Duration pause = config.climbInterval();
-    if (failed.mayBeTransient && results.earlyRetries < RETRY_DIVISORS.size()) {
-      pause = pause.dividedBy(RETRY_DIVISORS.get(results.earlyRetries++));
+    if (failed.mayBeTransient) {
+      pause = pauseAfter(results.earlyRetries++);
+    } else if (!failed.hasFailed() && results.youngFallbacks > 0) {
+      pause = pauseAfter(results.youngFallbacks - 1);
     }
     climbLater(results, pause, now, out);
+  }
+
+  private Duration pauseAfter(int retries) {
+    return config
+        .climbInterval()
+        .dividedBy(retries < RETRY_DIVISORS.size() ? RETRY_DIVISORS.get(retries) : 1);
   }
 
   private void climbLater(TransportResults results, Duration interval, Instant now, Effects out) {

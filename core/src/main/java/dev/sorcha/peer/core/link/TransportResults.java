@@ -20,11 +20,14 @@ final class TransportResults {
   /** Time of the next try of better transports. */
   Instant climbAt = Instant.MAX;
 
-  /** How often the pause was shortened since the node fell back to this transport. */
+  /** The failures that may be transient since the node fell back to this transport. */
   int earlyRetries;
 
   /** Consecutive short-lived streams. */
   int diedYoung;
+
+  /** How often short-lived streams have caused a fallback since the last stream that lasted. */
+  int youngFallbacks;
 
   final Breaker breaker;
 

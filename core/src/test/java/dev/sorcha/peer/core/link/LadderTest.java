@@ -275,6 +275,24 @@ final class LadderTest {
   }
 
   @Test
+  void retriesWithinSecondsAfterShortLivedStreamsAndThenLessOften() {
+    for (Duration pause :
+        List.of(Duration.ofSeconds(6), Duration.ofMinutes(1), Duration.ofMinutes(10))) {
+      for (int i = 0; i < 3; i++) {
+        dial();
+        links.onLinkDown(streams(), now, out);
+      }
+      dial();
+      answers(Protocol.GRPC);
+
+      assertThat(links.ladder().due(now.plus(pause.dividedBy(2)))).isEmpty();
+      now = now.plus(pause.multipliedBy(2));
+      assertThat(links.ladder().due(now)).hasSize(1);
+      links.onClimbDue(now, out);
+    }
+  }
+
+  @Test
   void restartsOfAPeerKeepStreamPreferredAlthoughEachCutsARedial() {
     for (int i = 0; i < 5; i++) {
       dial();
