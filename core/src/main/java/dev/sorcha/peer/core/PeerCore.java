@@ -276,7 +276,8 @@ public final class PeerCore {
     this.unaryTransactions =
         new UnaryTransactions(gossip, large, outbox, refills, submissions, incoming, senders);
     this.stored =
-        new StoreResults(config.gossip(), gossip, large, outbox, catchUp, submissions, imports);
+        new StoreResults(
+            config.gossip(), gossip, large, outbox, catchUp, submissions, imports, links);
   }
 
   /** Handles one input and returns its effects, in order. */
@@ -416,6 +417,7 @@ public final class PeerCore {
       case Input.StorageChanged(var canStore) -> {
         conditions.onStorageChanged(canStore, now, out);
         leafRepairs.onStorageChanged(canStore);
+        stored.onStorageChanged(canStore, now, out);
       }
       case Input.IndexingChanged(var canIndex) -> conditions.onIndexingChanged(canIndex);
       case Input.Suspended(var subscriber, var after, var through) ->
@@ -480,6 +482,7 @@ public final class PeerCore {
     // A round waits for a read of the log, and follows an overflow.
     catchUp.onBatchEnded(now, out);
     conditions.onBatchEnded(now, out);
+    imports.onBatchEnded(now);
     gossip.takeOverflowed().forEach(peer -> incoming.onOverflow(peer, now, out));
     reconcile.onBatchEnded(now, out);
     gossip.onOutboxChecked(outbox.hasUnsentOnDisk(), outbox::contains, now);

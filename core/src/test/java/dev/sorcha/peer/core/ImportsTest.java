@@ -19,9 +19,12 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Transactions that an operator reads from a file. */
@@ -118,6 +121,34 @@ final class ImportsTest {
     node.happens(new Input.Kept(large.id()));
 
     assertThat(newsInPolls()).containsExactly(has(large));
+  }
+
+  @Test
+  void writerOfTheFileIsToldTooBecauseItMayHaveBeenRestored() {
+    node.calls(900, new Request.Poll(0));
+
+    imports(true, ONE);
+
+    assertThat(newsInPolls()).containsExactly(has(ONE));
+  }
+
+  @Test
+  void largeImportLeavesRoomForNewTransactionsAndIsAnnouncedInFull() {
+    List<Transaction> file = IntStream.range(0, 6_000).mapToObj(i -> tx("row " + i)).toList();
+    node.calls(1, new Request.Poll(0));
+    imports(true, file.toArray(Transaction[]::new));
+
+    List<Announcement> told = new ArrayList<>();
+    while (told.size() < file.size()) {
+      var news = (Response.News) only(Effect.Respond.class, node.written()).getLast().response();
+      assertThat(news.entries()).hasSize(500);
+      told.addAll(news.entries());
+      node.calls(1, new Request.Poll(news.next()));
+      assertThat(newsInPolls()).isEmpty();
+      node.passes(Duration.ofMinutes(1));
+    }
+
+    assertThat(told).isEqualTo(file.stream().map(Samples::has).toList());
   }
 
   private List<Announcement> newsInPolls() {

@@ -110,6 +110,11 @@ public final class Broadcast {
     isDependent = dependsOnAnnouncements;
   }
 
+  public boolean hasDependents() {
+    return !neighbours.allTakePushes()
+        && neighbours.all().stream().anyMatch(it -> isDependent.test(it.id()));
+  }
+
   /** Announces a transaction from a log, a round or a file to the peers that cannot catch up. */
   public void spreadToDependents(Announcement what, Collection<PeerId> informed) {
     if (!config.announces() || neighbours.allTakePushes()) {

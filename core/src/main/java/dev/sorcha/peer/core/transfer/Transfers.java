@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -303,6 +304,15 @@ public final class Transfers {
     Transfer transfer = transfers.get(id);
     if (transfer != null) {
       drop(transfer, detail, out);
+    }
+  }
+
+  /** Visits the peers that offer a body, each with the size that it has announced. */
+  public void forEachSource(TxId id, BiConsumer<PeerId, Announcement> action) {
+    Transfer transfer = transfers.get(id);
+    if (transfer != null) {
+      transfer.sources.forEach(
+          (peer, source) -> action.accept(peer, new Announcement(id, source.sizeBytes)));
     }
   }
 

@@ -42,8 +42,8 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = "Read transactions from a file that 'export' or 'bundle' wrote.",
     footer = {
-      "Applications get the transactions like those of peers. Connected nodes fetch them within a"
-          + " minute.",
+      "Applications get the transactions like those of peers. Connected nodes begin to fetch them"
+          + " within a minute.",
       "",
       "Each transaction is compared with its hash. Damaged ones are reported and left out, and exit"
           + " status 1 says that some are missing. Run the same command again to continue an"

@@ -31,6 +31,7 @@ public final class Imports {
 
   private final Gossip gossip;
   private final LargeBodies large;
+  private final ImportAnnouncer announcer;
 
   /** Batches by the transactions whose commit they wait for. */
   private final LinkedHashMap<TxId, Batch> saving = new LinkedHashMap<>();
@@ -44,6 +45,7 @@ public final class Imports {
   public Imports(Gossip gossip, LargeBodies large) {
     this.gossip = gossip;
     this.large = large;
+    this.announcer = new ImportAnnouncer(gossip);
   }
 
   private static final class Batch {
@@ -84,7 +86,7 @@ public final class Imports {
         // One fsync covers all earlier commits.
         boolean urgent = !each.hasNext();
         if (imported.oldAt().isEmpty()) {
-          announceIfNew(new Announcement(transaction.id(), transaction.size()), imported.from());
+          announcer.addIfNew(new Announcement(transaction.id(), transaction.size()));
           gossip.holdings().onImported(transaction, imported.from(), urgent, out);
         } else {
           out.save(new Change.Keep(transaction, imported.from(), urgent, false, imported.oldAt()));
@@ -130,7 +132,7 @@ public final class Imports {
       large.onImportEnded(id);
       if (body.oldAt.isEmpty()) {
         Announcement what = new Announcement(id, body.sizeBytes);
-        announceIfNew(what, body.from);
+        announcer.addIfNew(what);
         gossip.onLargeHeld(what, List.of());
       }
     }
@@ -176,10 +178,8 @@ public final class Imports {
     }
   }
 
-  private void announceIfNew(Announcement what, PeerId writer) {
-    if (!gossip.holdings().isSeen(what.id())) {
-      gossip.broadcast().spreadToDependents(what, List.of(writer));
-    }
+  public void onBatchEnded(Instant now) {
+    announcer.onBatchEnded(now);
   }
 
   private void answerIfDone(Batch batch, Effects out) {

@@ -38,6 +38,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -204,6 +205,11 @@ public final class LargeBodies {
   public void onPostponed(
       PeerId from, Request.OfChunks request, Duration wait, Instant now, Effects out) {
     transfers.onPostponed(from, request, wait, now, out);
+  }
+
+  /** Visits the peers from which a body is being fetched. */
+  public void forEachSource(TxId id, BiConsumer<PeerId, Announcement> action) {
+    transfers.forEachSource(id, action);
   }
 
   /** Whether this node waits for chunks of the body from this peer. */

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.wiring.transactions;
 
+import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
@@ -7,6 +8,7 @@ import dev.sorcha.peer.core.boundary.LoadFor;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.PieceFor;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.model.Transaction;
@@ -28,6 +30,7 @@ public final class StoreResults {
   private final CatchUp catchUp;
   private final Submissions submissions;
   private final Imports imports;
+  private final UnsavedBodies unsaved;
 
   public StoreResults(
       GossipConfig config,
@@ -36,7 +39,8 @@ public final class StoreResults {
       Outbox outbox,
       CatchUp catchUp,
       Submissions submissions,
-      Imports imports) {
+      Imports imports,
+      Router routes) {
     this.config = config;
     this.gossip = gossip;
     this.large = large;
@@ -44,6 +48,7 @@ public final class StoreResults {
     this.catchUp = catchUp;
     this.submissions = submissions;
     this.imports = imports;
+    this.unsaved = new UnsavedBodies(gossip, routes);
   }
 
   /**
@@ -60,6 +65,7 @@ public final class StoreResults {
             && kept.laterRecords() >= gossip.seen().maxOffered()
             && !gossip.holdings().isSeen(id);
     gossip.onKept(id);
+    unsaved.onKept(id);
     if (kept.flushed()) {
       gossip.acks().onFlushed();
     }
@@ -78,6 +84,12 @@ public final class StoreResults {
     imports.onFlushed(out);
   }
 
+  public void onStorageChanged(boolean canStore, Instant now, Effects out) {
+    if (canStore) {
+      unsaved.onStorageRecovered(now, out);
+    }
+  }
+
   /** The store has refused a change, or has failed to save it. */
   public void onNotSaved(
       Change.OfBody change, Report.Refusal code, String detail, Instant now, Effects out) {
@@ -85,6 +97,7 @@ public final class StoreResults {
       case Change.Accept(var transaction, _, _) ->
           submissions.onNotSaved(transaction.id(), code, detail, now, out);
       case Change.Keep(var transaction, var from, _, _, _) -> {
+        unsaved.onNotSaved(from, new Announcement(transaction.id(), transaction.size()));
         gossip.onSaveFailed(transaction.id(), detail, out);
         catchUp.recovery().comparisons().onSaveFailed();
         catchUp.reader().onSaveFailed(transaction.id(), detail, now, out);
@@ -92,10 +105,12 @@ public final class StoreResults {
       case Change.Large.Accept(var id, var size, var stage, _) ->
           submissions.onNotSaved(id, code, detail, now, out);
       case Change.Large.Stage stage -> {
+        large.forEachSource(stage.id(), unsaved::onNotSaved);
         large.onSaveFailed(stage.id(), detail, out);
         catchUp.reader().onSaveFailed(stage.id(), detail, now, out);
       }
       case Change.Large.Keep(var id, var size, var from, _, _) -> {
+        unsaved.onNotSaved(from, new Announcement(id, size));
         large.onSaveFailed(id, detail, out);
         catchUp.reader().onSaveFailed(id, detail, now, out);
       }
