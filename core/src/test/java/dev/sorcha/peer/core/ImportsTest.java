@@ -16,6 +16,7 @@ import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
+import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -149,6 +150,22 @@ final class ImportsTest {
     }
 
     assertThat(told).isEqualTo(file.stream().map(Samples::has).toList());
+  }
+
+  @Test
+  void peerThatAsksToWaitAfterTheRequestHasTimedOutIsAskedAgain() {
+    PeerId hub = node.unaryPeerUp(1);
+    var get = new Request.Get(ONE.id());
+    node.answers(hub, new Response.News(new Request.Poll(1), List.of(has(ONE)), List.of(), 2));
+    node.written();
+    node.passes(Duration.ofSeconds(5));
+    node.fired(new Timer.PullExpired(ONE.id(), hub));
+    node.answers(hub, new Response.Later(get, Duration.ofSeconds(1)));
+    assertThat(only(Effect.Call.class, node.written())).noneMatch(it -> it.request().equals(get));
+
+    node.passes(Duration.ofSeconds(1));
+
+    assertThat(only(Effect.Call.class, node.written())).anyMatch(it -> it.request().equals(get));
   }
 
   private List<Announcement> newsInPolls() {

@@ -447,7 +447,7 @@ public final class Pulls {
 
   /**
    * The peer asks to wait. The transaction goes to another announcer; without one, the peer is
-   * asked again after the pause.
+   * asked again after the pause, even if its request had already timed out.
    */
   void onPostponed(PeerId peer, TxId id, Instant until) {
     PeerSide side = peers.get(peer);
@@ -456,12 +456,15 @@ public final class Pulls {
     }
     pause(side, until);
     Entry entry = entries.get(id);
-    if (entry != null && entry.requested.equals(Optional.of(peer))) {
+    if (entry == null || entry.arrived || !entry.announcers.containsKey(peer)) {
+      return;
+    }
+    if (entry.requested.equals(Optional.of(peer))) {
       release(entry);
-      if (!queueNext(entry)) {
-        entry.asked.remove(peer);
-        side.waiting.addFirst(id);
-      }
+    }
+    if (entry.requested.isEmpty() && !queueNext(entry)) {
+      entry.asked.remove(peer);
+      side.waiting.addFirst(id);
     }
   }
 
