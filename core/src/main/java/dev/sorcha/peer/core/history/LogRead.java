@@ -428,9 +428,13 @@ final class LogRead {
     return !isQuiet() && progressAt.isBefore(since) && !line.isSendingSince(peer, since);
   }
 
-  /** Whether the read has made no progress for long, although it does not wait for its turn. */
+  /**
+   * Whether the read has made no progress for long, although it does not wait for its turn. Only a
+   * whole body is progress, so the time for one on the slowest line is added.
+   */
   boolean isStalled(Instant now) {
-    return !wantsTurn() && progressAt.plus(config.stallTimeout()).isBefore(now);
+    Duration oneBody = LineActivity.slowestTime(Math.min(fetchingBytes, Frame.MAX_WHOLE));
+    return !wantsTurn() && progressAt.plus(config.stallTimeout()).plus(oneBody).isBefore(now);
   }
 
   /** Drops pages beyond a thousand waiting transactions, which bounds a read without the turn. */

@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.ReplyTo;
@@ -104,6 +105,22 @@ final class InquiriesTest implements LogReader.Local {
     pass(60);
 
     assertResult(0);
+  }
+
+  @Test
+  void logIsAwaitedWhileALongBodyCrossesAThinLine() {
+    link(HUB, OTHER);
+    inquire(false);
+    answer(HUB, 7);
+    page(HUB);
+    isSending = true;
+    page(OTHER, new Announcement(BODY.id(), Frame.MAX_WHOLE));
+    pass(15 * 60);
+    assertThat(results()).isEmpty();
+
+    pass((int) LineActivity.slowestTime(Frame.MAX_WHOLE).toSeconds());
+
+    assertResult(7);
   }
 
   @Test
