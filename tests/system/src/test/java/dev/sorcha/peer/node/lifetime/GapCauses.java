@@ -26,7 +26,7 @@ final class GapCauses {
   /** Without a recent cursor in a log, a node compares only this share of its memory with it. */
   private static final double COMPARED = 0.5;
 
-  /** The time between a hub's warning and its leaf's report. */
+  /** The time between a node's warning and its reader's report. */
   private static final Duration REPORT_DELAY = Duration.ofSeconds(6);
 
   /** A report whose cause was found, with the node's last sequence and the time. */
@@ -242,7 +242,14 @@ final class GapCauses {
             it != node
                 && !it.isLeaf
                 && it.history.joinedAt > copy.storedAt
-                && !it.history.hasStanding(copy.tracked));
+                && (!it.history.hasStanding(copy.tracked) || hasJustGot(it, copy.tracked)));
+  }
+
+  /** Whether a node still lacked a transaction when it sent what another now reports. */
+  private boolean hasJustGot(Node node, Tracked tracked) {
+    long storedAt = world.holdings.copies(node, tracked).getFirst().storedAt;
+    return storedAt > node.history.joinedAt + REPORT_DELAY.toNanos()
+        && world.simulation.since(storedAt).compareTo(REPORT_DELAY) < 0;
   }
 
   /** A hub cannot tell the topics of what it lacks, so it warns all its leaves. */

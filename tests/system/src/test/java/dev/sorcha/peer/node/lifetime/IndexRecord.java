@@ -50,7 +50,7 @@ final class IndexRecord {
     /** Present if a fault may have taken this slot from the index, which excuses a repeat. */
     Optional<MessageExcuse> undoneBy = Optional.empty();
 
-    /** The cause of a notice that a rebuild has written. */
+    /** The cause of a notice that a rebuild, or a replay after a crash, has written. */
     Optional<Gap.Cause> restates = Optional.empty();
 
     /** When a reader without a name first got this position or a later one. */
@@ -309,11 +309,23 @@ final class IndexRecord {
         add(notice.through(), Optional.empty())
             .ifPresent(slot -> {
               judge(notice);
-              slot.restates = Optional.of(notice.cause()).filter(_ -> isRebuilding);
+              slot.restates =
+                  Optional.of(notice.cause())
+                      .filter(it ->
+                          isRebuilding
+                              || (it == Gap.Cause.DAMAGED && replacesAnAcknowledgedSlot(slot)));
             });
       }
     }
     observedThrough = position;
+  }
+
+  /** After a crash, the index reads its unsaved end again, and may find that damaged. */
+  private boolean replacesAnAcknowledgedSlot(Slot notice) {
+    Map.Entry<Long, Slot> before = slots.lowerEntry(notice.first);
+    return before != null
+        && !before.getValue().isStanding()
+        && before.getValue().acknowledgedIn == losses;
   }
 
   /** Returns the slot if it is new. After a rollback, it replaces the later ones. */

@@ -70,6 +70,13 @@ final class LifetimeTest {
     requireEveryPromiseKept(293_990_723);
   }
 
+  /** A crash takes the position of an acknowledged envelope, whose record is then unreadable. */
+  @Test
+  @Tag("long")
+  void subscriberIsOwedNoGapForDamageToWhatItHasAcknowledged() {
+    requireEveryPromiseKept(224_034_280);
+  }
+
   @Test
   @Tag("system")
   void aSeedRepeatsItsRun() {
