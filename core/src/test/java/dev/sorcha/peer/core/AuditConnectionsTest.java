@@ -121,11 +121,44 @@ final class AuditConnectionsTest {
     node.written();
     node.serves(peer(visited.getFirst()), withheld);
     node.dialledUp(visited.getLast());
+    assertThat(searches()).isEmpty();
     node.fired(new Timer.SearchDue());
 
     assertThat(only(Effect.Close.class, node.written()))
         .map(Effect.Close::link)
         .containsExactly(node.linkOf(peer(NEIGHBOURS)), node.linkOf(peer(visited.getLast())));
+  }
+
+  @Test
+  void searchWhosePeersServeNothingTriesOthersTwiceAndThenPausesForEachRound() {
+    knows(90);
+    announceWithoutServing(tx("withheld"), 2);
+
+    for (int round = 0; round < 3; round++) {
+      List<Integer> visited = searches();
+      assertThat(visited).hasSize(NEIGHBOURS);
+      visited.forEach(node::dialledUp);
+      node.written();
+    }
+    assertThat(searches()).isEmpty();
+    node.fired(new Timer.SearchDue());
+
+    List<Effect> effects = node.written();
+    assertThat(only(Effect.Close.class, effects)).hasSize(3 * NEIGHBOURS);
+    assertThat(only(Effect.Schedule.class, effects))
+        .filteredOn(schedule -> schedule.timer() instanceof Timer.SearchDue)
+        .singleElement()
+        .satisfies(pause -> assertThat(pause.delay()).isGreaterThan(Duration.ofMinutes(1)));
+  }
+
+  @Test
+  void searchOnASlowLineDialsOnlyAsManyNewPeersAsHaveLinked() {
+    knows(90);
+    announceWithoutServing(tx("withheld"), 2);
+    node.dialledUp(searches().getFirst());
+    node.written();
+
+    assertThat(searches()).hasSize(1);
   }
 
   @Test
@@ -152,6 +185,7 @@ final class AuditConnectionsTest {
     knows(90);
     announceWithoutServing(tx("first"), 2);
     assertThat(searches()).isNotEmpty();
+    assertThat(searches()).isEmpty();
     node.fired(new Timer.SearchDue());
 
     announceWithoutServing(tx("during the pause"), 2);

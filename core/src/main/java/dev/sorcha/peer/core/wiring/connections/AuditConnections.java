@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +30,9 @@ import java.util.random.RandomGenerator;
  *
  * <p>A node does not wait for its next visit if several neighbours announce a transaction without
  * serving it, and none has brought anything lately. It then searches: it visits several peers at
- * once, and asks them for what is withheld. Searches are no more frequent than visits, which limits
- * the dials that an attacker can cause.
+ * once, and asks them for what is withheld. If they serve nothing either, it tries others. Each of
+ * these rounds adds a visit's pause before the next search, which limits the dials that an attacker
+ * can cause.
  */
 public final class AuditConnections {
 
@@ -41,6 +43,12 @@ public final class AuditConnections {
    * Time for an honest neighbour's copy, which false announcements outrun. Two long round trips.
    */
   private static final Duration SEARCH_DELAY = Duration.ofMillis(300);
+
+  /** Time for a handshake and one request on a good line. A guess. */
+  private static final Duration SEARCH_ROUND = Duration.ofMillis(500);
+
+  /** If four in five peers are hostile, three rounds of eight fail once in 200 searches. */
+  private static final int MAX_SEARCH_ROUNDS = 3;
 
   /** Transactions that a search asks for by ID. Reconciliation finds any others. A guess. */
   private static final int MAX_SOUGHT = 100;
@@ -71,6 +79,7 @@ public final class AuditConnections {
   private enum SearchState {
     IDLE,
     DELAYED,
+    ASKING,
     VISITING,
     PAUSED
   }
@@ -87,8 +96,10 @@ public final class AuditConnections {
   /** Exactly one {@link Timer.SearchDue} is pending unless this is IDLE. */
   private SearchState searchState = SearchState.IDLE;
 
+  private int searchRounds;
+
   /** Peers of the search whose link is not yet ready. */
-  private final List<PeerId> unasked = new ArrayList<>();
+  private final LinkedHashSet<PeerId> unasked = new LinkedHashSet<>();
 
   /** When each peer last brought a new transaction. Each visit's timer drops the old entries. */
   private final LinkedHashMap<PeerId, Instant> suppliers = new LinkedHashMap<>();
@@ -155,21 +166,44 @@ public final class AuditConnections {
   public void onSearchDue(Instant now, Effects out) {
     if (searchState == SearchState.DELAYED && lacksSupplier(now)) {
       search = new Visit();
-      for (int i = 0; i < config.link().outbound(); i++) {
-        dialling.dialAnother(now, out).ifPresent(peer -> search.brought.put(peer, 0));
-      }
-      unasked.addAll(search.brought.keySet());
+      searchRounds = 0;
+      beginSearchRound(now, out);
+    } else if (searchState == SearchState.ASKING && needsAnotherRound(now)) {
+      beginSearchRound(now, out);
+    } else if (searchState == SearchState.ASKING) {
       searchState = SearchState.VISITING;
-      out.schedule(STAY, new Timer.SearchDue());
+      out.schedule(STAY.minus(SEARCH_ROUND), new Timer.SearchDue());
     } else if (searchState == SearchState.VISITING) {
       end(search, now, out);
       search = new Visit();
       unasked.clear();
       searchState = SearchState.PAUSED;
-      out.schedule(pause(), new Timer.SearchDue());
+      out.schedule(pause().multipliedBy(searchRounds), new Timer.SearchDue());
     } else {
       searchState = SearchState.IDLE;
     }
+  }
+
+  private boolean needsAnotherRound(Instant now) {
+    return searchRounds < MAX_SEARCH_ROUNDS
+        && unasked.size() < search.brought.size()
+        && lacksSupplier(now)
+        && !gossip.pulls().withheld(1).isEmpty();
+  }
+
+  /** Peers that are not linked yet count towards the round, so a slow line gets no more dials. */
+  private void beginSearchRound(Instant now, Effects out) {
+    for (int i = unasked.size(); i < config.link().outbound(); i++) {
+      dialling
+          .dialAnother(now, out)
+          .ifPresent(peer -> {
+            search.brought.putIfAbsent(peer, 0);
+            unasked.add(peer);
+          });
+    }
+    searchRounds++;
+    searchState = SearchState.ASKING;
+    out.schedule(SEARCH_ROUND, new Timer.SearchDue());
   }
 
   /** Asks the peers of a search directly, because a silent neighbour can delay reconciliation. */
