@@ -367,6 +367,7 @@ final class LogRead {
     boolean isRecheck = retriedAt.isAfter(progressAt);
     retries++;
     retriedAt = now;
+    boolean hasGivenUpLarge = false;
     for (ReadPage page : pages) {
       page.in(ReadPage.State.DEFERRED).forEach(what -> page.move(what.id(), ReadPage.State.WANTED));
       List<Announcement> again = new ArrayList<>();
@@ -384,12 +385,14 @@ final class LogRead {
         } else if (isRecheck
             && (page.retried().isPresent() || progressAt.plus(timeout).isBefore(now))) {
           page.giveUp(what.id());
+          hasGivenUpLarge |= what.sizeBytes() > Frame.MAX_WHOLE;
         } else {
           again.add(what);
         }
       }
       local.fetch(peer, again, now, out);
     }
+    progressAt = hasGivenUpLarge ? now : progressAt;
   }
 
   /** Whether no response of the neighbour or the store is outstanding. */
@@ -430,11 +433,16 @@ final class LogRead {
 
   /**
    * Whether the read has made no progress for long, although it does not wait for its turn. Only a
-   * whole body is progress, so the time for one on the slowest line is added.
+   * whole body is progress, so the time for one on the slowest line is added. A large body stalls
+   * nothing, because it either arrives or is given up, and the rest of the log is read then.
    */
   boolean isStalled(Instant now) {
     Duration oneBody = LineActivity.slowestTime(Math.min(fetchingBytes, Frame.MAX_WHOLE));
-    return !wantsTurn() && progressAt.plus(config.stallTimeout()).plus(oneBody).isBefore(now);
+    return !wantsTurn()
+        && progressAt.plus(config.stallTimeout()).plus(oneBody).isBefore(now)
+        && pages.stream()
+            .flatMap(page -> page.in(ReadPage.State.AWAITED).stream())
+            .noneMatch(what -> what.sizeBytes() > Frame.MAX_WHOLE);
   }
 
   /** Drops pages beyond a thousand waiting transactions, which bounds a read without the turn. */

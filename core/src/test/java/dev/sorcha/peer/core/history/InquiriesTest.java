@@ -189,6 +189,18 @@ final class InquiriesTest implements LogReader.Local {
   }
 
   @Test
+  void logWithALargeBodyThatNeverArrivesStillCountsOnceThatIsGivenUp() {
+    link(HUB);
+    inquire(false);
+    answer(HUB, 7);
+    page(HUB, new Announcement(BODY.id(), 5 << 20));
+
+    pass(11 * 60);
+
+    assertResult(7);
+  }
+
+  @Test
   void failedSaveLeavesNoResult() {
     link(HUB, OTHER);
     inquire(false);
