@@ -56,6 +56,24 @@ final class ForgottenIdsTest {
     assertThat(offeredTo(node.peerUp(2))).containsExactly(has(tx("recent")));
   }
 
+  @Test
+  void recentTransactionThatOnlyTheStoreRecognisesIsNotRelayedAsNew() {
+    startsWith(0, _ -> START, Optional.empty());
+    PeerId source = node.peerUp(1);
+    node.sends(node.peerUp(2), new Frame.Credit(false, 1 << 20));
+
+    fetchesAgain(source, tx("from a backlog"), 39);
+    node.announces(source, tx("new"));
+    assertThat(sent(Frame.Announce.class)).isEmpty();
+    node.serves(source, tx("new"));
+    node.happens(new Input.Kept(tx("new").id()));
+    node.passes(Duration.ofSeconds(1));
+
+    assertThat(sent(Frame.Announce.class))
+        .flatMap(Frame.Announce::entries)
+        .containsExactly(has(tx("new")));
+  }
+
   private void fetchesAgain(PeerId source, Transaction body, long laterRecords) {
     node.announces(source, body);
     node.written();

@@ -441,6 +441,12 @@ public final class Gossip {
     }
   }
 
+  /** Withdraws what is unsent about a transaction from the peers that take pushes and reconcile. */
+  public void withdrawAnnouncements(TxId id) {
+    neighbours.deferred().withdraw(id);
+    neighbours.all().stream().filter(Neighbour::takesPushes).forEach(it -> it.withdraw(id));
+  }
+
   /** The damaged bytes of a transaction are on the disk again. */
   public void onRepaired(Announcement what) {
     if (holdings.isSeen(what.id())) {

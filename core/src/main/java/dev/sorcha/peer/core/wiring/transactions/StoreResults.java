@@ -60,10 +60,13 @@ public final class StoreResults {
    */
   public void onKept(Input.Kept kept, Instant now, Effects out) {
     TxId id = kept.id();
-    boolean isOld =
-        !imports.isSaving(id)
-            && kept.laterRecords() >= gossip.seen().maxOffered()
-            && !gossip.holdings().isSeen(id);
+    boolean seemedNew = !imports.isSaving(id) && !gossip.holdings().isSeen(id);
+    boolean isOld = seemedNew && kept.laterRecords() >= gossip.seen().maxOffered();
+    if (seemedNew && kept.already() && !isOld) {
+      // It came with a backlog. A peer takes an announced transaction for new, but looks up one
+      // that a round names among its displaced IDs, so it is left to the rounds.
+      gossip.withdrawAnnouncements(id);
+    }
     gossip.onKept(id);
     unsaved.onKept(id);
     if (kept.flushed()) {
