@@ -8,12 +8,10 @@ import dev.sorcha.peer.node.lifetime.Holdings.Fate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -29,6 +27,9 @@ final class GapCauses {
   /** The time between a node's warning and its reader's report. */
   private static final Duration REPORT_DELAY = Duration.ofSeconds(6);
 
+  /** The time between a report and the end of the next save of the cursors. */
+  private static final Duration SAVE_DELAY = Duration.ofSeconds(3);
+
   /** A report whose cause was found, with the node's last sequence and the time. */
   private record Justified(Node node, Node log, long sequence, long at) {}
 
@@ -38,7 +39,8 @@ final class GapCauses {
   /** When each hub last lost the index that knew which topics it had pruned. */
   private final Map<Node, Long> indexLostAt = new HashMap<>();
 
-  private final Set<Map.Entry<Node, Node>> warnedByYoungerHubs = new HashSet<>();
+  /** When each leaf reported the warning of each hub. */
+  private final Map<Map.Entry<Node, Node>, Long> warnedByYoungerHubs = new HashMap<>();
 
   private final CallsAfterRemoval callsAfterRemoval;
 
@@ -49,6 +51,15 @@ final class GapCauses {
 
   void onStartedWithoutIndex(NodeRun run) {
     indexLostAt.put(run.node, now());
+  }
+
+  /** A leaf reports a warning before it saves its cursor, so a crash in between repeats it. */
+  void onCrashed(Node node) {
+    warnedByYoungerHubs
+        .entrySet()
+        .removeIf(it ->
+            it.getKey().getKey() == node
+                && world.simulation.since(it.getValue()).compareTo(SAVE_DELAY) < 0);
   }
 
   void stepped(NodeRun run, List<Effect> effects) {
@@ -118,9 +129,11 @@ final class GapCauses {
 
   /** A leaf whose clock went back distrusts the date of its first start. Each hub may warn once. */
   private boolean takesHubForYounger(Node node, Node hub) {
-    return node.isLeaf
-        && node.clock.hasBootedWrong()
-        && warnedByYoungerHubs.add(Map.entry(node, hub));
+    return node.isLeaf && node.clock.hasBootedWrong() && isFirstWarning(node, hub);
+  }
+
+  private boolean isFirstWarning(Node leaf, Node hub) {
+    return warnedByYoungerHubs.putIfAbsent(Map.entry(leaf, hub), now()) == null;
   }
 
   /**
@@ -261,8 +274,7 @@ final class GapCauses {
       return Optional.of("the hub has a gap");
     }
     // The warning travels with the next page, which may come long after the first contact.
-    if (hasMissedBeforeItsStart(hub, leaf)
-        && (warnedByYoungerHubs.add(Map.entry(leaf, hub)) || knownUntil < 0)) {
+    if (hasMissedBeforeItsStart(hub, leaf) && (isFirstWarning(leaf, hub) || knownUntil < 0)) {
       return Optional.of("the hub is younger");
     }
     long lostAt = indexLostAt.getOrDefault(hub, -1L);

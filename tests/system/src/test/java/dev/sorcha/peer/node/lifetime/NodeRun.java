@@ -292,6 +292,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     if (isAlive) {
       die();
       node.history.wasKilled = true;
+      world.gapCauses.onCrashed(node);
       Folders.copy(node.disk.folder, snapshot());
       String unflushed = losesPower ? node.disk.unflushed() : "";
       lostTail = unflushed.substring(world.random.nextInt(unflushed.length() / 2 + 1));
