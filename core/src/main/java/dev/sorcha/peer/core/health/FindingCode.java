@@ -510,9 +510,9 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Transactions were missed",
-      "A peer pruned transactions before this node had read them, and no linked peer has them."
-          + " Applications learn of it with their next delivery. The finding ends when a member has"
-          + " supplied them, or after a week.",
+      "Transactions were pruned or damaged at a peer before this node had read them, and no linked"
+          + " peer has them. Applications learn of it with their next delivery. The finding ends"
+          + " when another member has supplied them, or after a week.",
       "start a member that still has them or import its export, and raise Retention.Size on the"
           + " peers. Then run 'sorcha-peer dismiss history.lost'",
       List.of("transactions.too-large")),
