@@ -70,6 +70,13 @@ final class LifetimeTest {
     requireEveryPromiseKept(293_990_723);
   }
 
+  /** After a power cut, a hub prunes between the loss of its index and its first scan. */
+  @Test
+  @Tag("long")
+  void pruningAtTheStartOfARebuildGivesACompleteLeafNoGap() {
+    requireEveryPromiseKept(902_257_372);
+  }
+
   /** A crash takes the position of an acknowledged envelope, whose record is then unreadable. */
   @Test
   @Tag("long")

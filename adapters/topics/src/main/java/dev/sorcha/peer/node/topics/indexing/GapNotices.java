@@ -10,17 +10,23 @@ import dev.sorcha.peer.node.topics.index.IndexWriter;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.LongConsumer;
 
 /** Turns each gap of the log into one notice for the readers of topics. */
 final class GapNotices {
   private static final long NONE = Long.MAX_VALUE;
 
+  interface RebuildListener {
+    void onRebuilt(long notice, long prunedThrough);
+  }
+
   private final TransactionStore store;
   private Optional<Gap.Cause> due = Optional.empty();
 
   /** Is told the position of the due notice, as long as that stands for a rebuild alone. */
-  private Optional<LongConsumer> rebuildListener = Optional.empty();
+  private Optional<RebuildListener> rebuildListener = Optional.empty();
+
+  /** The last pruned sequence that the notice of a rebuild stands for. */
+  private long prunedBeforeRebuild;
 
   private long scannedThrough;
 
@@ -59,7 +65,10 @@ final class GapNotices {
   void onGap(Gap gap) {
     noteDamage(gap);
     boolean isNew = gap.through() > scannedThrough || gap.after() == scannedThrough;
-    if ((isNew && !wasNoticedAtEnd(gap)) || (seeksEnvelopes && gap.cause().isCertain())) {
+    if (isDueForRebuild() && gap.cause() == Gap.Cause.PRUNED) {
+      // A node that has just started often prunes before the scan begins.
+      prunedBeforeRebuild = Math.max(prunedBeforeRebuild, gap.through());
+    } else if ((isNew && !wasNoticedAtEnd(gap)) || (seeksEnvelopes && gap.cause().isCertain())) {
       add(gap.cause());
     }
   }
@@ -87,8 +96,9 @@ final class GapNotices {
   }
 
   /** A new index cannot tell what the log has pruned. This must precede any other cause. */
-  void addRebuild(LongConsumer onWrittenAlone) {
+  void addRebuild(RebuildListener onWrittenAlone) {
     add(Gap.Cause.PRUNED);
+    prunedBeforeRebuild = scannedThrough;
     rebuildListener = Optional.of(onWrittenAlone);
   }
 
@@ -110,7 +120,7 @@ final class GapNotices {
     if (due.isPresent()) {
       entries.addNotice(due.get(), wallClock.millis());
       due = Optional.empty();
-      rebuildListener.ifPresent(it -> it.accept(entries.last()));
+      rebuildListener.ifPresent(it -> it.onRebuilt(entries.last(), prunedBeforeRebuild));
     }
   }
 

@@ -144,8 +144,7 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     if (start.mayLackMessages() && start.isNewHistory()) {
       notices.add(Gap.Cause.PRUNED);
     } else if (start.mayLackMessages()) {
-      notices.addRebuild(
-          notice -> shared.leaves().evidence().onRebuilt(notice, progress.gapsThrough()));
+      notices.addRebuild(shared.leaves().evidence()::onRebuilt);
     }
     if (shared.index().newestEnvelope().isPresent()) {
       shared.check().onSeen();
