@@ -6,7 +6,7 @@
 
   <groupId>dev.sorcha.peer</groupId>
   <artifactId>sorcha-peer</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Sorcha Peer</name>
   <description>A peer-to-peer node that carries ledger transactions, its clients and its tests.</description>
