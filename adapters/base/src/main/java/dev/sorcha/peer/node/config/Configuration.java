@@ -272,8 +272,10 @@ public record Configuration(
     }
 
     private MembershipConfig membership() {
+      // The specification's file spells out the default pause, which is no choice of a pace.
       boolean hasOwnPace =
-          given(Keys.BOOTSTRAP_RETRY).isPresent() || given(Keys.BREAKER_RESET).isPresent();
+          given(Keys.BOOTSTRAP_RETRY).isPresent()
+              || !value(Keys.BREAKER_RESET).equals(LadderConfig.DEFAULT.breakerReset());
       return MembershipConfig.DEFAULT
           .withRedialInterval(
               hasOwnPace ? Duration.ZERO : MembershipConfig.DEFAULT.redialInterval())

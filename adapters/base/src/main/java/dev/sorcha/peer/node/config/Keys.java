@@ -71,7 +71,7 @@ final class Keys {
    * Names that mean this node only inside the wrapper. Beside it they may belong to other programs,
    * whose files the node has always accepted.
    */
-  private static final List<String> ONLY_WRAPPED =
+  static final List<String> ONLY_WRAPPED =
       List.of(
           API,
           RETENTION,

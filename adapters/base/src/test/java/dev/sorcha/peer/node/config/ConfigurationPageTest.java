@@ -58,6 +58,16 @@ final class ConfigurationPageTest {
         .containsExactlyInAnyOrderElementsOf(Keys.LIVE.stream().map(Key::path).toList());
   }
 
+  @Test
+  void pageNamesWhatCountsOnlyInsideTheWrapper() throws IOException {
+    String page = Files.readString(DOCS.resolve("reference/configuration.md"));
+    assertThat(page).contains("<!-- only wrapped -->");
+    String list = page.split("<!-- only wrapped -->", -1)[1].split("<!-- end -->", -1)[0];
+
+    assertThat(Pattern.compile("`(\\w+)`").matcher(list).results().map(found -> found.group(1)))
+        .containsExactlyInAnyOrderElementsOf(Keys.ONLY_WRAPPED);
+  }
+
   /** {@code -Dupdate} copies the descriptions from the page into the schema. */
   @Test
   void schemaHasTheDescriptionsOfThePage() throws IOException {
@@ -95,7 +105,7 @@ final class ConfigurationPageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"peer.yaml", "appsettings.json", "appsettings.Production.json"})
+  @ValueSource(strings = {"peer.yaml", "appsettings.Production.json"})
   void examplesAreValid(String name) throws ConfigException {
     Configuration configuration =
         Configuration.of(DOCS.resolve("examples").resolve(name), Map.of(), new ConfigOptions());

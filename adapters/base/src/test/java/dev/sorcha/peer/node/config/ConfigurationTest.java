@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.node.facts.Setting;
+import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,9 +67,7 @@ final class ConfigurationTest {
     assertThat(settings.membership().minHealthyPeers()).isEqualTo(5);
     assertThat(settings.membership().maxConcurrentDiscoveries()).isEqualTo(10);
     assertThat(settings.membership().peerTimeout()).isEqualTo(Duration.ofSeconds(30));
-    // The file sets a retry key, which turns the redials off.
-    assertThat(settings.membership())
-        .isEqualTo(MembershipConfig.DEFAULT.withRedialInterval(Duration.ZERO));
+    assertThat(settings.membership()).isEqualTo(MembershipConfig.DEFAULT);
     assertThat(settings.roles()).isEqualTo(Roles.DEFAULT);
     assertThat(settings.gossip().fanout()).isEqualTo(3);
     assertThat(settings.gossip().rounds()).isEqualTo(3);
@@ -79,6 +79,50 @@ final class ConfigurationTest {
     assertThat(settings.link().ladder()).isEqualTo(LadderConfig.DEFAULT);
     assertThat(settings.compression()).isTrue();
     assertThat(configuration.notInForce()).noneMatch(line -> line.contains("ConnectionTimeout"));
+  }
+
+  @Test
+  void exampleIsTheOriginalFileWithoutOutsideHosts() throws Exception {
+    Configuration original = load("appsettings.json", resource("original-appsettings.json"));
+    Configuration example =
+        load("example.json", Files.readString(Checkout.file("docs/examples/appsettings.json")));
+
+    Map<String, String> expected = givenValues(original);
+    expected.put("PeerDiscovery.BootstrapNodes", "");
+    expected.put("NetworkAddress.StunServers", "");
+    expected.put("NetworkAddress.HttpLookupServices", "");
+    expected.put("NetworkAddress.PortMapping", "false");
+    assertThat(givenValues(example)).isEqualTo(expected);
+    assertThat(example.settings().address().forCore().sources()).isEmpty();
+    assertThat(example.settings().bootstrap()).isEmpty();
+    assertThat(example.notInForce()).isEmpty();
+  }
+
+  private static Map<String, String> givenValues(Configuration configuration) {
+    Map<String, String> values = new TreeMap<>();
+    configuration.origins().stream()
+        .filter(setting -> !setting.origin().equals("default"))
+        .forEach(setting -> values.put(setting.key(), setting.value()));
+    return values;
+  }
+
+  @Test
+  void anotherPauseOfTheCircuitBreakerTurnsTheRedialsOff() throws Exception {
+    Configuration configuration =
+        load("peer.yaml", "communication: {circuit-breaker-reset-minutes: 6}");
+
+    assertThat(configuration.settings().membership().redialInterval()).isZero();
+  }
+
+  @Test
+  void otherSectionsApplyBesideTheWrapper() throws Exception {
+    Configuration configuration =
+        load(
+            "peer.yaml",
+            "{PeerService: {}, Limits: {RequestsPerMinute: 7}, Retention: {Archive: true}}");
+
+    assertThat(givenValues(configuration)).containsOnlyKeys("Limits.RequestsPerMinute");
+    assertThat(configuration.ignored()).containsExactly("Retention");
   }
 
   @ParameterizedTest
