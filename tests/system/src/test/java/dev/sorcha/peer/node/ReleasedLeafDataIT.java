@@ -10,7 +10,6 @@ import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.PrivateNetwork;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.ReleasedData;
-import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +35,10 @@ final class ReleasedLeafDataIT {
 
   private static final String COMMIT = "c70fece";
   private static final Path DATA = Checkout.file("tests/data/" + COMMIT);
-  private static final String HUB = "state.txt";
-  private static final String LEAF = "leaf.txt";
+  private static final RecordedReport HUB = new RecordedReport(COMMIT, "state.txt");
+  private static final RecordedReport LEAF = new RecordedReport(COMMIT, "leaf.txt");
+  private static final RecordedReport MESSAGES = new RecordedReport(COMMIT, "messages.txt");
+  private static final RecordedReport DELIVERIES = new RecordedReport(COMMIT, "deliveries.txt");
 
   /** Shortly after the data was written. A gap is a finding for only a day. */
   private static final Instant SAME_DAY = Instant.parse("2026-12-31T23:00:00Z");
@@ -69,7 +70,7 @@ final class ReleasedLeafDataIT {
 
     for (int start = 0; start < 2; start++) {
       ReportedState leaf = start("shop-1");
-      assertThat(leaf.messagesAndArrivals()).isEqualTo(lines(LEAF, "message|arrival"));
+      assertThat(leaf.messagesAndArrivals()).isEqualTo(LEAF.lines("message|arrival"));
       assertState(leaf, LEAF);
       assertThat(findings(leaf))
           .as("its gap is dismissed")
@@ -92,7 +93,7 @@ final class ReleasedLeafDataIT {
     ReportedState hub = start("restored");
     assertIsTheHub(hub);
 
-    byte[] awaited = Base64.getDecoder().decode(lines(HUB, "awaited").getFirst().split(" ", 2)[1]);
+    byte[] awaited = Base64.getDecoder().decode(HUB.lines("awaited").getFirst().split(" ", 2)[1]);
     ReportedState.send(
         hub.request(ReportedState.OPERATOR, "transactions")
             .POST(HttpRequest.BodyPublishers.ofByteArray(awaited)));
@@ -100,7 +101,7 @@ final class ReleasedLeafDataIT {
     await()
         .atMost(Nodes.SOON)
         .untilAsserted(
-            () -> assertThat(hub.messagesAfter(25)).isEqualTo(lines(HUB, "then stock.mill")));
+            () -> assertThat(hub.messagesAfter(25)).isEqualTo(HUB.lines("then stock.mill")));
     assertThat(ReleasedPrivateData.run(hub.dataDir(), "get", "748fc6beb7")).isEqualTo("tea=6");
   }
 
@@ -117,13 +118,13 @@ final class ReleasedLeafDataIT {
 
     assertThat(ReleasedPrivateData.verifiedDeliveries(empty.node()))
         .map(it -> it.id().hex())
-        .containsExactlyInAnyOrderElementsOf(column(lines("deliveries.txt", "\\d+"), 1));
+        .containsExactlyInAnyOrderElementsOf(DELIVERIES.column("\\d+", 1));
     await()
         .atMost(Nodes.SOON)
         .untilAsserted(() ->
             assertThat(empty.messages())
                 .map(it -> text(it, "id"))
-                .containsAll(column(lines("messages.txt", "message"), 2)));
+                .containsAll(MESSAGES.column("message", 2)));
   }
 
   @Test
@@ -148,8 +149,8 @@ final class ReleasedLeafDataIT {
                       .hasSize(count)
                       .containsOnly("next");
                 }));
-    assertThat(hub.messagesAfter(25)).isEqualTo(lines(HUB, "then"));
-    assertThat(leaf.messagesAfter(21)).isEqualTo(lines(LEAF, "then"));
+    assertThat(hub.messagesAfter(25)).isEqualTo(HUB.lines("then"));
+    assertThat(leaf.messagesAfter(21)).isEqualTo(LEAF.lines("then"));
   }
 
   /** Starts a node with the settings and the date that it had when it wrote its folder. */
@@ -170,10 +171,10 @@ final class ReleasedLeafDataIT {
   }
 
   private static void assertIsTheHub(ReportedState hub) throws Exception {
-    assertThat(hub.messagesAndArrivals()).isEqualTo(lines("messages.txt", "message|arrival"));
+    assertThat(hub.messagesAndArrivals()).isEqualTo(MESSAGES.lines("message|arrival"));
     assertThat(ReleasedPrivateData.verifiedDeliveries(hub.node()))
         .map(it -> it.from().map(peer -> peer.hex()).orElse("local"))
-        .isEqualTo(column(lines("deliveries.txt", "\\d+"), 3));
+        .isEqualTo(DELIVERIES.column("\\d+", 3));
     assertState(hub, HUB);
     await()
         .atMost(Nodes.SOON)
@@ -198,50 +199,18 @@ final class ReleasedLeafDataIT {
             .POST(HttpRequest.BodyPublishers.ofString("{\"sequence\":13}")));
   }
 
-  private static void assertState(ReportedState state, String file) throws Exception {
+  private static void assertState(ReportedState state, RecordedReport report) throws Exception {
     await()
         .atMost(Nodes.SOON)
         .untilAsserted(() ->
-            assertThat(
-                    Stream.of(
-                            List.of("id " + state.node().id().hex()),
-                            state.outbox(),
-                            state.members(),
-                            state.tokens(),
-                            state.subscribers(),
-                            state.waits(),
-                            state.backlogsOfLeaves(),
-                            state.deliveries())
-                        .flatMap(List::stream))
+            assertThat(Stream.concat(state.outbox().stream(), state.overview().stream()))
                 .containsExactlyInAnyOrderElementsOf(
-                    lines(file, "(?!message|arrival|unread|retry|awaited|then)\\S+")));
-    assertThat(state.unread()).isEqualTo(lines(file, "unread"));
-    for (String line : lines(file, "retry")) {
-      String[] words = line.split(" ", 7);
-      JsonNode response =
-          ReportedState.send(
-              state
-                  .request(words[1], "topics/" + words[2] + "/messages")
-                  .header("Idempotency-Key", words[3])
-                  .POST(HttpRequest.BodyPublishers.ofString(words[4])));
-      assertThat(ReportedState.columns(response, "already", "firstNumber", "envelope"))
-          .as(line)
-          .startsWith("true " + words[6] + " " + words[5]);
-    }
+                    report.lines("(?!message|arrival|unread|retry|awaited|then)\\S+")));
+    assertThat(state.unread()).isEqualTo(report.lines("unread"));
+    report.assertRetriesAreRecognised(state);
   }
 
   private static List<String> findings(ReportedState state) throws Exception {
     return state.read("health").findValuesAsString("code");
-  }
-
-  /** Returns the lines of a file that begin with a match of this pattern. */
-  private static List<String> lines(String file, String kinds) throws IOException {
-    return Files.readAllLines(DATA.resolve(file)).stream()
-        .filter(it -> it.matches("(" + kinds + ") .*"))
-        .toList();
-  }
-
-  private static List<String> column(List<String> lines, int index) {
-    return lines.stream().map(line -> line.split(" +", -1)[index]).toList();
   }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.ReleasedData;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,29 +35,55 @@ final class ReleasedOutputIT {
           "{amount}",
           "(-|" + AMOUNT + ")",
           "{when}",
-          "(" + AMOUNT + " ago|in " + AMOUNT + ")");
+          "(now|" + AMOUNT + " ago|in " + AMOUNT + ")");
 
   @Test
-  void commandsPrintTheReleasedFields(@TempDir Path root) throws Exception {
+  void commandsPrintTheFieldsOfC70fece(@TempDir Path root) throws Exception {
     Path folder = ReleasedData.unpack("c70fece", "stopped", root);
     ReleasedData.forgetPeers(folder);
     try (Nodes nodes = new Nodes(root)) {
       nodes.startConfined(nodes.settings("stopped").with(it -> it.localListeners = true));
 
-      for (String block : Checkout.read("tests/data/c70fece/piped.txt").split("\n\n", -1)) {
-        List<String> lines = block.lines().toList();
-        String[] command = lines.getFirst().substring("$ ".length()).split(" ", -1);
-        // Some columns are empty until the node has made its first summary.
-        await(lines.getFirst())
-            .atMost(Nodes.SOON)
-            .pollDelay(Duration.ZERO)
-            .untilAsserted(() -> {
-              String output = ReleasedPrivateData.run(folder, command);
-              assertThat(missing(lines.subList(1, lines.size()), output))
-                  .as("missing in:%n%.4000s", output)
-                  .isEmpty();
-            });
-      }
+      assertPrinted("c70fece/piped.txt", folder);
+    }
+  }
+
+  @Test
+  void commandsPrintTheFieldsOfC589218(@TempDir Path root) throws Exception {
+    Path folder = ReleasedData.unpack("c589218", "killed", root);
+    ReleasedData.forgetPeers(folder);
+    try (Nodes nodes = new Nodes(root)) {
+      nodes.startConfined(
+          new RecordedReport("c589218", "state.txt").settings(nodes.settings("killed")));
+
+      assertPrinted("c589218/piped.txt", folder);
+    }
+  }
+
+  @Test
+  void commandsPrintTheFieldsOfC589218InAnOpenNetwork(@TempDir Path root) throws Exception {
+    try (Nodes nodes = new Nodes(root)) {
+      nodes.start(
+          nodes.settings("alder", nodes.start("birch")).with(it -> it.localListeners = true));
+
+      assertPrinted("c589218/piped-open.txt", root.resolve("alder"));
+    }
+  }
+
+  private static void assertPrinted(String file, Path folder) throws IOException {
+    for (String block : Checkout.read("tests/data/" + file).split("\n\n", -1)) {
+      List<String> lines = block.lines().toList();
+      String[] command = lines.getFirst().substring("$ ".length()).split(" ", -1);
+      // Some columns are empty until the node has made its first summary.
+      await(lines.getFirst())
+          .atMost(Nodes.SOON)
+          .pollDelay(Duration.ZERO)
+          .untilAsserted(() -> {
+            String output = ReleasedPrivateData.run(folder, command);
+            assertThat(missing(lines.subList(1, lines.size()), output))
+                .as("missing in:%n%.4000s", output)
+                .isEmpty();
+          });
     }
   }
 

@@ -37,6 +37,11 @@ record ReportedState(PeerNode node, Path dataDir) {
         .header("Authorization", "Bearer " + token);
   }
 
+  HttpRequest.Builder publication(String tokenName, String topic, String text) throws IOException {
+    return request(tokenName, "topics/" + topic + "/messages")
+        .POST(HttpRequest.BodyPublishers.ofString(text));
+  }
+
   private List<String[]> grants() throws IOException {
     return Files.readAllLines(dataDir.resolve("api.tokens")).stream()
         .map(line -> line.split(" ", 3))
@@ -53,10 +58,16 @@ record ReportedState(PeerNode node, Path dataDir) {
   }
 
   List<JsonNode> messages() throws Exception {
+    return messages("*");
+  }
+
+  /** Returns the messages that a value of the parameter {@code topics} selects. */
+  List<JsonNode> messages(String topics) throws Exception {
     List<JsonNode> messages = new ArrayList<>();
     while (true) {
       String after = messages.isEmpty() ? "0" : text(messages.getLast(), "position");
-      JsonNode page = read("messages?topics=*&strangers=true&after=" + after).required("messages");
+      JsonNode page =
+          read("messages?topics=" + topics + "&strangers=true&after=" + after).required("messages");
       if (page.isEmpty()) {
         return messages;
       }
@@ -67,10 +78,6 @@ record ReportedState(PeerNode node, Path dataDir) {
   /** Returns a message's line in {@code messages.txt}. */
   static String describe(JsonNode message) {
     JsonNode origin = message.required("origin");
-    byte[] payload =
-        message.hasNonNull("text")
-            ? text(message, "text").getBytes(StandardCharsets.UTF_8)
-            : Base64.getDecoder().decode(text(message, "data"));
     return String.join(
         " ",
         "message",
@@ -83,13 +90,32 @@ record ReportedState(PeerNode node, Path dataDir) {
         columns(message, "publishedAt", "application"),
         text(message, "envelope").substring(0, 8),
         text(message, "size"),
-        TxId.hash(payload).hex().substring(0, 16),
+        payloadDigest(message),
         message.required("headers").toString());
+  }
+
+  /** Returns the start of the SHA-256 of a message's payload. */
+  static String payloadDigest(JsonNode message) {
+    byte[] payload =
+        message.hasNonNull("text")
+            ? text(message, "text").getBytes(StandardCharsets.UTF_8)
+            : Base64.getDecoder().decode(text(message, "data"));
+    return TxId.hash(payload).hex().substring(0, 16);
+  }
+
+  /** Returns the SHA-256 of some lines, each with a line feed. */
+  static String digest(List<String> lines) {
+    String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    return TxId.hash(text.getBytes(StandardCharsets.UTF_8)).hex();
   }
 
   /** Returns the lines {@code message} and {@code arrival}. */
   List<String> messagesAndArrivals() throws Exception {
-    return messages().stream().flatMap(it -> Stream.of(describe(it), arrival(it))).toList();
+    return messagesAndArrivals(messages());
+  }
+
+  static List<String> messagesAndArrivals(List<JsonNode> messages) {
+    return messages.stream().flatMap(it -> Stream.of(describe(it), arrival(it))).toList();
   }
 
   private static String arrival(JsonNode message) {
@@ -103,14 +129,23 @@ record ReportedState(PeerNode node, Path dataDir) {
         orDash(message.at("/gap/cause").asString("")));
   }
 
-  /** Returns the lines {@code subscriber} and {@code rejection}. */
+  /** Returns the lines {@code subscriber}, {@code rejection} and {@code counted}. */
   List<String> subscribers() throws Exception {
     List<String> found = new ArrayList<>();
     for (JsonNode row : read("subscribers").required("subscribers")) {
       String name = text(row, "name");
       String topics = list(row.path("topics").valueStream().map(JsonNode::asString).sorted());
       found.add("subscriber %s %s %s".formatted(name, text(row, "acknowledged"), topics));
-      for (JsonNode item : read("subscribers/" + name + "/rejections").required("rejections")) {
+      JsonNode rejections = read("subscribers/" + name + "/rejections");
+      for (JsonNode item : rejections.path("withoutCopy")) {
+        found.add(
+            "counted %s %s"
+                .formatted(
+                    columns(row, "name", "rejectedWithoutCopy"),
+                    columns(
+                        item, "origin", "count", "firstPosition", "lastPosition", "rejectedAt")));
+      }
+      for (JsonNode item : rejections.required("rejections")) {
         String state = item.required("retrying").asBoolean() ? "retrying" : "kept";
         found.add(
             "rejection %s %s %s %s"
@@ -128,14 +163,30 @@ record ReportedState(PeerNode node, Path dataDir) {
       if (row.path("topics").isEmpty()) {
         continue;
       }
-      String path =
-          "messages/stream?subscriber=%s&topics=%s"
-              .formatted(text(row, "name"), list(row.path("topics")));
-      long count = row.required("behind").asLong() + row.required("retrying").asLong();
-      Stream<String> sent = events(path, count).stream().map(ReportedState::positionWithMarks);
+      Stream<String> sent = unread(row).stream().map(ReportedState::positionWithMarks);
       found.add("unread " + columns(row, "name", "behind") + " " + list(sent));
     }
     return found;
+  }
+
+  private List<JsonNode> unread(JsonNode subscriber) throws Exception {
+    return events(
+        "messages/stream?subscriber=%s&topics=%s"
+            .formatted(text(subscriber, "name"), list(subscriber.path("topics"))),
+        subscriber.required("behind").asLong() + subscriber.required("retrying").asLong());
+  }
+
+  /** Returns the line {@code resumes} of a subscriber. */
+  String resumption(String name) throws Exception {
+    JsonNode row =
+        read("subscribers")
+            .required("subscribers")
+            .valueStream()
+            .filter(it -> text(it, "name").equals(name))
+            .findFirst()
+            .orElseThrow();
+    Stream<String> sent = unread(row).stream().map(ReportedState::shortId);
+    return String.join(" ", "resumes", name, list(row.path("topics")), list(sent));
   }
 
   /** Returns the first messages or transactions of a stream. */
@@ -199,14 +250,18 @@ record ReportedState(PeerNode node, Path dataDir) {
   /** Returns the lines {@code waiting}, {@code dead-letters} and {@code outbox}. */
   List<String> outbox() throws Exception {
     JsonNode queue = read("queue");
-    return Stream.concat(
-            Stream.of(
-                "waiting " + text(queue, "waiting"), "dead-letters " + text(queue, "deadLetters")),
-            queue
-                .required("entries")
-                .valueStream()
-                .map(it -> "outbox " + columns(it, "sequence", "hash")))
-        .toList();
+    List<String> found = new ArrayList<>();
+    found.add("waiting " + text(queue, "waiting"));
+    found.add("dead-letters " + text(queue, "deadLetters"));
+    while (true) {
+      queue
+          .required("entries")
+          .forEach(it -> found.add("outbox " + columns(it, "sequence", "hash")));
+      if (!queue.hasNonNull("next")) {
+        return found;
+      }
+      queue = read("queue?after=" + text(queue, "next"));
+    }
   }
 
   List<String> waits() throws Exception {
@@ -243,38 +298,52 @@ record ReportedState(PeerNode node, Path dataDir) {
     List<String> found = new ArrayList<>();
     List<String> rows =
         ReleasedPrivateData.verifiedDeliveries(node).stream()
-            .map(it -> it.sequence() + " " + it.id().hex() + "\n")
+            .map(it -> it.sequence() + " " + it.id().hex())
             .toList();
     for (JsonNode event : events("transactions/stream?after=0", rows.size())) {
       if (event.hasNonNull("gap")) {
         found.add("gap " + columns(event.required("gap"), "after", "through", "cause"));
       }
     }
-    found.add(
-        "deliveries "
-            + rows.size()
-            + " "
-            + TxId.hash(String.join("", rows).getBytes(StandardCharsets.UTF_8)).hex());
+    found.add("deliveries " + rows.size() + " " + digest(rows));
     return found;
   }
 
   /** Returns the lines {@code then} for the messages after a position. */
   List<String> messagesAfter(long position) throws Exception {
+    return additions(
+        messages().stream().filter(it -> it.required("position").asLong() > position).toList());
+  }
+
+  /** Returns the lines {@code then} for these messages. */
+  static List<String> additions(List<JsonNode> messages) {
     Map<String, String> byOrigin = new TreeMap<>();
-    for (JsonNode message : messages()) {
-      if (message.required("position").asLong() > position) {
-        byOrigin.merge(
-            text(message, "topic") + " " + text(message.required("origin"), "name"),
-            String.join(
-                "/",
-                text(message, "id").substring(0, 10),
-                text(message, "order"),
-                text(message, "keyStatus")),
-            (earlier, next) -> earlier + "," + next);
-      }
+    for (JsonNode message : messages) {
+      byOrigin.merge(
+          text(message, "topic") + " " + text(message.required("origin"), "name"),
+          String.join("/", shortId(message), text(message, "order"), text(message, "keyStatus")),
+          (earlier, next) -> earlier + "," + next);
     }
     return byOrigin.entrySet().stream()
         .map(it -> "then " + it.getKey() + " " + it.getValue())
+        .toList();
+  }
+
+  private static String shortId(JsonNode message) {
+    return text(message, "id").substring(0, 10);
+  }
+
+  /** Returns the lines about the node's identity, network, tokens, subscribers and log. */
+  List<String> overview() throws Exception {
+    return Stream.of(
+            List.of("id " + node.id().hex()),
+            members(),
+            tokens(),
+            subscribers(),
+            waits(),
+            backlogsOfLeaves(),
+            deliveries())
+        .flatMap(List::stream)
         .toList();
   }
 
