@@ -9,7 +9,7 @@
   <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Sorcha Peer</name>
-  <description>A peer-to-peer node that carries ledger transactions, its clients and its tests.</description>
+  <description>A Java implementation of the Sorcha Peer Service, with its clients and its tests.</description>
   <url>${release.home}</url>
 
   <licenses>

@@ -8,7 +8,7 @@ import { labelCells } from "./tables.ts";
 
 export default defineConfig({
   title: "Sorcha Peer",
-  description: "Signed messages between sites, without a central broker",
+  description: "A Java implementation of the Sorcha Peer Service",
   lang: "en-GB",
   srcDir: root,
   srcExclude: ["**/target/**"],

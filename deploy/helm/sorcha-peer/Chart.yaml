@@ -1,6 +1,6 @@
 apiVersion: v2
 name: sorcha-peer
-description: Nodes of a peer-to-peer network that carries signed messages in topics
+description: Nodes of the Sorcha Peer Service, a peer-to-peer network for transactions and signed messages
 type: application
 version: 0.5.0
 appVersion: 0.5.0

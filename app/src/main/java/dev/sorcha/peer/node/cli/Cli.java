@@ -43,8 +43,8 @@ public final class Cli {
   @Command(
       name = "sorcha-peer",
       description = {
-        "Runs and operates a node of the Sorcha peer-to-peer network.",
-        "Each published message reaches every connected node, even after a crash."
+        "Runs and operates a node of the Sorcha Peer Service. It finds peers, spreads",
+        "transactions by gossip, falls back from gRPC to REST, and queues while offline."
       },
       versionProvider = VersionCommand.Provider.class,
       mixinStandardHelpOptions = true,
@@ -68,13 +68,15 @@ public final class Cli {
       footerHeading = "%nExamples%n",
       footer = {
         "  sorcha-peer run                          start a node in ./peer-data",
+        "  sorcha-peer run --config appsettings.json",
+        "                                           or start it with your settings",
+        "  sorcha-peer submit --text 'order 1'      submit a transaction",
+        "  sorcha-peer outbox                       see it wait for a peer",
         "  sorcha-peer run --data-dir ./second --bootstrap 127.0.0.1:5001 \\",
         "      --port 0 --api-port 0 --api-grpc-port 0 --telemetry-port 0",
         "                                           link a second node to the first",
-        "  sorcha-peer publish orders 'order 1'     publish a message in a topic",
-        "  sorcha-peer subscribe orders --after 0 --data-dir ./second",
-        "                                           see it arrive",
-        "  sorcha-peer members                      see what each member lacks",
+        "  sorcha-peer peers                        see the second node",
+        "  sorcha-peer list --data-dir ./second     see that the transaction arrived",
         "",
         "Run 'sorcha-peer COMMAND --help' for the options of a command.",
         "Add -o json to a command to get its result as JSON.",

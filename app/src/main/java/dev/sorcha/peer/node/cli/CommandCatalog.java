@@ -66,41 +66,45 @@ final class CommandCatalog {
           new Group(
               "Run a node",
               List.of(
+                  new Entry("demo", DemoCommand.class),
                   new Entry("run", RunCommand.class),
                   new Entry("status", StatusCommand.class),
                   new Entry("health", HealthCommand.class),
-                  new Entry("members", NetworkStatusCommand.class),
-                  new Entry("network", NetworkCommand.class),
+                  new Entry("peers", PeersCommand.class),
                   new Entry("dashboard", DashboardCommand.class))),
           new Group(
-              "Publish and read messages",
+              "Submit and read transactions",
+              List.of(
+                  new Entry("submit", SubmitCommand.class),
+                  new Entry("outbox", OutboxCommand.class),
+                  new Entry("list", ListCommand.class),
+                  new Entry("get", GetCommand.class))),
+          new Group(
+              "Use topics and private networks",
               List.of(
                   new Entry("publish", PublishCommand.class),
                   new Entry("subscribe", SubscribeCommand.class),
-                  new Entry("topics", TopicsCommand.class),
-                  new Entry("list", ListCommand.class),
-                  new Entry("get", GetCommand.class),
-                  new Entry("subscribers", SubscribersCommand.class))));
+                  new Entry("network", NetworkCommand.class))));
 
   private static final List<Group> FURTHER =
       List.of(
           new Group(
-              "Follow messages and transactions",
+              "Follow transactions and messages",
               List.of(
-                  new Entry("outbox", OutboxCommand.class),
+                  new Entry("watch", WatchCommand.class),
                   new Entry("dead", DeadCommand.class),
                   new Entry("tx", TxCommand.class),
-                  new Entry("trace", TraceCommand.class))),
-          new Group(
-              "Plain transactions, which have no topic, origin or order",
-              List.of(
-                  new Entry("submit", SubmitCommand.class),
-                  new Entry("watch", WatchCommand.class),
+                  new Entry("trace", TraceCommand.class),
                   new Entry("hash", HashCommand.class))),
+          new Group(
+              "Inspect topics, subscribers and members",
+              List.of(
+                  new Entry("topics", TopicsCommand.class),
+                  new Entry("subscribers", SubscribersCommand.class),
+                  new Entry("members", NetworkStatusCommand.class))),
           new Group(
               "Diagnose a node",
               List.of(
-                  new Entry("peers", PeersCommand.class),
                   new Entry("ping", PingCommand.class),
                   new Entry("netcheck", NetcheckCommand.class),
                   new Entry("events", EventsCommand.class),
@@ -128,7 +132,6 @@ final class CommandCatalog {
           new Group(
               "Other commands",
               List.of(
-                  new Entry("demo", DemoCommand.class),
                   new Entry("bench", BenchCommand.class),
                   new Entry("simulate", SimulatorLauncher.class),
                   new Entry("help", HelpCommand.class),

@@ -22,7 +22,7 @@ final class ManualPage {
   private void program(CommandSpec program) {
     // The page has no date, so that the same sources give the same package.
     request(".TH SORCHA\\-PEER 1 \"\" \"Sorcha Peer\" \"User Commands\"\n.nh\n.ad l\n.SH NAME");
-    text("sorcha-peer - carry signed messages between sites without a central broker");
+    text("sorcha-peer - run and operate a node of the Sorcha Peer Service");
     request(".SH SYNOPSIS");
     synopsis(program);
     request(".SH DESCRIPTION");

@@ -51,6 +51,14 @@ final class CliTest {
 
     assertThat(first.lines().filter(line -> line.matches("  [a-z-]+ +[A-Z].*")))
         .hasSizeBetween(10, 13);
+    assertThat(first)
+        .containsSubsequence(
+            "Peer Service",
+            "\n  demo ",
+            "\n  peers ",
+            "\n  submit ",
+            "\n  outbox ",
+            "\n  publish ");
     assertThat(first).contains("sorcha-peer help --all").isEqualTo(CommandRun.of("help").out());
     Cli.commandLine(Console.ofProcess())
         .getSubcommands()

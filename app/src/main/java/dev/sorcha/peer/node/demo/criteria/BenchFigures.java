@@ -34,7 +34,7 @@ record BenchFigures(
    */
   record Memory(double megabytes, int peers, String what) {}
 
-  /** Returns the six success criteria, and the target for discovery if the network has its size. */
+  /** Returns SC-001 to SC-006, and the target for discovery if the network has its size. */
   List<Criterion> criteria(BenchSettings settings) {
     List<Criterion> all = new ArrayList<>(successCriteria(settings));
     if (settings.nodes() == DISCOVERY_PEERS) {
