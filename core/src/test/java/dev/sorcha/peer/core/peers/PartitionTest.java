@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two signs make a suspicion of a partition, and silent peers stay while there are many. */
 final class PartitionTest {
@@ -66,6 +68,16 @@ final class PartitionTest {
     assertThat(bench.directory.network(bench.now).partitionSince()).isPresent();
     bench.passes(Duration.ofSeconds(6));
     assertThat(suspected()).isEqualTo(1);
+  }
+
+  /** The manual states these sizes. */
+  @ParameterizedTest
+  @CsvSource({"2, 2, 0", "3, 2, 0", "3, 3, 1", "5, 3, 1", "10, 3, 1", "11, 3, 0"})
+  void suspicionNeedsThreeSilentPeersAndThirtyPercent(int peers, int silent, int suspicions) {
+    network(peers);
+    linksFallSilent(1, silent);
+    bench.passes(Duration.ofSeconds(6));
+    assertThat(suspected()).isEqualTo(suspicions);
   }
 
   /** In a network of this size, lost peers alone do not count. */

@@ -1,8 +1,10 @@
 package dev.sorcha.peer.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.ports.Ports;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
@@ -21,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of the tutorial, the walk-through or the vessel in one shell and compares their
- * output with the page. Only the ports are replaced, by free ones.
+ * Runs the commands of a page in {@code docs/start}, or the README's short path, in one shell and
+ * checks their output. Only the ports are replaced, by free ones.
  */
 @Tag("system")
 final class TutorialPageIT {
@@ -70,6 +72,53 @@ final class TutorialPageIT {
     String printed = follow("vessel", 4);
 
     assertThat(printed).doesNotContain("valve open");
+  }
+
+  @Test
+  @Timeout(value = 6, unit = TimeUnit.MINUTES)
+  void restRoutesAnswerCurlAsTheConformancePageShows() throws Exception {
+    follow("conformance", 1);
+  }
+
+  /** The README gives each node a terminal. Here they run in the background instead. */
+  @Test
+  @Timeout(value = 6, unit = TimeUnit.MINUTES)
+  void shortPathOfTheReadmeDeliversToASecondNode() throws Exception {
+    Files.createSymbolicLink(root.resolve("docs"), Checkout.file("docs"));
+    String port = "" + Ports.unused();
+    String shortPath =
+        steps(Checkout.read("README.md"))
+            .get(1)
+            .commands()
+            .replace("\\\n", "")
+            .replace(":5001", ":" + port)
+            .replaceAll("(?m)^\\./sorcha-peer run ", "start $0")
+            .replace("./sorcha-peer peers", "await_delivery; ./sorcha-peer peers");
+    String script =
+        """
+        export PeerService__ListenPort=%s PeerService__ApiPort=0
+        export PeerService__ApiGrpcPort=0 PeerService__TelemetryPort=0
+        set -e
+        trap 'kill $(jobs -p); wait' EXIT
+        start() {
+          log=$(mktemp -p .)
+          "$@" > "$log" 2>&1 &
+          until grep -E '^ready|FAIL' "$log"; do kill -0 $!; sleep 0.2; done
+        }
+        await_delivery() {
+          until ./sorcha-peer get %s --data-dir two; do kill -0 $!; sleep 0.2; done
+          echo
+        }
+        %s
+        """
+            .formatted(port, TxId.hash("order 1".getBytes(UTF_8)).hex(), shortPath);
+
+    String printed = run(List.of(new Step(script, List.of())));
+
+    assertThat(missing(List.of("order 1", "… 127.0.0.1:… online", "http://…/admin/…"), printed))
+        .as(printed)
+        .isEmpty();
+    assertThat(printed).contains(END_OF_STEP);
   }
 
   /** Writes a script into the folder that the pages put on the path. */
@@ -134,6 +183,7 @@ final class TutorialPageIT {
             .directory(root.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
+    builder.environment().merge("PATH", root.toString(), (path, own) -> own + ":" + path);
     // A mistake on the page must not make the test contact public servers or the router.
     builder.environment().put("PeerService__NetworkAddress__StunServers", "[]");
     builder.environment().put("PeerService__NetworkAddress__HttpLookupServices", "[]");
