@@ -188,6 +188,11 @@ tests:
         values: '1x40'
       - series: 'peer_connections{protocol="rest", direction="outbound", instance="a"}'
         values: '3x40'
+      - series: 'health_finding{code="proto.fallback-majority", severity="warning", instance="a"}'
+        values: '1x40'
+      # These peers have streams over REST.
+      - series: 'peer_connections{protocol="rest", direction="outbound", instance="b"}'
+        values: '3x40'
     promql_expr_test:
       - expr: count(ALERTS{alertname="PeerMostlyOnFallback", alertstate="firing", code="proto.fallback-majority", severity="info"})
         eval_time: 35m

@@ -177,6 +177,7 @@ groups:
       - alert: PeerMostlyOnFallback
         expr: >-
           sum by (instance) (peer_connections{protocol!="grpc_stream"}) / sum by (instance) (peer_connections) > 0.5
+          and on (instance) health_finding{code="proto.fallback-majority"} == 1
         for: 30m
         labels:
           severity: info

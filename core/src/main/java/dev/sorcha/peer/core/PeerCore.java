@@ -726,6 +726,7 @@ public final class PeerCore {
                   : membership.onCalled(from.id(), call, now, out));
       case Request.Poll poll -> unaryPeers.onPoll(from, poll, replyTo, now, out);
     }
+    links.onCalledBy(from.id());
     directory.onContact(from.id(), now);
   }
 
@@ -850,8 +851,11 @@ public final class PeerCore {
         directory.network(now),
         directory.discovery(),
         directory.view(links::pathOf).stream()
-            .map(view ->
-                view.with(links.ladder().view(view.info().id()), guard.scoreOf(view.info().id())))
+            .map(view -> {
+              PeerId peer = view.info().id();
+              return view.with(
+                  links.ladder().view(peer), guard.scoreOf(peer), links.connectionOf(peer, now));
+            })
             .toList(),
         budgets.limited(now),
         usages(),

@@ -311,15 +311,17 @@ final class LostLinksTest {
     private void dials(Effect.Dial dial) {
       Optional<Node> other = reaches(dial.address());
       if (other.isPresent() && blocks(other.get())) {
+        // The nodes decline upgrades, as earlier releases do.
+        boolean isRest = dial.transport() == Protocol.REST;
         happens(
-            dial.transport() == Protocol.REST
+            isRest && !dial.opensLink()
                 ? new Input.DialAnswered(dial.address(), Protocol.REST, peer(other.get().number))
                 : new Input.DialFailed(
                     dial.address(),
                     dial.transport(),
-                    DialStage.HANDSHAKE,
+                    isRest ? DialStage.TALK : DialStage.HANDSHAKE,
                     Optional.empty(),
-                    new Failure(Failure.Kind.TIMED_OUT, "")));
+                    new Failure(isRest ? Failure.Kind.UNIMPLEMENTED : Failure.Kind.TIMED_OUT, "")));
         return;
       }
       if (other.isEmpty() || dial.transport() != Protocol.GRPC_STREAM) {

@@ -30,7 +30,6 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -219,7 +218,7 @@ final class RandomWorld {
             .map(peer -> Integer.parseInt(peer.hex().substring(56), 16))
             .orElseGet(this::anyPeer);
     if (random.nextBoolean()) {
-      if (dial.transport() != Protocol.GRPC_STREAM) {
+      if (!dial.opensLink()) {
         happens(new Input.DialAnswered(dial.address(), dial.transport(), peer(number)));
         return;
       }

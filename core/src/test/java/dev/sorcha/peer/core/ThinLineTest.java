@@ -61,7 +61,7 @@ final class ThinLineTest {
       effects.add(effect);
       if (effect instanceof Effect.Schedule(var delay, var timer)) {
         timers.add(new Due(second + Math.max(1, Math.ceilDiv(delay.toMillis(), 1_000)), timer));
-      } else if (effect instanceof Effect.Dial(var address, _, var transport)) {
+      } else if (effect instanceof Effect.Dial(var address, _, var transport, _)) {
         dialSeconds.add(second);
         Failure failure = new Failure(Failure.Kind.UNREACHABLE, "");
         node.happens(

@@ -9,9 +9,11 @@ import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,9 @@ final class NetworkApiIT {
   final TestNetwork network = TestNetwork.of(1).withApi().with(this::prepareFolder);
 
   private void prepareFolder(int number, NodeSettings.Changes changes) {
+    if (Files.exists(changes.dataDir.resolve("network"))) {
+      return;
+    }
     try {
       if (number == 0) {
         Networks.create(changes.dataDir, "acme", "first", List.of(), false, "", Duration.ofDays(1));
@@ -124,8 +129,11 @@ final class NetworkApiIT {
       names = {"GRPC", "REST"})
   void memberWithoutStreamsLearnsOfARemoval(Protocol rung) throws Exception {
     network.kill(1);
-    network.with((_, changes) ->
-        changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung)));
+    network.with((_, changes) -> {
+      changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung));
+      changes.served = Set.of(Protocol.GRPC, Protocol.REST);
+    });
+    network.restart(0);
     TestNode caller = join("caller");
 
     call(first(), "POST", "/network/members/lab-2/remove", "");

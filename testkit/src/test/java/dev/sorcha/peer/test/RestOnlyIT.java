@@ -1,5 +1,7 @@
 package dev.sorcha.peer.test;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.Protocol;
 import java.util.Set;
@@ -11,11 +13,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("system")
 final class RestOnlyIT {
 
-  /** The nodes after the first dial only by REST, and accept no connections. */
+  /**
+   * The first node has no streams, and so grants no upgrade. The others dial only by REST, and
+   * accept no connections.
+   */
   @RegisterExtension
   final TestNetwork network =
       TestNetwork.of(1)
           .with((number, changes) -> {
+            changes.served = Set.of(Protocol.REST);
             if (number > 0) {
               changes.link =
                   changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
@@ -27,6 +33,7 @@ final class RestOnlyIT {
     TestNode open = network.node(0);
     TestNode shut = network.join();
     network.await(() -> path(shut, open).equals("rest") && path(open, shut).equals("polled"));
+    assertThat(shut.status().peers()).noneMatch(peer -> peer.connection().isLinked());
     return shut;
   }
 

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.PeerNode;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -89,6 +91,36 @@ final class ExchangeIT {
   private void succeeds(String node, String... command) {
     CommandRun run = nodes.run(node, command);
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
+  }
+
+  @Test
+  void neighbourOnRestGetsAWholeImportAlthoughTheImporterRestarts() throws Exception {
+    submit(harbour, "harbour", 0, 2_500);
+    succeeds("harbour", "export", file("harbour.sorcha"));
+    int port = island.peerAddress().port();
+    PeerNode branch =
+        nodes.start(
+            "branch",
+            changes -> {
+              changes.address = AddressSettings.NOBODY;
+              changes.bootstrap = LocalNodes.at(port);
+              changes.served = Set.of();
+              changes.link =
+                  changes.link.withLadder(changes.link.ladder().withPreferred(Protocol.REST));
+            });
+    await().atMost(Duration.ofMinutes(1)).until(() -> island.status().get().reachable() == 1);
+
+    succeeds("island", "import", file("harbour.sorcha"));
+    island.close();
+    nodes.start(
+        "island",
+        changes -> {
+          changes.address = AddressSettings.NOBODY;
+          changes.port = port;
+        });
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> delivered(branch).size() >= 2_500);
+    assertThat(delivered(branch)).containsExactlyInAnyOrderElementsOf(delivered(harbour));
   }
 
   @Test

@@ -103,9 +103,9 @@ final class NetcheckIT {
     await().atMost(Duration.ofMinutes(1)).until(check, code -> code == 1);
   }
 
-  @Test
-  void branchWithoutAStreamFailsTheOutboundCheck() throws Exception {
-    int hub = nodes.start("hub", changes -> {}).peerAddress().port();
+  private void startBranchOnRest(Protocol... servedByHub) throws Exception {
+    int hub =
+        nodes.start("hub", changes -> changes.served = Set.of(servedByHub)).peerAddress().port();
     nodes.start(
         "branch",
         changes -> {
@@ -113,6 +113,21 @@ final class NetcheckIT {
           changes.served = Set.of(Protocol.REST);
           changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
         });
+  }
+
+  @Test
+  void branchWithAStreamOverRestPassesTheOutboundCheck() throws Exception {
+    startBranchOnRest(Protocol.values());
+
+    CommandRun told = nodes.run("branch", "netcheck", "--outbound");
+
+    assertThat(told.exitCode()).isZero();
+    assertThat(told.out()).contains("by a stream over REST on").doesNotContain("FIX");
+  }
+
+  @Test
+  void branchWithoutAStreamFailsTheOutboundCheck() throws Exception {
+    startBranchOnRest(Protocol.REST);
 
     CommandRun told =
         await()
@@ -122,7 +137,8 @@ final class NetcheckIT {
                 run -> run.out().contains("by REST on"));
 
     assertThat(told.exitCode()).isEqualTo(1);
-    assertThat(told.out()).containsPattern("FIX +remove Communication.PreferredProtocol");
+    assertThat(told.out())
+        .containsPattern("FIX +upgrade that peer .* or remove Communication.PreferredProtocol");
     assertThat(nodes.run("branch", "netcheck", "--timeout", "1").exitCode()).isEqualTo(1);
   }
 }

@@ -16,13 +16,19 @@ public sealed interface Effect {
   sealed interface ForAdapter extends Effect {}
 
   /**
-   * Tries a transport: opens a stream, or sends a ping on one of the others. Ends in {@link
-   * Input.LinkUp}, {@link Input.DialAnswered} or {@link Input.DialFailed}.
+   * Tries a transport: opens a link on it, or sends a ping. Ends in {@link Input.LinkUp}, {@link
+   * Input.DialAnswered} or {@link Input.DialFailed}.
    *
    * @param expected the only key that may answer, if known
+   * @param opensLink true for a stream, and for REST if the peer is asked to upgrade the connection
    */
-  record Dial(PeerAddress address, Optional<PeerId> expected, Protocol transport)
+  record Dial(PeerAddress address, Optional<PeerId> expected, Protocol transport, boolean opensLink)
       implements ForAdapter {
+
+    /** Tries a transport without an upgrade. */
+    public Dial(PeerAddress address, Optional<PeerId> expected, Protocol transport) {
+      this(address, expected, transport, transport == Protocol.GRPC_STREAM);
+    }
 
     /** Opens a stream. */
     public Dial(PeerAddress address, Optional<PeerId> expected) {

@@ -32,8 +32,9 @@ public final class Effects {
   }
 
   /** Dials. */
-  public void dial(PeerAddress address, Optional<PeerId> expected, Protocol transport) {
-    written.add(new Effect.Dial(address, expected, transport));
+  public void dial(
+      PeerAddress address, Optional<PeerId> expected, Protocol transport, boolean opensLink) {
+    written.add(new Effect.Dial(address, expected, transport, opensLink));
   }
 
   /**

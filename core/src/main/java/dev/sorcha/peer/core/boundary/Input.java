@@ -324,10 +324,23 @@ public sealed interface Input {
    *
    * @param host the IP address of the peer
    * @param dialled the dialled address, for an outbound link
+   * @param transport {@link Protocol#REST} if the stream runs on an upgraded HTTP/1.1 connection
    */
   record LinkUp(
-      LinkId link, PeerId peer, String host, Direction direction, Optional<PeerAddress> dialled)
-      implements Input {}
+      LinkId link,
+      PeerId peer,
+      String host,
+      Direction direction,
+      Optional<PeerAddress> dialled,
+      Protocol transport)
+      implements Input {
+
+    /** A stream on a connection that began with HTTP/2. */
+    public LinkUp(
+        LinkId link, PeerId peer, String host, Direction direction, Optional<PeerAddress> dialled) {
+      this(link, peer, host, direction, dialled, Protocol.GRPC_STREAM);
+    }
+  }
 
   /** A stream ended, closed by either end. */
   record LinkDown(LinkId link, String reason) implements Input {}

@@ -16,8 +16,18 @@ import java.util.Optional;
  */
 public sealed interface NodeEvent {
 
-  /** A peer became reachable. */
-  record PeerUp(PeerId peer, String path) implements NodeEvent {}
+  /**
+   * A peer became reachable.
+   *
+   * @param isLinked whether it has a link, which the paths of REST may have too
+   */
+  record PeerUp(PeerId peer, String path, boolean isLinked) implements NodeEvent {
+
+    /** A peer that has a link if its path is a stream. */
+    public PeerUp(PeerId peer, String path) {
+      this(peer, path, path.startsWith("stream"));
+    }
+  }
 
   /** A peer became unreachable. */
   record PeerDown(PeerId peer, String reason) implements NodeEvent {}

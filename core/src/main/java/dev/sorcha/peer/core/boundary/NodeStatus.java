@@ -608,10 +608,22 @@ public record NodeStatus(
   public record Way(Protocol rung, long tries, long worked, Optional<Duration> latency) {}
 
   /**
+   * What the connection to a peer can carry.
+   *
+   * @param isLinked whether the peer has a link, on whichever transport
+   * @param isCutOften whether the last few links that this node dialled all ended within seconds
+   * @param refusesStreams whether the peer itself has declined the last request for a stream
+   * @param isOneWay whether this node calls the peer, which has never called back and takes no
+   *     polls. Transactions then pass in neither direction.
+   */
+  public record Connection(
+      boolean isLinked, boolean isCutOften, boolean refusesStreams, boolean isOneWay) {}
+
+  /**
    * One peer.
    *
    * @param path the current connection: {@code stream out}, {@code stream in}, {@code unary},
-   *     {@code rest}, {@code polled} (the peer polls this node), or empty
+   *     {@code rest}, {@code polled} (the peer has reached this node by REST), or empty
    * @param tried whether this node has reached the peer at its announced address
    * @param source net group of the peer that reported it first
    * @param lastSeen the last contact of any kind
@@ -639,10 +651,47 @@ public record NodeStatus(
       Optional<Instant> nextCheck,
       List<Way> ways,
       Signs signs,
-      int score) {
+      int score,
+      Connection connection) {
 
     public PeerView {
       ways = List.copyOf(ways);
+    }
+
+    /** A peer that has a link if its path is a stream. */
+    public PeerView(
+        PeerInfo info,
+        String path,
+        boolean bootstrap,
+        boolean tried,
+        String source,
+        Instant firstSeen,
+        Optional<Instant> lastSeen,
+        Optional<Instant> reachedAt,
+        Optional<Duration> roundTrip,
+        int failures,
+        String lastFailure,
+        Optional<Instant> nextCheck,
+        List<Way> ways,
+        Signs signs,
+        int score) {
+      this(
+          info,
+          path,
+          bootstrap,
+          tried,
+          source,
+          firstSeen,
+          lastSeen,
+          reachedAt,
+          roundTrip,
+          failures,
+          lastFailure,
+          nextCheck,
+          ways,
+          signs,
+          score,
+          new Connection(path.startsWith("stream"), false, false, false));
     }
 
     /** A peer without a score. */
@@ -747,6 +796,11 @@ public record NodeStatus(
 
     /** A copy with the transports that were tried, and the score. */
     public PeerView with(List<Way> tries, int points) {
+      return with(tries, points, connection);
+    }
+
+    /** A copy with the transports that were tried, the score and the connection. */
+    public PeerView with(List<Way> tries, int points, Connection current) {
       return new PeerView(
           info,
           path,
@@ -762,7 +816,8 @@ public record NodeStatus(
           nextCheck,
           tries,
           signs,
-          points);
+          points,
+          current);
     }
 
     /** A copy with the transports that were tried. */

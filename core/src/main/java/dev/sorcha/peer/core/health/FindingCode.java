@@ -331,19 +331,40 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ofMinutes(1),
       "Most peers are on a fallback transport",
-      "Streams to these peers fail, so the node uses single calls or REST, which are slower.",
-      "look for a proxy or a firewall that blocks HTTP/2; 'sorcha-peer netcheck' shows how each"
-          + " peer is reached, and 'sorcha-peer peers --wide' what was tried",
+      "These peers offer no streams, or streams to them fail. The node uses single calls, which are"
+          + " slower.",
+      "'sorcha-peer netcheck' shows how each peer is reached and what would improve that, and"
+          + " 'sorcha-peer peers --wide' what was tried",
+      List.of("net.offline", "proto.one-way")),
+  PROTO_ONE_WAY(
+      "proto.one-way",
+      Severity.WARNING,
+      Duration.ofMinutes(1),
+      "Peers answer, but none calls back",
+      "Without a stream, a peer must call this node to announce or fetch a transaction. None has"
+          + " called, so nothing passes in either direction. Accepted transactions wait in the"
+          + " outbox.",
+      "let peers dial this node's port, and check NetworkAddress.ExternalAddress",
       List.of("net.offline")),
+  PROTO_LINKS_CUT(
+      "proto.links-cut",
+      Severity.WARNING,
+      Duration.ofSeconds(15),
+      "Links are cut again and again",
+      "Something between the nodes ends each connection within seconds. The node dials again and"
+          + " continues where it stopped. Nothing is lost, but delivery is slower, and stalls if"
+          + " connections last only a few round trips.",
+      "raise the time limit for connections in the proxy, load balancer or firewall",
+      List.of()),
   PROTO_INDIRECT(
       "proto.indirect",
       Severity.INFO,
       Duration.ofSeconds(30),
       "Some peers are not on a direct stream",
-      "A stream has every feature, also through a proxy or a wss:// address. Without one, a node is"
-          + " slower and may not catch up after an absence.",
+      "A stream has every feature, also over REST, a proxy or a wss:// address. Without one, a node"
+          + " is slower and may not catch up after an absence.",
       "nothing needs to be done for a stream; 'sorcha-peer netcheck' lists every peer",
-      List.of("net.offline")),
+      List.of("net.offline", "proto.one-way")),
   VERSION_MIX(
       "peer.version-mix",
       Severity.INFO,

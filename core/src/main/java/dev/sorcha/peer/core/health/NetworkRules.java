@@ -13,21 +13,16 @@ import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Findings about peers, discovery, transports and the node's own address. */
+/** Findings about peers, discovery and the node's own address. */
 final class NetworkRules {
 
   /** Rounds of discovery that may fail before it is stale: the alert's 45 min. */
   private static final int STALE_ROUNDS = 3;
-
-  /** Least number of reachable peers for a statement about most of them. */
-  private static final int MIN_WAYS = 2;
 
   /** Time for which a change of address is shown. A guess. */
   private static final Duration NEWS = Duration.ofHours(1);
@@ -76,7 +71,7 @@ final class NetworkRules {
     small(facts).ifPresent(found::add);
     bootstrap(facts).ifPresent(found::add);
     discovery(facts).ifPresent(found::add);
-    ways(facts).or(() -> indirect(facts)).ifPresent(found::add);
+    found.addAll(TransportRules.of(facts));
     versions(facts.sightings()).ifPresent(found::add);
     facts.address().ifPresent(view -> found.addAll(address(view)));
     facts
@@ -357,55 +352,6 @@ final class NetworkRules {
         new Finding(
             FindingCode.DISCOVERY_STALE,
             "no peer has sent a list of peers for " + Text.span(silence)));
-  }
-
-  private static Optional<Finding> ways(Facts facts) {
-    List<PeerView> reachable = facts.status().peers().stream().filter(PeerView::reachable).toList();
-    long worse = reachable.stream().filter(peer -> !peer.path().startsWith("stream")).count();
-    if (!facts.settings().streamsPreferred()
-        || reachable.size() < MIN_WAYS
-        || 2 * worse <= reachable.size()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Finding(
-            FindingCode.PROTO_FALLBACK,
-            worse
-                + " of "
-                + reachable.size()
-                + " peers are reached without a stream: "
-                + reachable.stream()
-                    .filter(peer -> !peer.path().startsWith("stream"))
-                    .collect(
-                        Collectors.groupingBy(PeerView::path, TreeMap::new, Collectors.counting()))
-                    .entrySet()
-                    .stream()
-                    .map(way -> way.getValue() + " by " + way.getKey())
-                    .collect(Collectors.joining(", "))));
-  }
-
-  /** Names the peers that are not on a direct stream, the improvable ones first. */
-  private static Optional<Finding> indirect(Facts facts) {
-    boolean streams = facts.settings().streamsPreferred();
-    List<PeerRoute> routes =
-        PeerRoute.of(facts.status().peers(), facts.carriers()).stream()
-            .filter(route -> !route.isDirect() || (streams && !route.isStream()))
-            .sorted(Comparator.comparing(PeerRoute::isStream))
-            .toList();
-    if (routes.isEmpty()) {
-      return Optional.empty();
-    }
-    String named =
-        routes.stream()
-            .limit(MAX_NAMED)
-            .map(route -> facts.names().label(route.peer()) + " is reached by " + route.words())
-            .collect(Collectors.joining("; "));
-    String fix = routes.getFirst().fix(streams);
-    return Optional.of(
-        new Finding(
-            FindingCode.PROTO_INDIRECT,
-            named + (routes.size() > MAX_NAMED ? "; and others" : ""),
-            fix.isEmpty() ? FindingCode.PROTO_INDIRECT.remedy() : fix));
   }
 
   private static Optional<Finding> versions(Facts.Sightings seen) {

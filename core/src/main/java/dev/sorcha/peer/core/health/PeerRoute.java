@@ -1,7 +1,9 @@
 package dev.sorcha.peer.core.health;
 
+import dev.sorcha.peer.core.boundary.NodeStatus.Connection;
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Protocol;
 import java.util.List;
 import java.util.Map;
 
@@ -10,8 +12,10 @@ import java.util.Map;
  *
  * @param path the transport, as in {@link PeerView#path}
  * @param carrier direct, proxy, websocket or websocket+proxy; empty if the peer has dialled
+ * @param hasTriedStream whether this node has asked the peer for a stream
  */
-public record PeerRoute(PeerId peer, String path, String carrier) {
+public record PeerRoute(
+    PeerId peer, String path, String carrier, Connection connection, boolean hasTriedStream) {
 
   /**
    * Returns the routes of the reachable peers.
@@ -24,13 +28,19 @@ public record PeerRoute(PeerId peer, String path, String carrier) {
         .map(peer -> {
           PeerId id = peer.info().id();
           boolean isInbound = peer.path().equals("stream in") || peer.path().equals("polled");
-          return new PeerRoute(id, peer.path(), isInbound ? "" : carriers.getOrDefault(id, ""));
+          return new PeerRoute(
+              id,
+              peer.path(),
+              isInbound ? "" : carriers.getOrDefault(id, ""),
+              peer.connection(),
+              peer.ways().stream().anyMatch(way -> way.rung() == Protocol.GRPC_STREAM));
         })
         .toList();
   }
 
-  boolean isStream() {
-    return path.startsWith("stream");
+  /** Whether the peer has a link, on whichever transport. */
+  public boolean isLinked() {
+    return connection.isLinked();
   }
 
   boolean isDirect() {
@@ -43,8 +53,11 @@ public record PeerRoute(PeerId peer, String path, String carrier) {
         switch (path) {
           case "stream in" -> "a stream that the peer opened";
           case "unary" -> "unary calls";
-          case "rest" -> "REST";
-          case "polled" -> "REST calls that the peer makes";
+          case "rest" -> isLinked() ? "a stream over REST" : "REST";
+          case "polled" ->
+              isLinked()
+                  ? "a stream over REST that the peer opened"
+                  : "REST calls that the peer makes";
           default -> "a stream";
         };
     return transport
@@ -59,20 +72,27 @@ public record PeerRoute(PeerId peer, String path, String carrier) {
   }
 
   /**
-   * Returns what would improve the route. It is empty for a stream, which has every feature.
+   * Returns what would improve the route. It is empty for a link, which has every feature.
    *
-   * @param streamsPreferred whether this node's settings allow it to open streams
+   * @param streamsPreferred whether this node's settings let it begin with a stream
    */
   public String fix(boolean streamsPreferred) {
-    if (isStream()) {
+    if (isLinked()) {
       return "";
     }
-    if (path.equals("polled")) {
+    if (connection.refusesStreams()) {
+      return "that peer offers no streams, so only other software there can give it one";
+    }
+    if (path.equals("polled") || (streamsPreferred && !hasTriedStream)) {
       return "run 'sorcha-peer netcheck' on that peer, which opens no stream";
     }
-    return streamsPreferred
-        ? "let long HTTP/2 connections through the firewall or proxy, or give that peer a wss://"
-            + " address"
-        : "remove Communication.PreferredProtocol, so that this node opens streams";
+    String remedy =
+        streamsPreferred
+            ? "let HTTP/2 connections through the firewall or proxy, or give that peer a wss://"
+                + " address"
+            : "remove Communication.PreferredProtocol, so that this node opens streams";
+    return path.equals("rest")
+        ? "upgrade that peer to version 0.5.0 or later, or " + remedy
+        : remedy;
   }
 }

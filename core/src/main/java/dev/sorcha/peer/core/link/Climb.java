@@ -2,34 +2,26 @@ package dev.sorcha.peer.core.link;
 
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 
-/** One dial: the transports that it has tried, and the result of each as text. */
+/** One dial: the attempts that it has made and may still make, and the result of each as text. */
 final class Climb {
-
-  /** The name of a transport, for people. */
-  static String word(Protocol transport) {
-    return switch (transport) {
-      case GRPC_STREAM -> "stream";
-      case GRPC -> "unary";
-      case REST -> "REST";
-    };
-  }
 
   final Optional<PeerId> expected;
 
-  /** The current transport of the peer: only better ones are tried. Empty if there is none. */
-  final Optional<Protocol> above;
+  /** How the peer is reached meanwhile, if this dial only looks for something better. */
+  final Optional<Attempt> above;
 
-  final Instant begun;
-  Protocol transport;
-  Instant transportBegun;
+  Attempt attempt;
+  Instant attemptBegun;
+  private final ArrayDeque<Attempt> remaining;
 
   /** The key that answered, on any transport. */
   Optional<PeerId> presented = Optional.empty();
@@ -42,19 +34,30 @@ final class Climb {
 
   private final List<String> story = new ArrayList<>();
 
-  Climb(Optional<PeerId> expected, Protocol first, Optional<Protocol> above, Instant now) {
+  /**
+   * @param attempts at least one
+   */
+  Climb(Optional<PeerId> expected, List<Attempt> attempts, Optional<Attempt> above, Instant now) {
     this.expected = expected;
-    this.transport = first;
+    this.remaining = new ArrayDeque<>(attempts);
+    this.attempt = remaining.remove();
     this.above = above;
-    this.begun = now;
-    this.transportBegun = now;
+    this.attemptBegun = now;
   }
 
-  /** The current transport failed. */
+  /** The peer, if it is known. */
+  Optional<PeerId> peer() {
+    return expected.or(() -> presented);
+  }
+
+  static boolean mayBeTransient(Failure failure) {
+    return failure.kind() == Failure.Kind.TIMED_OUT || failure.kind() == Failure.Kind.UNREACHABLE;
+  }
+
+  /** The current attempt failed. */
   void failed(Failure failure, Instant now) {
-    Duration took = Duration.between(transportBegun, now);
-    mayBeTransient |=
-        failure.kind() == Failure.Kind.TIMED_OUT || failure.kind() == Failure.Kind.UNREACHABLE;
+    Duration took = Duration.between(attemptBegun, now);
+    mayBeTransient |= mayBeTransient(failure);
     String detail = failure.detail().isEmpty() ? "" : " (" + failure.detail() + ")";
     String what =
         switch (failure.kind()) {
@@ -63,25 +66,31 @@ final class Climb {
           case UNREACHABLE, NOT_LISTENING, TLS, IDENTITY, EXCLUDED, PROXY, MALFORMED ->
               "failed: " + failure.kind();
         };
-    story.add(word(transport) + " " + what + detail);
+    story.add(attempt.word + " " + what + detail);
   }
 
-  void next(Protocol lower, Instant now) {
-    transport = lower;
-    transportBegun = now;
+  /** Moves on to the next attempt that may help. Returns whether there is one. */
+  boolean advance(Predicate<Attempt> mayHelp, Instant now) {
+    remaining.removeIf(mayHelp.negate());
+    if (remaining.isEmpty()) {
+      return false;
+    }
+    attempt = remaining.remove();
+    attemptBegun = now;
+    return true;
   }
 
-  /** Whether a transport has failed. */
+  /** Whether an attempt has failed. */
   boolean hasFailed() {
     return !story.isEmpty();
   }
 
-  /** Whether more than one transport has failed. */
+  /** Whether more than one attempt has failed. */
   boolean hasFailedTwice() {
     return story.size() > 1;
   }
 
-  /** The result of every failed transport. */
+  /** The result of every failed attempt. */
   String story() {
     return String.join("; ", story);
   }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The dials in flight, one per address. A dial that fails on one transport may continue on the
@@ -29,25 +30,29 @@ public final class Climbs {
   private final LinkConfig config;
   private final PeerId self;
   private final Ladder ladder;
-  private final UnaryRoutes unary;
+  private final Predicate<PeerId> isOnFallback;
   private final LinkedHashMap<PeerAddress, Climb> climbs = new LinkedHashMap<>();
 
-  Climbs(LinkConfig config, PeerId self, Ladder ladder, UnaryRoutes unary) {
+  Climbs(LinkConfig config, PeerId self, Ladder ladder, Predicate<PeerId> isOnFallback) {
     this.config = config;
     this.self = self;
     this.ladder = ladder;
-    this.unary = unary;
+    this.isOnFallback = isOnFallback;
   }
 
   void begin(PeerAddress address, Climb climb, Effects out) {
     climbs.put(address, climb);
-    out.dial(address, climb.expected, climb.transport);
+    dial(address, climb, out);
+  }
+
+  private static void dial(PeerAddress address, Climb climb, Effects out) {
+    out.dial(address, climb.expected, climb.attempt.transport, climb.attempt.opensLink());
   }
 
   /** A stream that this node dialled is open. */
   void onStreamOpened(PeerId peer, PeerAddress at, Instant now, Effects out) {
     Climb climb = climbs.remove(at);
-    if (climb != null && climb.transport == Protocol.GRPC_STREAM && !peer.equals(self)) {
+    if (climb != null && climb.attempt.opensLink() && !peer.equals(self)) {
       ladder.onWorks(peer, at, climb, now, out);
     }
   }
@@ -56,7 +61,7 @@ public final class Climbs {
   public void onAnswered(
       PeerAddress address, PeerId peer, Protocol transport, Instant now, Effects out) {
     Climb climb = climbs.get(address);
-    if (climb != null && climb.transport == transport) {
+    if (climb != null && climb.attempt.transport == transport && !climb.attempt.opensLink()) {
       climbs.remove(address);
       if (!peer.equals(self)) {
         ladder.onWorks(peer, address, climb, now, out);
@@ -68,23 +73,19 @@ public final class Climbs {
   public Links.DialEnd onFailed(Input.DialFailed failed, Instant now, Effects out) {
     PeerAddress address = failed.address();
     Climb climb = climbs.get(address);
-    if (climb == null || climb.transport != failed.transport()) {
+    if (climb == null || climb.attempt.transport != failed.transport()) {
       return new Links.DialEnd.Failed(failed.presented(), failed.failure());
     }
     climb.presented = failed.presented().or(() -> climb.presented);
     boolean isSelf = climb.presented.equals(Optional.of(self));
-    climb.failed(failed.failure(), now);
-    ladder.onTransportFailed(climb);
-    Optional<Protocol> below = ladder.below(climb, failed.stage(), failed.failure());
-    if (below.isPresent() && !isSelf) {
-      climb.next(below.get(), now);
-      out.dial(address, climb.expected, climb.transport);
+    if (ladder.onFailed(climb, failed.stage(), failed.failure(), now) && !isSelf) {
+      dial(address, climb, out);
       return new Links.DialEnd.Goes();
     }
     climbs.remove(address);
     Optional<PeerId> stays = climb.expected.filter(peer -> climb.above.isPresent());
     if (stays.isPresent()) {
-      if (unary.contains(stays.get())) {
+      if (isOnFallback.test(stays.get())) {
         ladder.onStays(stays.get(), address, climb, now, out);
       }
       return new Links.DialEnd.Goes();

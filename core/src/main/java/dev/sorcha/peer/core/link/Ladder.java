@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.link;
 
 import dev.sorcha.peer.core.boundary.DialStage;
+import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.NodeEvent;
@@ -16,26 +17,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * The fallback chain of transports to a peer: stream, unary calls, REST.
+ * The fallback chain of transports to a peer: a stream, unary calls, a link over REST, and plain
+ * REST (docs/adr/0019).
  *
  * <p>A dial begins at the last working transport, or at the preferred one, and goes down as long as
  * a lower transport may help. The ladder remembers the transport that works. It tries better ones
  * again after a while, sooner if the failure may be transient, and when the network changes. A
  * wrong key or a refused handshake never leads to a lower transport (threat O3).
+ *
+ * <p>A link to a peer that sends hellos is dialled again however soon it is cut. Whatever cuts it
+ * would cut any other connection too, and only a link resumes where it stopped.
  */
 public final class Ladder {
 
   /** Remembered peers: two peer tables of the default size. The oldest entry is forgotten first. */
   private static final int MAX = 2_000;
 
-  /**
-   * After so many short-lived streams in a row, something in between seems to cut them. Guesses.
-   */
-  private static final int YOUNG_DEATHS = 3;
-
-  private static final Duration YOUNG = Duration.ofSeconds(10);
+  /** After so many short-lived links in a row, something in between seems to cut them. A guess. */
+  private static final int MAX_SHORT_LIVES = 3;
 
   /**
    * Divisors of the pause before the first retries after a failure that may be transient. Without a
@@ -44,13 +46,13 @@ public final class Ladder {
   private static final List<Integer> RETRY_DIVISORS = List.of(100, 10);
 
   private final LadderConfig config;
-  private final boolean usesOnlyStreams;
+  private final boolean usesOnlyLinks;
   private final RandomGenerator random;
   private final LinkedHashMap<PeerId, TransportResults> peers = new LinkedHashMap<>();
 
-  Ladder(LadderConfig config, boolean usesOnlyStreams, RandomGenerator random) {
-    this.config = usesOnlyStreams ? config.withPreferred(Protocol.GRPC_STREAM) : config;
-    this.usesOnlyStreams = usesOnlyStreams;
+  Ladder(LadderConfig config, boolean usesOnlyLinks, RandomGenerator random) {
+    this.config = config;
+    this.usesOnlyLinks = usesOnlyLinks;
     this.random = random;
   }
 
@@ -70,11 +72,14 @@ public final class Ladder {
     return Optional.ofNullable(peers.get(peer));
   }
 
-  /** Restores the last working transport of an earlier run, where the first dial begins. */
+  /**
+   * Restores the last working transport of an earlier run, where the first dial begins. Its reason
+   * is not stored, so better ones are tried soon.
+   */
   void restore(PeerId peer, Protocol transport, Instant now, Effects out) {
-    if (!usesOnlyStreams && transport.compareTo(config.preferred()) > 0) {
+    if (transport.compareTo(config.preferred()) > 0) {
       of(peer).kept = Optional.of(transport);
-      climbLater(of(peer), config.climbInterval(), now, out);
+      climbLater(of(peer), pauseAfter(0), now, out);
     }
   }
 
@@ -84,75 +89,102 @@ public final class Ladder {
   Climb begin(Optional<PeerId> expected, Instant now) {
     Protocol first = expected.flatMap(this::kept).orElse(config.preferred());
     expected.flatMap(this::find).ifPresent(results -> results.breaker.onTry(now));
-    return new Climb(expected, first, Optional.empty(), now);
+    return new Climb(expected, attemptsFrom(first), Optional.empty(), now);
   }
 
-  /** Begins a dial that tries only the last transport. */
+  private List<Attempt> attemptsFrom(Protocol first) {
+    if (usesOnlyLinks) {
+      // Both are always tried, because a hub of an earlier release cannot upgrade.
+      return first == Protocol.REST
+          ? List.of(Attempt.UPGRADE, Attempt.STREAM)
+          : List.of(Attempt.STREAM, Attempt.UPGRADE);
+    }
+    return Stream.of(Attempt.values()).filter(it -> it.transport.compareTo(first) >= 0).toList();
+  }
+
+  /** Begins a dial that tries only plain REST. */
   static Climb beginAtLast(PeerId expected, Instant now) {
-    return new Climb(Optional.of(expected), Protocol.REST, Optional.empty(), now);
+    return new Climb(Optional.of(expected), List.of(Attempt.REST), Optional.empty(), now);
   }
 
   /** Begins a dial of the transports above the current one; empty if there are none. */
-  Optional<Climb> beginAbove(PeerId peer, Protocol current, Instant now) {
-    return current.compareTo(config.preferred()) > 0
-        ? Optional.of(new Climb(Optional.of(peer), config.preferred(), Optional.of(current), now))
-        : Optional.empty();
+  Optional<Climb> beginAbove(PeerId peer, Attempt current, Instant now) {
+    List<Attempt> better = betterThan(current);
+    return better.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Climb(Optional.of(peer), better, Optional.of(current), now));
   }
 
-  /** The next transport to try, if one may help. */
-  Optional<Protocol> below(Climb climb, DialStage stage, Failure failure) {
-    Optional<Protocol> next =
+  private List<Attempt> betterThan(Attempt current) {
+    return attemptsFrom(config.preferred()).stream()
+        .takeWhile(it -> it != current)
+        .filter(it -> it.isBetterThan(current))
+        .toList();
+  }
+
+  /** The current attempt of a dial failed. Returns whether the dial has moved on to another. */
+  boolean onFailed(Climb climb, DialStage stage, Failure failure, Instant now) {
+    Attempt failed = climb.attempt;
+    climb.failed(failure, now);
+    boolean continues = climb.advance(next -> mayHelp(next, climb, stage, failure), now);
+    // A declined upgrade is no failure of REST.
+    if (climb.peer().isPresent() && !(continues && climb.attempt.transport == failed.transport)) {
+      TransportResults results = of(climb.peer().get());
+      results.tried(failed.transport, false);
+      if (failed == Attempt.STREAM) {
+        results.refusesStreams = failure.kind() == Failure.Kind.UNIMPLEMENTED;
+      }
+    }
+    return continues;
+  }
+
+  private boolean mayHelp(Attempt next, Climb climb, DialStage stage, Failure failure) {
+    boolean isFinal =
         switch (failure.kind()) {
-          case IDENTITY, EXCLUDED, TLS, PROXY, BUSY -> Optional.empty();
+          case IDENTITY, EXCLUDED, TLS, PROXY, BUSY -> true;
           case UNREACHABLE, NOT_LISTENING, TIMED_OUT, REFUSED, UNIMPLEMENTED, MALFORMED ->
-              switch (stage) {
-                case CONNECT -> Optional.empty();
-                // Unary calls need the same handshake.
-                case HANDSHAKE -> Optional.of(Protocol.REST);
-                case TALK -> lower(climb.transport);
-              };
+              stage == DialStage.CONNECT;
         };
-    return next.filter(transport ->
-        !usesOnlyStreams
-            && transport.compareTo(climb.transport) > 0
-            && climb.above.map(known -> transport.compareTo(known) < 0).orElse(true));
+    return !isFinal
+        && switch (next) {
+          case STREAM, UPGRADE -> true;
+          // Unary calls need the same handshake. They also need a call back, so a cut must not
+          // send a peer there that is known to link.
+          case UNARY ->
+              stage == DialStage.TALK && !(Climb.mayBeTransient(failure) && sendsHellos(climb));
+          // Plain REST needs the same connection as the upgrade.
+          case REST ->
+              climb.attempt != Attempt.UPGRADE
+                  || (stage == DialStage.TALK && failure.kind() != Failure.Kind.TIMED_OUT);
+        };
   }
 
-  private static Optional<Protocol> lower(Protocol transport) {
-    return switch (transport) {
-      case GRPC_STREAM -> Optional.of(Protocol.GRPC);
-      case GRPC -> Optional.of(Protocol.REST);
-      case REST -> Optional.empty();
-    };
-  }
-
-  /** A transport of this dial failed. */
-  void onTransportFailed(Climb climb) {
-    climb
-        .expected
-        .or(() -> climb.presented)
-        .ifPresent(peer -> of(peer).tried(climb.transport, false));
+  private boolean sendsHellos(Climb climb) {
+    return climb.peer().flatMap(this::find).filter(results -> results.sendsHellos).isPresent();
   }
 
   /** A transport works. */
   void onWorks(PeerId peer, PeerAddress at, Climb climb, Instant now, Effects out) {
     TransportResults results = of(peer);
-    Duration took = Duration.between(climb.transportBegun, now);
-    results.tried(climb.transport, true);
-    results.took(climb.transport, took);
-    boolean changed = !results.kept.equals(Optional.of(climb.transport));
-    boolean unusual = climb.transport != config.preferred() || climb.hasFailed();
+    Protocol transport = climb.attempt.transport;
+    Duration took = Duration.between(climb.attemptBegun, now);
+    results.tried(transport, true);
+    results.took(transport, took);
     boolean first = results.kept.isEmpty();
-    results.kept = Optional.of(climb.transport);
+    boolean changed = !results.kept.equals(Optional.of(transport)) || climb.above.isPresent();
+    boolean unusual = transport != config.preferred() || climb.hasFailed();
+    results.kept = Optional.of(transport);
+    results.refusesStreams &= climb.attempt != Attempt.STREAM;
     onHeard(peer, out);
-    if (climb.transport.compareTo(config.preferred()) > 0) {
+    if (betterThan(climb.attempt).isEmpty()) {
+      results.climbAt = Instant.MAX;
+    } else if (climb.hasFailed() || results.climbAt.equals(Instant.MAX)) {
+      // A redial alone postpones no retry, or a link that is cut often would never get one.
       results.earlyRetries = 0;
       climbAfter(climb, results, now, out);
-    } else {
-      results.climbAt = Instant.MAX;
     }
     if (changed && (unusual || !first)) {
-      String use = Climb.word(climb.transport) + " in use after " + Climb.seconds(took);
+      String use = climb.attempt.word + " in use after " + Climb.seconds(took);
       publish(peer, at, climb, use, results, out);
     }
   }
@@ -161,8 +193,8 @@ public final class Ladder {
   void onStays(PeerId peer, PeerAddress at, Climb climb, Instant now, Effects out) {
     TransportResults results = of(peer);
     climbAfter(climb, results, now, out);
-    climb.above.ifPresent(transport ->
-        publish(peer, at, climb, Climb.word(transport) + " stays in use", results, out));
+    climb.above.ifPresent(
+        current -> publish(peer, at, climb, current.word + " stays in use", results, out));
   }
 
   private static void publish(
@@ -170,13 +202,14 @@ public final class Ladder {
     String reason = climb.hasFailed() ? climb.story() + "; " + use : use;
     Optional<Instant> next =
         results.climbAt.equals(Instant.MAX) ? Optional.empty() : Optional.of(results.climbAt);
-    Protocol transport = results.kept.orElse(climb.transport);
+    Protocol transport = results.kept.orElse(climb.attempt.transport);
     out.publish(new NodeEvent.RungChosen(peer, at, transport, reason, next));
   }
 
   /** No transport works. */
   void onUnreachable(PeerId peer, Instant now, Effects out) {
     TransportResults results = of(peer);
+    results.shortLives = 0;
     // The next dial tries all transports.
     results.kept = Optional.empty();
     results.climbAt = Instant.MAX;
@@ -202,34 +235,45 @@ public final class Ladder {
 
   // Streams and calls.
 
-  /**
-   * A stream that this node dialled ended, and this node did not close it.
-   *
-   * @param lived lifetime of the stream
-   */
-  void onStreamDied(PeerId peer, PeerAddress at, Duration lived, Instant now, Effects out) {
-    TransportResults results = of(peer);
-    results.diedYoung = lived.compareTo(YOUNG) < 0 ? results.diedYoung + 1 : 0;
-    results.youngFallbacks = results.diedYoung == 0 ? 0 : results.youngFallbacks;
-    if (results.diedYoung >= YOUNG_DEATHS && !usesOnlyStreams) {
-      results.diedYoung = 0;
+  /** A link ended that had been in use, and that this node had not closed. */
+  void onLinkEnded(Link link, Instant now, Effects out) {
+    // Anybody can open a link, so a peer that this node has never dialled gets no entry.
+    TransportResults results = link.dialled.isPresent() ? of(link.peer) : peers.get(link.peer);
+    if (results == null) {
+      return;
+    }
+    results.sendsHellos |= link.dialect == Dialect.OURS;
+    if (link.heardGoodbye) {
+      results.shortLives = 0;
+    } else if (link.hasLasted(now)) {
+      results.shortLives = 0;
+      results.shortFallbacks = 0;
+    } else if (link.dialled.isPresent()
+        && ++results.shortLives >= MAX_SHORT_LIVES
+        && !results.sendsHellos
+        && !usesOnlyLinks) {
+      results.shortLives = 0;
       results.kept = Optional.of(Protocol.GRPC);
-      climbLater(results, pauseAfter(results.youngFallbacks++), now, out);
+      climbLater(results, pauseAfter(results.shortFallbacks++), now, out);
       String reason =
-          YOUNG_DEATHS
+          MAX_SHORT_LIVES
               + " streams in a row died within "
-              + Climb.seconds(YOUNG)
+              + Climb.seconds(Link.SHORT_LIFE)
               + "; unary is tried first";
       out.publish(
-          new NodeEvent.RungChosen(peer, at, Protocol.GRPC, reason, Optional.of(results.climbAt)));
+          new NodeEvent.RungChosen(
+              link.peer, link.dialled.get(), Protocol.GRPC, reason, Optional.of(results.climbAt)));
     }
   }
 
-  /**
-   * A stream ended with a goodbye. That shows that streams work, and so ends a run of short ones.
-   */
-  void onGoodbye(PeerId peer) {
-    find(peer).ifPresent(results -> results.diedYoung = 0);
+  /** Whether the last few links that this node dialled to a peer were all cut within seconds. */
+  boolean areLinksCut(PeerId peer) {
+    return find(peer).filter(results -> results.shortLives >= MAX_SHORT_LIVES).isPresent();
+  }
+
+  /** Whether the peer itself has declined this node's last request for a stream. */
+  boolean refusesStreams(PeerId peer) {
+    return find(peer).filter(results -> results.refusesStreams).isPresent();
   }
 
   /** A call on this transport ended. */
@@ -245,12 +289,8 @@ public final class Ladder {
   // Climbing.
 
   private void climbAfter(Climb failed, TransportResults results, Instant now, Effects out) {
-    Duration pause = config.climbInterval();
-    if (failed.mayBeTransient) {
-      pause = pauseAfter(results.earlyRetries++);
-    } else if (!failed.hasFailed() && results.youngFallbacks > 0) {
-      pause = pauseAfter(results.youngFallbacks - 1);
-    }
+    Duration pause =
+        failed.mayBeTransient ? pauseAfter(results.earlyRetries++) : config.climbInterval();
     climbLater(results, pause, now, out);
   }
 

@@ -2,10 +2,12 @@ package dev.sorcha.peer.core.link;
 
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Direction;
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Protocol;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -16,11 +18,18 @@ final class Link {
   /** Longest time between two measurements of the round trip. */
   static final Duration MEASURED = Duration.ofSeconds(30);
 
+  /** A link that ends within this time is short-lived. A guess. */
+  static final Duration SHORT_LIFE = Duration.ofSeconds(10);
+
   final LinkId id;
   final PeerId peer;
   final String host;
   final Direction direction;
   final Optional<PeerAddress> dialled;
+
+  /** Whether the connection began as one for REST. */
+  final boolean isUpgraded;
+
   Dialect dialect = Dialect.UNKNOWN;
   boolean closing;
 
@@ -78,18 +87,13 @@ final class Link {
 
   int hellosSaid;
 
-  Link(
-      LinkId id,
-      PeerId peer,
-      String host,
-      Direction direction,
-      Optional<PeerAddress> dialled,
-      Instant now) {
-    this.id = id;
-    this.peer = peer;
-    this.host = host;
-    this.direction = direction;
-    this.dialled = dialled;
+  Link(Input.LinkUp up, Instant now) {
+    this.id = up.link();
+    this.peer = up.peer();
+    this.host = up.host();
+    this.direction = up.direction();
+    this.dialled = up.dialled();
+    this.isUpgraded = up.transport() == Protocol.REST;
     this.upSince = now;
     this.heardAt = now;
     this.readAt = now;
@@ -99,6 +103,18 @@ final class Link {
   /** Whether either end has begun to close the link. */
   boolean isGoing() {
     return closing || heardGoodbye;
+  }
+
+  /** The name of the transport in the API. Upgraded links have the names of REST. */
+  String path() {
+    if (direction == Direction.OUTBOUND) {
+      return isUpgraded ? "rest" : "stream out";
+    }
+    return isUpgraded ? "polled" : "stream in";
+  }
+
+  boolean hasLasted(Instant now) {
+    return !now.isBefore(upSince.plus(SHORT_LIFE));
   }
 
   boolean isReady() {

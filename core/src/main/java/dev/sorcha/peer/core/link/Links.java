@@ -1,11 +1,12 @@
 package dev.sorcha.peer.core.link;
 
 import dev.sorcha.peer.core.boundary.CloseReason;
-import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
@@ -38,7 +39,10 @@ import java.util.random.RandomGenerator;
  */
 public final class Links implements Router {
 
-  /** Pause before the next try while all slots for dials are taken. A guess. */
+  /**
+   * Pause before the next try while all slots for dials are taken, or the peer is being dialled. A
+   * guess.
+   */
   private static final Duration CLIMB_AGAIN = Duration.ofSeconds(1);
 
   private final PeerId self;
@@ -63,7 +67,7 @@ public final class Links implements Router {
     this.unary = new UnaryRoutes(config);
     this.pollQueues = new PollQueues(config);
     this.ladder = new Ladder(config.ladder(), leaves.isSelfLeaf(), random);
-    this.climbs = new Climbs(config, self, ladder, unary);
+    this.climbs = new Climbs(config, self, ladder, peer -> fallbackOf(peer).isPresent());
     this.retries = new CallRetries(config.ladder(), random);
     this.poller = new Poller(config.ladder());
   }
@@ -113,7 +117,8 @@ public final class Links implements Router {
 
   /**
    * Dials a peer without room for a link, to poll it. A peer accepts as many polling nodes as
-   * links, and without any connection this node would receive nothing.
+   * links, and without any connection this node would receive nothing. The dial asks for no
+   * upgrade.
    */
   public void dialForNews(PeerAddress address, PeerId peer, Instant now, Effects out) {
     if (!climbs.contains(address)) {
@@ -123,20 +128,38 @@ public final class Links implements Router {
 
   /** Tries better transports to the peers for which that is due. */
   public void onClimbDue(Instant now, Effects out) {
+    boolean isWaiting = false;
     for (PeerId peer : ladder.due(now)) {
-      if (climbs.free() <= 0) {
-        out.schedule(CLIMB_AGAIN, new Timer.ClimbDue());
-        return;
-      }
-      if (!(unary.route(peer) instanceof Route.Unary(var at, var transport))) {
+      if (climbs.free() <= 0 || climbs.expects(peer)) {
+        isWaiting = true;
+      } else if (fallbackOf(peer).orElse(null) instanceof Fallback(var at, var current)) {
+        boolean awaitsHello = !current.opensLink() && streams.isEngaged(peer);
+        if (!awaitsHello && !climbs.contains(at)) {
+          ladder.beginAbove(peer, current, now).ifPresent(climb -> climbs.begin(at, climb, out));
+        }
+        ladder.onClimbed(peer, now, out);
+      } else {
         ladder.forgetTransport(peer);
-        continue;
       }
-      if (!isEngaged(peer) && !climbs.contains(at)) {
-        ladder.beginAbove(peer, transport, now).ifPresent(climb -> climbs.begin(at, climb, out));
-      }
-      ladder.onClimbed(peer, now, out);
     }
+    if (isWaiting) {
+      out.schedule(CLIMB_AGAIN, new Timer.ClimbDue());
+    }
+  }
+
+  /** How this node reaches a peer instead of by an ordinary stream. */
+  private record Fallback(PeerAddress at, Attempt attempt) {}
+
+  private Optional<Fallback> fallbackOf(PeerId peer) {
+    if (unary.route(peer) instanceof Route.Unary(var at, var transport)) {
+      return Optional.of(
+          new Fallback(at, transport == Protocol.REST ? Attempt.REST : Attempt.UNARY));
+    }
+    return streams
+        .primary(peer)
+        .filter(link -> link.isUpgraded)
+        .flatMap(link -> link.dialled)
+        .map(at -> new Fallback(at, Attempt.UPGRADE));
   }
 
   /** The state of a dial after a failure on one transport. */
@@ -157,18 +180,10 @@ public final class Links implements Router {
   // Streams.
 
   /** A stream is open: sends a hello and waits for the peer's. */
-  public void onLinkUp(
-      LinkId id,
-      PeerId peer,
-      String host,
-      Direction direction,
-      Optional<PeerAddress> dialled,
-      PeerInfo selfInfo,
-      Instant now,
-      Effects out) {
-    dialled.ifPresent(at -> climbs.onStreamOpened(peer, at, now, out));
-    ladder.onHeard(peer, out);
-    streams.onUp(new Link(id, peer, host, direction, dialled, now), selfInfo, out);
+  public void onLinkUp(Input.LinkUp up, PeerInfo selfInfo, Instant now, Effects out) {
+    up.dialled().ifPresent(at -> climbs.onStreamOpened(up.peer(), at, now, out));
+    ladder.onHeard(up.peer(), out);
+    streams.onUp(new Link(up, now), selfInfo, out);
   }
 
   /**
@@ -207,17 +222,7 @@ public final class Links implements Router {
 
   /** A stream ended. */
   public LinkOutcome onLinkDown(LinkId id, Instant now, Effects out) {
-    streams
-        .find(id)
-        .filter(Link::isReady)
-        .ifPresent(link -> {
-          if (link.heardGoodbye) {
-            ladder.onGoodbye(link.peer);
-            return;
-          }
-          Duration lived = Duration.between(link.upSince, now);
-          link.dialled.ifPresent(at -> ladder.onStreamDied(link.peer, at, lived, now, out));
-        });
+    streams.find(id).filter(Link::isReady).ifPresent(link -> ladder.onLinkEnded(link, now, out));
     return streams.onDown(id);
   }
 
@@ -250,6 +255,11 @@ public final class Links implements Router {
     ladder.onCalled(peer, transport(peer), true);
     ladder.onHeard(peer, out);
     unary.onAnswered(peer);
+  }
+
+  /** A peer has called this node. */
+  public void onCalledBy(PeerId peer) {
+    unary.onCalledBy(peer);
   }
 
   /** Returns the unary peers that have been idle for so long that they need a ping. */
@@ -328,7 +338,11 @@ public final class Links implements Router {
 
   /** A round trip to a peer was measured. */
   public void onRoundTrip(PeerId peer, Duration took) {
-    Protocol transport = streams.isLinked(peer) ? Protocol.GRPC_STREAM : transport(peer);
+    Protocol transport =
+        streams
+            .primary(peer)
+            .map(link -> link.isUpgraded ? Protocol.REST : Protocol.GRPC_STREAM)
+            .orElseGet(() -> transport(peer));
     ladder.onRoundTrip(peer, transport, took);
   }
 
@@ -347,9 +361,14 @@ public final class Links implements Router {
 
   @Override
   public Protocol transport(PeerId peer) {
-    return unary.route(peer) instanceof Route.Unary(var at, var transport)
-        ? transport
-        : ladder.kept(peer).filter(kept -> kept == Protocol.REST).orElse(Protocol.GRPC);
+    if (unary.route(peer) instanceof Route.Unary(var at, var transport)) {
+      return transport;
+    }
+    // Hubs refuse the REST calls of a leaf.
+    return ladder
+        .kept(peer)
+        .filter(kept -> kept == Protocol.REST && !leaves.isSelfLeaf())
+        .orElse(Protocol.GRPC);
   }
 
   /** Whether there is a stream to this peer, ready or not, or a dial in flight that expects it. */
@@ -365,11 +384,21 @@ public final class Links implements Router {
   /** The transport to a peer, for people; empty for an unreachable peer. */
   public String pathOf(PeerId peer) {
     return switch (route(peer)) {
-      case Route.Stream stream -> streams.isDialled(peer) ? "stream out" : "stream in";
+      case Route.Stream stream -> streams.primary(peer).orElseThrow().path();
       case Route.Unary(var at, var transport) -> transport == Protocol.REST ? "rest" : "unary";
       case Route.Polled polled -> "polled";
       case Route.None none -> "";
     };
+  }
+
+  /** What the connection to a peer can carry. */
+  public NodeStatus.Connection connectionOf(PeerId peer, Instant now) {
+    Optional<Link> link = streams.primary(peer);
+    return new NodeStatus.Connection(
+        link.isPresent(),
+        ladder.areLinksCut(peer) && link.filter(it -> it.hasLasted(now)).isEmpty(),
+        ladder.refusesStreams(peer),
+        unary.awaitsCall(peer) && !poller.isPolling(peer));
   }
 
   /** Whether a peer was active since then. Peers that are not pinged always count as active. */

@@ -108,6 +108,10 @@ final class Poller {
     }
   }
 
+  boolean isPolling(PeerId peer) {
+    return asked.containsKey(peer);
+  }
+
   /** The peer has another transport, or none. */
   void stop(PeerId peer) {
     asked.remove(peer);

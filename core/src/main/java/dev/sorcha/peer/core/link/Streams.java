@@ -35,7 +35,8 @@ import java.util.Optional;
  * key, and the goodbye informs the older one.
  *
  * <p>A peer may lose its link long before this end notices. It then dials again, and its first use
- * of the new link makes that one primary, regardless of who dialled.
+ * of the new link makes that one primary, regardless of who dialled. If the same end has dialled
+ * both links, its hello does so at once.
  */
 public final class Streams {
 
@@ -172,7 +173,7 @@ public final class Streams {
         return LinkOutcome.UP;
       }
       // Frames written after this end had closed the link are lost, too.
-      return other.closing || isNoCrossing(other, link)
+      return other.closing || isNoCrossing(other, link) || isRedial(other, link)
           ? LinkOutcome.RENEWED
           : LinkOutcome.UNCHANGED;
     }
@@ -188,7 +189,17 @@ public final class Streams {
     if (goes.direction == Direction.OUTBOUND) {
       close(goes, CloseReason.DUPLICATE, out);
     }
-    return LinkOutcome.UNCHANGED;
+    return isRedial(other, link) ? LinkOutcome.RENEWED : LinkOutcome.UNCHANGED;
+  }
+
+  /**
+   * Whether one end has dialled both links. It may be the only one that has noticed a cut, and has
+   * then forgotten its requests, so both ends begin anew.
+   */
+  private static boolean isRedial(Link older, Link newer) {
+    return older.direction == newer.direction
+        && older.dialect == Dialect.OURS
+        && newer.dialect == Dialect.OURS;
   }
 
   /**
@@ -483,13 +494,8 @@ public final class Streams {
     return link != null && link.servesLog;
   }
 
-  /** Whether this node dialled the primary link to a peer. */
-  boolean isDialled(PeerId peer) {
-    Link link = primary.get(peer);
-    return link != null && link.direction == Direction.OUTBOUND;
-  }
-
-  boolean isLinked(PeerId peer) {
+  /** Whether a peer has a primary link. */
+  public boolean isLinked(PeerId peer) {
     return primary.containsKey(peer);
   }
 

@@ -23,11 +23,17 @@ final class TransportResults {
   /** The failures that may be transient since the node fell back to this transport. */
   int earlyRetries;
 
-  /** Consecutive short-lived streams. */
-  int diedYoung;
+  /** Consecutive short-lived links that this node dialled. */
+  int shortLives;
 
   /** How often short-lived streams have caused a fallback since the last stream that lasted. */
-  int youngFallbacks;
+  int shortFallbacks;
+
+  /** Whether the peer has sent a hello, so that it speaks more than the original services. */
+  boolean sendsHellos;
+
+  /** Whether the peer itself has declined the last request for a stream. */
+  boolean refusesStreams;
 
   final Breaker breaker;
 

@@ -31,10 +31,20 @@ final class UnaryRoutes {
   private final int max;
   private final LinkedHashMap<PeerId, UnaryRoute> routes = new LinkedHashMap<>();
 
-  /**
-   * @param pingAt empty if the peer has answered since the last check for idle routes
-   */
-  private record UnaryRoute(Route.Unary way, int failures, Optional<Instant> pingAt) {}
+  private static final class UnaryRoute {
+    final Route.Unary way;
+    int failures;
+
+    /** Empty if the peer has answered since the last check for idle routes. */
+    Optional<Instant> pingAt = Optional.empty();
+
+    /** Whether the peer has called this node since the route began. */
+    boolean hasCalled;
+
+    UnaryRoute(Route.Unary way) {
+      this.way = way;
+    }
+  }
 
   UnaryRoutes(LinkConfig config) {
     this.max = config.maxUnary();
@@ -47,8 +57,10 @@ final class UnaryRoutes {
     if (!routes.containsKey(peer) && routes.size() >= max) {
       return false;
     }
-    return routes.put(peer, new UnaryRoute(new Route.Unary(at, transport), 0, Optional.empty()))
-        == null;
+    UnaryRoute route = new UnaryRoute(new Route.Unary(at, transport));
+    UnaryRoute before = routes.put(peer, route);
+    route.hasCalled = before != null && before.hasCalled;
+    return before == null;
   }
 
   /** Removes the route to a peer. Returns whether there was one. */
@@ -58,7 +70,24 @@ final class UnaryRoutes {
 
   /** A peer answered a call. */
   void onAnswered(PeerId peer) {
-    routes.computeIfPresent(peer, (id, route) -> new UnaryRoute(route.way(), 0, Optional.empty()));
+    UnaryRoute route = routes.get(peer);
+    if (route != null) {
+      route.failures = 0;
+      route.pingAt = Optional.empty();
+    }
+  }
+
+  void onCalledBy(PeerId peer) {
+    UnaryRoute route = routes.get(peer);
+    if (route != null) {
+      route.hasCalled = true;
+    }
+  }
+
+  /** Whether a peer answers calls, but has not shown that it can make any to this node. */
+  boolean awaitsCall(PeerId peer) {
+    UnaryRoute route = routes.get(peer);
+    return route != null && !route.hasCalled;
   }
 
   /**
@@ -69,15 +98,14 @@ final class UnaryRoutes {
     Map<PeerId, PeerAddress> idle = new LinkedHashMap<>();
     for (Map.Entry<PeerId, UnaryRoute> entry : routes.entrySet()) {
       UnaryRoute route = entry.getValue();
-      if (route.way().transport() == Protocol.REST
-          || route.pingAt().filter(now::isBefore).isPresent()) {
+      if (route.way.transport() == Protocol.REST
+          || route.pingAt.filter(now::isBefore).isPresent()) {
         continue;
       }
-      entry.setValue(
-          new UnaryRoute(route.way(), route.failures(), Optional.of(now.plus(PING_INTERVAL))));
-      if (route.pingAt().isPresent()) {
-        idle.put(entry.getKey(), route.way().at());
+      if (route.pingAt.isPresent()) {
+        idle.put(entry.getKey(), route.way.at());
       }
+      route.pingAt = Optional.of(now.plus(PING_INTERVAL));
     }
     return idle;
   }
@@ -95,18 +123,18 @@ final class UnaryRoutes {
     }
     int failures =
         switch (failure.kind()) {
-          case BUSY -> route.failures();
+          case BUSY -> route.failures;
           case REFUSED -> 0;
           // The peer lacks this call. Only REST may be left, and the next dial finds out.
-          case UNIMPLEMENTED -> route.failures() + 1;
-          case UNREACHABLE, NOT_LISTENING, TIMED_OUT, PROXY, MALFORMED -> route.failures() + 1;
+          case UNIMPLEMENTED -> route.failures + 1;
+          case UNREACHABLE, NOT_LISTENING, TIMED_OUT, PROXY, MALFORMED -> route.failures + 1;
           case TLS, IDENTITY, EXCLUDED -> MAX_FAILURES;
         };
     if (failures >= MAX_FAILURES) {
       routes.remove(peer);
       return true;
     }
-    routes.put(peer, new UnaryRoute(route.way(), failures, route.pingAt()));
+    route.failures = failures;
     return false;
   }
 
@@ -120,6 +148,6 @@ final class UnaryRoutes {
 
   Route route(PeerId peer) {
     UnaryRoute route = routes.get(peer);
-    return route == null ? NONE : route.way();
+    return route == null ? NONE : route.way;
   }
 }

@@ -5,6 +5,7 @@
  *   Dial ──► LinkUp ──(send hello)──► waiting ──Hello──────────────► OURS    lists of ids, custody, peer lists
  *                                        ├────original message─────────► LEGACY  the original services' messages only
  *                                        └────2 s without either───► LEGACY
+ *   Dial ──► no HTTP/2 ──► REST, upgraded ──► LinkUp, as above
  *   Dial ──► UNIMPLEMENTED ─────────────────────────────────────────► unary route
  * </pre>
  *

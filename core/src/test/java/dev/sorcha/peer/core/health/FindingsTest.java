@@ -214,6 +214,26 @@ final class FindingsTest {
                           World.peer(4, "rest", false, 0),
                           World.peer(5, "unary", false, 0))),
           on(
+              FindingCode.PROTO_ONE_WAY,
+              "is reached by unary calls",
+              world ->
+                  world.peers =
+                      World.peers(6, "unary").stream()
+                          .map(peer ->
+                              peer.with(
+                                  List.of(),
+                                  0,
+                                  new NodeStatus.Connection(false, false, false, true)))
+                          .toList()),
+          on(
+              FindingCode.PROTO_LINKS_CUT,
+              "links keep ending within 10 s",
+              world -> {
+                world.peers = new ArrayList<>(World.peers(6, "stream out"));
+                world.peers.add(
+                    World.peer(6, "", new NodeStatus.Connection(false, true, false, false)));
+              }),
+          on(
               FindingCode.PROTO_INDIRECT,
               "is reached by REST through the proxy",
               world -> {

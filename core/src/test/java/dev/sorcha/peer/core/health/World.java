@@ -217,6 +217,15 @@ final class World {
         Optional.empty());
   }
 
+  /** A peer that this node has asked for a stream. */
+  static PeerView peer(int number, String path, NodeStatus.Connection connection) {
+    return peer(number, path, false, 0)
+        .with(
+            List.of(new NodeStatus.Way(Protocol.GRPC_STREAM, 1, 0, Optional.empty())),
+            0,
+            connection);
+  }
+
   /** Records a loss in the log of peer 0; a count of 0 means that it is only possible. */
   void hasLost(long count, Duration ago) {
     Loss loss = new Loss(1, info(0).id(), new LogPosition(1, 700), count, 10);

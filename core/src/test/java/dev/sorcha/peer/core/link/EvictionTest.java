@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.CloseReason;
 import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +30,7 @@ final class EvictionTest {
     LinkId link = new LinkId(++came);
     Effects out = new Effects(links);
     links.onLinkUp(
-        link,
-        peer(came),
-        host,
-        Direction.INBOUND,
-        Optional.empty(),
+        new Input.LinkUp(link, peer(came), host, Direction.INBOUND, Optional.empty()),
         info(9_999),
         START.plusSeconds(came),
         out);

@@ -8,7 +8,9 @@ import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.CloseReason;
 import dev.sorcha.peer.core.boundary.DialStage;
+import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class LadderTest {
@@ -74,17 +77,70 @@ final class LadderTest {
             out);
   }
 
+  /** The peer answers single calls. Over REST, it first declines the upgrade. */
   private void answers(Protocol transport) {
+    if (transport == Protocol.REST) {
+      declinesUpgrade();
+    }
     links.dials().onAnswered(address(1), A, transport, now, out);
     links.addUnary(A, address(1), transport);
   }
 
-  private LinkId streams() {
+  private Links.DialEnd declinesUpgrade() {
+    return fails(Protocol.REST, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+  }
+
+  private LinkId opens(Protocol transport) {
     LinkId link = new LinkId(++numbers);
     links.onLinkUp(
-        link, A, "198.51.100.1", Direction.OUTBOUND, Optional.of(address(1)), info(500), now, out);
+        new Input.LinkUp(
+            link, A, "198.51.100.1", Direction.OUTBOUND, Optional.of(address(1)), transport),
+        info(500),
+        now,
+        out);
+    return link;
+  }
+
+  private LinkId links(Protocol transport) {
+    LinkId link = opens(transport);
     links.onHello(link, false, out);
     return link;
+  }
+
+  private LinkId streams() {
+    return links(Protocol.GRPC_STREAM);
+  }
+
+  private LinkId streamsWithoutHello() {
+    LinkId link = opens(Protocol.GRPC_STREAM);
+    links.onHelloExpired(link, out);
+    return link;
+  }
+
+  private static Effect.Dial upgrade() {
+    return new Effect.Dial(address(1), Optional.of(A), Protocol.REST, true);
+  }
+
+  private static Effect.Dial plain(Protocol transport) {
+    return new Effect.Dial(address(1), Optional.of(A), transport);
+  }
+
+  private List<Effect.Dial> dials() {
+    return only(Effect.Dial.class, written());
+  }
+
+  private NodeStatus.Connection connection() {
+    return links.connectionOf(A, now);
+  }
+
+  private void becomesLeaf(LadderConfig ladder) {
+    links =
+        new Links(
+            LinkConfig.DEFAULT.withLadder(ladder),
+            peer(500),
+            new LeafLinks(true, _ -> false, 0),
+            new SplittableRandom(1));
+    out = new Effects(links);
   }
 
   private NodeEvent.RungChosen chosen() {
@@ -100,13 +156,17 @@ final class LadderTest {
     now = now.plusSeconds(5);
     fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.TIMED_OUT);
     assertThat(dialled()).containsExactly(Protocol.REST);
+    declinesUpgrade();
+    assertThat(dials()).containsExactly(plain(Protocol.REST));
     now = now.plusMillis(40);
-    answers(Protocol.REST);
+    links.dials().onAnswered(address(1), A, Protocol.REST, now, out);
+    links.addUnary(A, address(1), Protocol.REST);
     NodeEvent.RungChosen event = chosen();
     assertThat(event.rung()).isEqualTo(Protocol.REST);
     assertThat(event.reason())
         .isEqualTo(
-            "stream refused: UNIMPLEMENTED; unary timed out after 5.0 s; REST in use after 0.0 s");
+            "stream refused: UNIMPLEMENTED; unary timed out after 5.0 s; link over REST refused:"
+                + " UNIMPLEMENTED; REST in use after 0.0 s");
     assertThat(links.route(A)).isEqualTo(new Router.Route.Unary(address(1), Protocol.REST));
     assertThat(links.pathOf(A)).isEqualTo("rest");
     assertThat(links.ladder().view(A))
@@ -166,11 +226,13 @@ final class LadderTest {
     now = now.plusSeconds(8);
     links.onClimbDue(now, out);
     fails(Protocol.GRPC_STREAM, DialStage.HANDSHAKE, Failure.Kind.TIMED_OUT);
+    declinesUpgrade();
     assertThat(nextTry()).isBetween(Duration.ofSeconds(48), Duration.ofSeconds(72));
     now = now.plusSeconds(80);
     links.onClimbDue(now, out);
     fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.TIMED_OUT);
     fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.REFUSED);
+    declinesUpgrade();
     assertThat(nextTry()).isBetween(Duration.ofMinutes(8), Duration.ofMinutes(12));
   }
 
@@ -207,10 +269,13 @@ final class LadderTest {
     fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.REFUSED);
     assertThat(dialled()).containsExactly(Protocol.GRPC);
     assertThat(links.route(A)).isEqualTo(new Router.Route.Unary(address(1), Protocol.REST));
-    assertThat(fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.REFUSED))
-        .isEqualTo(new Links.DialEnd.Goes());
+    fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.REFUSED);
+    assertThat(dials()).containsExactly(upgrade());
+    assertThat(declinesUpgrade()).isEqualTo(new Links.DialEnd.Goes());
     assertThat(chosen().reason())
-        .isEqualTo("stream refused: REFUSED; unary refused: REFUSED; REST stays in use");
+        .isEqualTo(
+            "stream refused: REFUSED; unary refused: REFUSED; link over REST refused:"
+                + " UNIMPLEMENTED; REST stays in use");
     links.onClimbDue(now.plusSeconds(60), out);
     assertThat(dialled()).isEmpty();
   }
@@ -236,8 +301,7 @@ final class LadderTest {
     written();
   }
 
-  @Test
-  void startsAtRungFromDiskUntilItFails() {
+  private void restartsWithRest() {
     StoredPeer stored =
         new StoredPeer(
             info(1),
@@ -253,6 +317,11 @@ final class LadderTest {
             Optional.empty(),
             Optional.of(Protocol.REST));
     links.onStarted(List.of(stored), now, out);
+  }
+
+  @Test
+  void startsAtRungFromDiskUntilItFails() {
+    restartsWithRest();
     dial();
     assertThat(dialled()).containsExactly(Protocol.REST);
     fails(Protocol.REST, DialStage.TALK, Failure.Kind.TIMED_OUT);
@@ -261,10 +330,10 @@ final class LadderTest {
   }
 
   @Test
-  void startsAtUnaryAfterThreeShortLivedStreams() {
+  void startsAtUnaryAfterThreeShortLivedStreamsWithoutAHello() {
     for (int i = 0; i < 3; i++) {
       dial();
-      LinkId link = streams();
+      LinkId link = streamsWithoutHello();
       now = now.plusSeconds(2);
       links.onLinkDown(link, now, out);
     }
@@ -280,7 +349,7 @@ final class LadderTest {
         List.of(Duration.ofSeconds(6), Duration.ofMinutes(1), Duration.ofMinutes(10))) {
       for (int i = 0; i < 3; i++) {
         dial();
-        links.onLinkDown(streams(), now, out);
+        links.onLinkDown(streamsWithoutHello(), now, out);
       }
       dial();
       answers(Protocol.GRPC);
@@ -293,7 +362,7 @@ final class LadderTest {
   }
 
   @Test
-  void restartsOfAPeerKeepStreamPreferredAlthoughEachCutsARedial() {
+  void restartsOfAPeerAreNoRunOfShortLinksAlthoughEachCutsARedial() {
     for (int i = 0; i < 5; i++) {
       dial();
       LinkId orderly = streams();
@@ -302,20 +371,219 @@ final class LadderTest {
       dial();
       links.onLinkDown(streams(), now, out);
     }
-    dial();
-    assertThat(dialled()).doesNotContain(Protocol.GRPC);
+    assertThat(connection().isCutOften()).isFalse();
   }
 
   @Test
   void longLivedStreamsKeepStreamPreferred() {
     for (int i = 0; i < 5; i++) {
       dial();
-      LinkId link = streams();
+      LinkId link = streamsWithoutHello();
       now = now.plusSeconds(11);
       links.onLinkDown(link, now, out);
     }
     dial();
     assertThat(dialled()).doesNotContain(Protocol.GRPC);
+  }
+
+  @Test
+  void redialsAStreamThatIsCutAgainAndAgainAndReportsThatUntilOneLasts() {
+    for (int i = 1; i <= 10; i++) {
+      dial();
+      LinkId link = streams();
+      now = now.plusSeconds(5);
+      links.onLinkDown(link, now, out);
+      assertThat(connection().isCutOften()).isEqualTo(i >= 3);
+    }
+    dial();
+    streams();
+
+    assertThat(dialled()).hasSize(11).containsOnly(Protocol.GRPC_STREAM);
+    assertThat(connection().isCutOften()).isTrue();
+    now = now.plusSeconds(10);
+    assertThat(connection().isCutOften()).isFalse();
+  }
+
+  @Test
+  void cutDuringARedialDoesNotLeadToUnaryCalls() {
+    dial();
+    links.onLinkDown(streams(), now, out);
+    dial();
+    written();
+
+    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNREACHABLE);
+
+    assertThat(dials()).containsExactly(upgrade());
+  }
+
+  private LinkId linksOverRest(Failure.Kind streamFailure) {
+    dial();
+    fails(Protocol.GRPC_STREAM, DialStage.HANDSHAKE, streamFailure);
+    assertThat(dials()).containsExactly(plain(Protocol.GRPC_STREAM), upgrade());
+    return links(Protocol.REST);
+  }
+
+  @Test
+  void rejectedHttp2LeadsToALinkOverRestWhereLaterDialsBegin() {
+    LinkId link = linksOverRest(Failure.Kind.UNREACHABLE);
+
+    assertThat(chosen().reason()).endsWith("link over REST in use after 0.0 s");
+    assertThat(links.pathOf(A)).isEqualTo("rest");
+    assertThat(connection().isLinked()).isTrue();
+    assertThat(links.route(A)).isEqualTo(new Router.Route.Stream(link, Dialect.OURS));
+    links.onLinkDown(link, now, out);
+    dial();
+    assertThat(dials()).containsExactly(upgrade());
+  }
+
+  @Test
+  void streamReplacesALinkOverRestOnceItWorks() {
+    LinkId upgraded = linksOverRest(Failure.Kind.UNREACHABLE);
+    now = now.plusSeconds(8);
+    links.onClimbDue(now, out);
+    assertThat(dials()).containsExactly(plain(Protocol.GRPC_STREAM));
+
+    assertThat(links.onHello(opens(Protocol.GRPC_STREAM), false, out))
+        .isEqualTo(LinkOutcome.RENEWED);
+
+    assertThat(written()).contains(new Effect.Close(upgraded, CloseReason.DUPLICATE));
+    assertThat(links.pathOf(A)).isEqualTo("stream out");
+  }
+
+  @Test
+  void linkOverRestIsNeverGivenUpForUnaryCalls() {
+    linksOverRest(Failure.Kind.UNREACHABLE);
+    now = now.plusSeconds(8);
+    links.onClimbDue(now, out);
+    written();
+
+    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.REFUSED);
+
+    List<Effect> written = written();
+    assertThat(only(Effect.Dial.class, written)).isEmpty();
+    assertThat(events(NodeEvent.RungChosen.class, written).getLast().reason())
+        .endsWith("link over REST stays in use");
+  }
+
+  @Test
+  void redialsOverRestDoNotPostponeTheNextTryOfAStream() {
+    LinkId link = linksOverRest(Failure.Kind.UNREACHABLE);
+    now = now.plusSeconds(3);
+    links.onLinkDown(link, now, out);
+    dial();
+    links(Protocol.REST);
+    written();
+
+    links.onClimbDue(now.plusSeconds(5), out);
+
+    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+  }
+
+  @Test
+  void transportFromDiskIsReconsideredWithinSecondsOrAfterASlowFirstDial() {
+    restartsWithRest();
+    dial();
+    now = now.plusSeconds(8);
+    links.onClimbDue(now, out);
+    links(Protocol.REST);
+    assertThat(dials()).containsExactly(upgrade());
+
+    links.onClimbDue(now.plusSeconds(1), out);
+
+    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TALK, UNIMPLEMENTED, true",
+    "TALK, UNREACHABLE, true",
+    "TALK, TIMED_OUT, false",
+    "TALK, TLS, false",
+    "TALK, IDENTITY, false",
+    "HANDSHAKE, UNREACHABLE, false"
+  })
+  void plainRestFollowsAnUpgradeThatThePeerHasDeclinedOrClosed(
+      DialStage stage, Failure.Kind kind, boolean follows) {
+    configured(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+    dial();
+    assertThat(dials()).containsExactly(upgrade());
+
+    fails(Protocol.REST, stage, kind);
+
+    assertThat(dials()).isEqualTo(follows ? List.of(plain(Protocol.REST)) : List.of());
+  }
+
+  @Test
+  void nodeThatPrefersRestAsksAgainForAnUpgradeButNeverForAStream() {
+    configured(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+    dial();
+    answers(Protocol.REST);
+    written();
+    now = now.plus(Duration.ofMinutes(13));
+
+    links.onClimbDue(now, out);
+    assertThat(dials()).containsExactly(upgrade());
+    links(Protocol.REST);
+
+    assertThat(chosen().nextTry()).isEmpty();
+    assertThat(connection().isLinked()).isTrue();
+  }
+
+  @Test
+  void fullHubIsPolledWithoutAnUpgrade() {
+    links.dialForNews(address(1), A, now, out);
+
+    assertThat(dials()).containsExactly(plain(Protocol.REST));
+  }
+
+  @Test
+  void leafTriesOnlyLinks() {
+    becomesLeaf(LadderConfig.DEFAULT.withPreferred(Protocol.GRPC));
+    dial();
+    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+
+    assertThat(declinesUpgrade()).isInstanceOf(Links.DialEnd.Failed.class);
+    assertThat(dials()).containsExactly(plain(Protocol.GRPC_STREAM), upgrade());
+  }
+
+  @Test
+  void leafThatPrefersRestStillReachesAHubThatCannotUpgrade() {
+    becomesLeaf(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+    dial();
+    declinesUpgrade();
+
+    assertThat(dials()).containsExactly(upgrade(), plain(Protocol.GRPC_STREAM));
+  }
+
+  @Test
+  void leafMakesNoRestCalls() {
+    becomesLeaf(LadderConfig.DEFAULT);
+    links.onLinkDown(linksOverRest(Failure.Kind.UNREACHABLE), now, out);
+
+    assertThat(links.transport(A)).isEqualTo(Protocol.GRPC);
+  }
+
+  @Test
+  void callsAreOneWayUntilThePeerCallsBack() {
+    dial();
+    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+    answers(Protocol.GRPC);
+    assertThat(connection()).isEqualTo(new NodeStatus.Connection(false, false, true, true));
+
+    links.onCalledBy(A);
+
+    assertThat(connection().isOneWay()).isFalse();
+  }
+
+  @Test
+  void restIsOneWayOnlyIfThePeerTakesNoPolls() {
+    onRest();
+    links.startPolling(A, now, out);
+    assertThat(connection().isOneWay()).isFalse();
+
+    links.onPollFailed(A, new Failure(Failure.Kind.UNIMPLEMENTED, ""), out);
+
+    assertThat(connection().isOneWay()).isTrue();
   }
 
   @Test

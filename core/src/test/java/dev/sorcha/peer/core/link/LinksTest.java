@@ -52,11 +52,12 @@ final class LinksTest {
   private LinkId up(int number, PeerId peer, Direction direction) {
     LinkId link = new LinkId(number);
     links.onLinkUp(
-        link,
-        peer,
-        "198.51.100.1",
-        direction,
-        direction == Direction.OUTBOUND ? Optional.of(address(number)) : Optional.empty(),
+        new Input.LinkUp(
+            link,
+            peer,
+            "198.51.100.1",
+            direction,
+            direction == Direction.OUTBOUND ? Optional.of(address(number)) : Optional.empty()),
         info(500),
         now,
         out);
@@ -186,11 +187,23 @@ final class LinksTest {
   }
 
   @Test
+  void redialWithinSecondsRenewsThePeerAlthoughThisEndHasNotNoticedTheCut() {
+    LinkId cut = up(1, A, Direction.INBOUND);
+    links.onHello(cut, false, out);
+    now = now.plusSeconds(6);
+    LinkId anew = up(2, A, Direction.INBOUND);
+
+    assertThat(links.onHello(anew, false, out)).isEqualTo(LinkOutcome.RENEWED);
+    assertThat(links.route(A)).isEqualTo(new Router.Route.Stream(anew, Dialect.OURS));
+    assertThat(links.onLinkDown(cut, now, out)).isEqualTo(LinkOutcome.UNCHANGED);
+  }
+
+  @Test
   void anotherReadyLinkBecomesPrimary() {
     LinkId first = up(1, A, Direction.INBOUND);
     LinkId second = up(2, A, Direction.INBOUND);
     links.onHello(first, false, out);
-    assertThat(links.onHello(second, false, out)).isEqualTo(LinkOutcome.UNCHANGED);
+    links.onHello(second, false, out);
     assertThat(links.onLinkDown(second, START, out)).isEqualTo(LinkOutcome.UNCHANGED);
     assertThat(links.route(A)).isEqualTo(new Router.Route.Stream(first, Dialect.OURS));
     assertThat(links.onLinkDown(first, START, out)).isEqualTo(LinkOutcome.DOWN);
@@ -435,11 +448,12 @@ final class LinksTest {
                       atSmall,
                       (links, out) ->
                           links.onLinkUp(
-                              link,
-                              peer(atSmall ? 2 : 1),
-                              "198.51.100.1",
-                              dialler ? Direction.OUTBOUND : Direction.INBOUND,
-                              Optional.empty(),
+                              new Input.LinkUp(
+                                  link,
+                                  peer(atSmall ? 2 : 1),
+                                  "198.51.100.1",
+                                  dialler ? Direction.OUTBOUND : Direction.INBOUND,
+                                  Optional.empty()),
                               info(atSmall ? 1 : 2),
                               START,
                               out)));

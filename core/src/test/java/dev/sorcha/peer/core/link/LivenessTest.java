@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Timer;
@@ -61,11 +62,7 @@ final class LivenessTest {
   private void up(int number, boolean ours, Direction direction) {
     LinkId link = new LinkId(number);
     links.onLinkUp(
-        link,
-        peer(number),
-        address(number).host(),
-        direction,
-        Optional.empty(),
+        new Input.LinkUp(link, peer(number), address(number).host(), direction, Optional.empty()),
         info(500),
         now,
         out);

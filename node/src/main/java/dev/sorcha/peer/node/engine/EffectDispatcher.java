@@ -41,7 +41,7 @@ public final class EffectDispatcher implements EffectHandler {
   @Override
   public void handle(Effect.ForAdapter effect) {
     switch (effect) {
-      case Effect.Dial(var address, var expected, var rung) -> port.dial(address, expected, rung);
+      case Effect.Dial dial -> port.dial(dial);
       case Effect.Send send when send.hasPriority() ->
           port.sendWithPriority(send.link(), send.frame());
       case Effect.Send(var link, var dialect, var frame, _) -> port.send(link, dialect, frame);

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * as this node does.
  *
  * <p>The core finds missed transactions in the logs of its neighbours. This is the fallback while
- * no peer serves its log: they run version 0.1.0, or have no stream.
+ * no peer serves its log: they run version 0.1.0, or have no link.
  *
  * <p>Any absence counts if the peer that ends it announces by single calls. It announces only a
  * limited number, and none from before its own start. If another peer ends the absence, it counts
@@ -43,7 +43,7 @@ public final class AbsenceDetector implements InputObserver {
   /** Time between two saves of the last contact, and more than the time between two timers. */
   static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** The transports on which this node neither reconciles nor polls for a list. */
+  /** The paths on which this node polls for no list. Without a link, it cannot reconcile either. */
   private static final Set<String> UNLISTED_PATHS = Set.of("unary", "polled");
 
   /** A peer that connects within this time after an absence is taken to return from it. A guess. */
@@ -138,7 +138,7 @@ public final class AbsenceDetector implements InputObserver {
     }
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.PeerUp up) && !leaves.contains(up.peer())) {
-        onPeerUp(up.peer(), UNLISTED_PATHS.contains(up.path()));
+        onPeerUp(up.peer(), !up.isLinked() && UNLISTED_PATHS.contains(up.path()));
       } else if (effect instanceof Effect.Publish(NodeEvent.PeerDown down)) {
         reachable.remove(down.peer());
         withLog.remove(down.peer());

@@ -89,6 +89,18 @@ final class AbsenceDetectorTest {
   }
 
   @Test
+  void absenceIsNotReportedIfThePeerReturnsWithALinkOverRest() {
+    peerUp();
+    publish(new NodeEvent.PeerDown(PEER, "gone"));
+    ticks(Duration.ofSeconds(30));
+
+    publish(new NodeEvent.PeerUp(PEER, "polled", true));
+    ticks(Duration.ofMinutes(1));
+
+    assertThat(reports).isZero();
+  }
+
+  @Test
   void peerThatHasBannedTheNodeEndsNoAbsence() {
     peerUp();
     publish(new NodeEvent.PeerDown(PEER, "gone"));

@@ -39,7 +39,7 @@ public final class Conduct {
   /** Checks an effect of an honest node. */
   public void check(SimNode node, Effect effect) {
     switch (effect) {
-      case Effect.Dial(var to, var expected, var transport) -> checkAddress(node, to, "dials");
+      case Effect.Dial dial -> checkAddress(node, dial.address(), "dials");
       case Effect.Call(var peer, var at, var transport, var request) ->
           checkAddress(node, at, "calls");
       case Effect.Send(var link, var dialect, Frame.Peers(var peers, var total), _) ->

@@ -2,11 +2,10 @@ package dev.sorcha.peer.sim.world;
 
 import dev.sorcha.peer.core.boundary.DialStage;
 import dev.sorcha.peer.core.boundary.Direction;
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Input;
-import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -34,90 +33,96 @@ final class Dials {
     this.streams = streams;
   }
 
-  /** Dials a peer. On a fallback transport, a ping is answered after two round trips. */
-  void dial(SimNode from, PeerAddress address, Optional<PeerId> expected, Protocol transport) {
+  /** Dials a peer. A dial that opens no link is a ping, answered after two round trips. */
+  void dial(SimNode from, Effect.Dial dial) {
     network.traffic().onDial();
     int life = from.life();
-    Optional<SimNode> there = network.nodeAt(address);
+    Optional<SimNode> there = network.nodeAt(dial.address());
     if (there.isEmpty()) {
       agenda.after(
           CONNECT_TIMEOUT,
-          () -> fail(from, life, address, Failure.Kind.TIMED_OUT, "connect timed out"));
+          () -> fail(from, life, dial, Failure.Kind.TIMED_OUT, "connect timed out"));
       return;
     }
     SimNode to = there.get();
     long roundTripAndHalf =
         wire.delayNanos(from, to) + wire.delayNanos(to, from) + wire.delayNanos(from, to);
     long begun = agenda.nowNanos();
-    agenda.after(
-        roundTripAndHalf, () -> accept(from, life, to, address, expected, transport, begun));
+    agenda.after(roundTripAndHalf, () -> accept(from, life, to, dial, begun));
   }
 
-  private void accept(
-      SimNode from,
-      int life,
-      SimNode to,
-      PeerAddress address,
-      Optional<PeerId> expected,
-      Protocol transport,
-      long begunNanos) {
+  private void accept(SimNode from, int life, SimNode to, Effect.Dial dial, long begunNanos) {
+    Optional<PeerId> expected = dial.expected();
     if (!from.isAlive(life)) {
       return;
     }
     if (!wire.reaches(from, to) || to.open() == Participant.Open.TO_NOBODY) {
       agenda.at(
           begunNanos + CONNECT_TIMEOUT.toNanos(),
-          () -> fail(from, life, address, Failure.Kind.TIMED_OUT, "connect timed out"));
+          () -> fail(from, life, dial, Failure.Kind.TIMED_OUT, "connect timed out"));
     } else if (!to.isUp()) {
-      fail(from, life, address, Failure.Kind.NOT_LISTENING, "connection refused");
+      fail(from, life, dial, Failure.Kind.NOT_LISTENING, "connection refused");
     } else if (expected.isPresent() && !expected.get().equals(to.id())) {
       from.receive(
-          new Input.DialFailed(
-              address,
+          failed(
+              dial,
+              DialStage.CONNECT,
               Optional.of(to.id()),
               new Failure(Failure.Kind.IDENTITY, "another key than " + expected.get())));
     } else if (!network.areValid(from, to)) {
       from.receive(
-          new Input.DialFailed(
-              address,
+          failed(
+              dial,
+              DialStage.CONNECT,
               Optional.of(to.id()),
               new Failure(Failure.Kind.EXCLUDED, "a certificate has expired")));
-    } else if (transport != Protocol.GRPC_STREAM) {
+    } else if (!dial.opensLink()) {
       agenda.after(
           wire.delayNanos(to, from),
           () -> {
             if (from.isAlive(life)) {
-              succeed(from, to, new Input.DialAnswered(address, transport, to.id()));
+              succeed(from, to, new Input.DialAnswered(dial.address(), dial.transport(), to.id()));
             }
           });
     } else if (to.open() == Participant.Open.TO_CALLS) {
-      agenda.after(wire.delayNanos(to, from), () -> refuse(from, life, to, address));
+      agenda.after(wire.delayNanos(to, from), () -> refuse(from, life, to, dial));
     } else {
       SimLink link = streams.open(from, to);
       long upNanos = agenda.nowNanos() + wire.delayNanos(to, from);
       link.dialler.lastArrivalNanos = upNanos;
-      agenda.at(upNanos, () -> connected(link, address));
+      agenda.at(upNanos, () -> connected(link, dial));
       link.acceptor.up = true;
       network.showCertificate(from, to);
       to.receive(
           new Input.LinkUp(
-              link.acceptor.id, from.id(), from.host(), Direction.INBOUND, Optional.empty()));
+              link.acceptor.id,
+              from.id(),
+              from.host(),
+              Direction.INBOUND,
+              Optional.empty(),
+              dial.transport()));
     }
   }
 
-  private void connected(SimLink link, PeerAddress address) {
+  private void connected(SimLink link, Effect.Dial dial) {
     LinkEnd end = link.dialler;
     if (link.broken || link.cut) {
       end.down = true;
       streams.breakUp(link, "connection reset");
-      fail(end.node, end.life, address, Failure.Kind.TIMED_OUT, "no answer");
+      fail(end.node, end.life, dial, Failure.Kind.TIMED_OUT, "no answer");
     } else {
       end.up = true;
       SimNode to = link.acceptor.node;
       succeed(
           end.node,
           to,
-          new Input.LinkUp(end.id, to.id(), to.host(), Direction.OUTBOUND, Optional.of(address)));
+          new Input.LinkUp(
+              end.id,
+              to.id(),
+              to.host(),
+              Direction.OUTBOUND,
+              Optional.of(dial.address()),
+              dial.transport()));
     }
   }
 
@@ -132,21 +137,25 @@ final class Dials {
     }
   }
 
-  private static void refuse(SimNode from, int life, SimNode to, PeerAddress address) {
+  private static void refuse(SimNode from, int life, SimNode to, Effect.Dial dial) {
     if (from.isAlive(life)) {
       from.receive(
-          new Input.DialFailed(
-              address,
-              Protocol.GRPC_STREAM,
+          failed(
+              dial,
               DialStage.TALK,
               Optional.of(to.id()),
               new Failure(Failure.Kind.UNIMPLEMENTED, "no streams")));
     }
   }
 
-  private void fail(SimNode from, int life, PeerAddress address, Failure.Kind kind, String detail) {
+  private void fail(SimNode from, int life, Effect.Dial dial, Failure.Kind kind, String detail) {
     if (from.isAlive(life)) {
-      from.receive(new Input.DialFailed(address, Optional.empty(), new Failure(kind, detail)));
+      from.receive(failed(dial, DialStage.CONNECT, Optional.empty(), new Failure(kind, detail)));
     }
+  }
+
+  private static Input failed(
+      Effect.Dial dial, DialStage stage, Optional<PeerId> presented, Failure failure) {
+    return new Input.DialFailed(dial.address(), dial.transport(), stage, presented, failure);
   }
 }

@@ -217,8 +217,7 @@ public final class SimNode {
       network.conduct().check(this, effect);
     }
     switch (effect) {
-      case Effect.Dial(var to, var expected, var transport) ->
-          network.dials().dial(this, to, expected, transport);
+      case Effect.Dial dial -> network.dials().dial(this, dial);
       case Effect.Send(var link, var dialect, var frame, _) -> {
         network.streams().send(link, dialect, frame);
         if (frame instanceof Frame.Large.Piece) {

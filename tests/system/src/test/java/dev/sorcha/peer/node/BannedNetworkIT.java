@@ -45,7 +45,7 @@ final class BannedNetworkIT {
   }
 
   private static Input asPublic(Input input) {
-    return input instanceof Input.LinkUp(var link, var peer, var host, var direction, var at)
+    return input instanceof Input.LinkUp(var link, var peer, var host, var direction, var at, _)
         ? new Input.LinkUp(link, peer, host.replaceFirst("^127", "5"), direction, at)
         : input;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Direction;
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -256,14 +257,18 @@ final class CertificateCasesIT {
 
     void dial(Port other) {
       port.dial(
-          new PeerAddress("127.0.0.1", other.port.port()), Optional.empty(), Protocol.GRPC_STREAM);
+          new Effect.Dial(
+              new PeerAddress("127.0.0.1", other.port.port()),
+              Optional.empty(),
+              Protocol.GRPC_STREAM));
     }
 
     void dial(Port other, PeerId expected) {
       port.dial(
-          new PeerAddress("127.0.0.1", other.port.port()),
-          Optional.of(expected),
-          Protocol.GRPC_STREAM);
+          new Effect.Dial(
+              new PeerAddress("127.0.0.1", other.port.port()),
+              Optional.of(expected),
+              Protocol.GRPC_STREAM));
     }
 
     <I extends Input> I await(Class<I> kind, Predicate<I> wanted) throws InterruptedException {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A TCP relay on loopback with a delay, and with a rate that all its connections share. */
-final class EmulatedLine implements AutoCloseable {
+public final class EmulatedLine implements AutoCloseable {
 
   /** The address from which the far end sees the connections come. */
   static final String SOURCE = "127.0.0.9";
@@ -21,7 +21,7 @@ final class EmulatedLine implements AutoCloseable {
   private static final int SEGMENT_BYTES = 1_448;
   private static final int HEADER_BYTES = 52;
 
-  enum Speed {
+  public enum Speed {
     BROADBAND(10_000_000, 20),
     SLOWEST_SUPPORTED(32_000, 2_000);
 
@@ -40,13 +40,13 @@ final class EmulatedLine implements AutoCloseable {
   private final Speed speed;
   private final int target;
 
-  EmulatedLine(Speed speed, int target) throws IOException {
+  public EmulatedLine(Speed speed, int target) throws IOException {
     this.speed = speed;
     this.target = target;
     Thread.ofVirtual().start(this::accept);
   }
 
-  int port() {
+  public int port() {
     return listener.getLocalPort();
   }
 

@@ -87,7 +87,10 @@ final class FallbacksIT {
   }
 
   private Site receiveOneAndStop(Protocol transport) throws StartException {
-    PeerNode hub = nodes.start(preferring(transport, nodes.settings("hub")));
+    PeerNode hub =
+        nodes.start(
+            preferring(transport, nodes.settings("hub"))
+                .with(changes -> changes.served = Set.of(Protocol.GRPC, Protocol.REST)));
     NodeSettings settings =
         preferring(transport, nodes.settings("branch", hub))
             .with(changes -> changes.served = Set.of(transport));
@@ -97,7 +100,7 @@ final class FallbacksIT {
       Nodes.awaitHeld(FIRST, branch);
       // Otherwise the hub's outbox would bring it again.
       await().atMost(Nodes.SOON).until(() -> Nodes.status(hub).outbox() == 0);
-      assertThat(Nodes.status(branch).peers()).noneMatch(peer -> peer.path().startsWith("stream"));
+      assertThat(Nodes.status(branch).peers()).noneMatch(peer -> peer.connection().isLinked());
     }
     return new Site(hub, settings);
   }
@@ -112,6 +115,14 @@ final class FallbacksIT {
     List<Transaction> bodies =
         IntStream.range(0, count).mapToObj(seed -> Nodes.transaction(100, seed)).toList();
     try (PeerNode other = nodes.start("other", hub)) {
+      // More than a few would meet the limit for calls, so they wait for the link that the hub
+      // opens.
+      await()
+          .atMost(Nodes.SOON)
+          .until(() ->
+              count < 100
+                  || Nodes.status(other).peers().stream()
+                      .anyMatch(it -> it.connection().isLinked()));
       bodies.stream().map(other::submit).toList().forEach(report -> report.join());
       await()
           .atMost(Nodes.SOON)

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,8 +12,12 @@ import dev.sorcha.peer.support.OpenSsl;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -160,6 +165,47 @@ public final class FrontServer implements AutoCloseable {
         """
             .formatted(port, pem, peerPort);
     return startHaproxy(folder, port, text);
+  }
+
+  /** Starts HAProxy as a load balancer for TCP, with further rules. */
+  public static FrontServer haproxyWith(Path folder, int port, int peerPort, String rules)
+      throws IOException {
+    String text =
+        """
+        global
+          stats socket %s level admin
+        listen peer
+          mode tcp
+          bind 127.0.0.1:%d
+          timeout connect 5s
+          timeout client 1h
+          timeout server 1h
+          %s
+          server hub 127.0.0.1:%d
+        """
+            .formatted(folder.resolve("haproxy.sock"), port, rules, peerPort);
+    return startHaproxy(folder, port, text);
+  }
+
+  /** Starts such a load balancer, which resets all its connections at this interval. */
+  public static FrontServer resettingHaproxy(Path folder, int port, int peerPort, Duration interval)
+      throws IOException {
+    FrontServer server = haproxyWith(folder, port, peerPort, "");
+    var admin = UnixDomainSocketAddress.of(folder.resolve("haproxy.sock"));
+    Thread.ofVirtual()
+        .start(() -> {
+          try {
+            while (!server.process.waitFor(interval)) {
+              try (SocketChannel channel = SocketChannel.open(admin)) {
+                channel.write(US_ASCII.encode("shutdown sessions server peer/hub\n"));
+                channel.read(ByteBuffer.allocate(100));
+              }
+            }
+          } catch (IOException | InterruptedException stopped) {
+            // The test is closing the server.
+          }
+        });
+    return server;
   }
 
   /** Returns the settings of a hub that trusts this header from these servers. */

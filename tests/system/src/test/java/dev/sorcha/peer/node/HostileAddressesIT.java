@@ -131,7 +131,7 @@ final class HostileAddressesIT {
   void dialsBackOnlyToTheAskersAddress(boolean defended) throws Exception {
     UnaryOperator<Input> believes =
         input ->
-            input instanceof Input.LinkUp(var link, var peer, var host, var direction, var at)
+            input instanceof Input.LinkUp(var link, var peer, var host, var direction, var at, _)
                 ? new Input.LinkUp(link, peer, "127.0.0.2", direction, at)
                 : input;
     PeerNode node =

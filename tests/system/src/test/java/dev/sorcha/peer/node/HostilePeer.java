@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.boundary.Dialect;
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
@@ -161,7 +162,7 @@ final class HostilePeer implements AutoCloseable {
   private void dialTargets() {
     for (PeerAddress target : targets) {
       if (!links.containsValue(Optional.of(target)) && dialled.add(target)) {
-        port.dial(target, Optional.empty(), Protocol.GRPC_STREAM);
+        port.dial(new Effect.Dial(target, Optional.empty(), Protocol.GRPC_STREAM));
       }
     }
   }
@@ -215,7 +216,7 @@ final class HostilePeer implements AutoCloseable {
 
   private void heard(Input input) {
     switch (input) {
-      case Input.LinkUp(var link, var peer, var host, var direction, var at) -> {
+      case Input.LinkUp(var link, var peer, var host, var direction, var at, _) -> {
         // Nothing may precede the hello.
         send(link, new Frame.Hello(script.claims(id), "hostile", true));
         send(link, new Frame.Credit(true, Frame.MAX_CREDIT));

@@ -13,8 +13,10 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.tls.OpenTrust;
+import dev.sorcha.peer.ports.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -110,7 +112,8 @@ final class LadderIT {
     assertThat(chosen.reason())
         .startsWith("stream refused: UNIMPLEMENTED")
         .contains("unary refused: UNIMPLEMENTED")
-        .contains("REST in use");
+        .contains(
+            "link over REST refused: UNIMPLEMENTED (no upgrade: HTTP/1.1 200 OK); REST in use");
     assertThat(caller.age()).isLessThan(Duration.ofSeconds(30));
     assertThat(caller.pathTo(server.id())).isEqualTo("rest");
     caller.awaitEvent(
@@ -136,9 +139,11 @@ final class LadderIT {
 
       NodeEvent.RungChosen chosen = caller.awaitRung(Protocol.REST);
       assertThat(chosen.reason())
-          .startsWith("stream refused: UNIMPLEMENTED (no HTTP/2 there); REST in use");
+          .startsWith("stream refused: UNIMPLEMENTED (no HTTP/2 there); link over REST refused")
+          .contains("; REST in use");
       assertThat(caller.age()).isLessThan(Duration.ofSeconds(30));
-      assertThat(caller.dialled()).containsExactly(Protocol.GRPC_STREAM, Protocol.REST);
+      assertThat(caller.dialled())
+          .containsExactly(Protocol.GRPC_STREAM, Protocol.REST, Protocol.REST);
     } finally {
       server.stop(0);
     }
@@ -191,22 +196,45 @@ final class LadderIT {
       assertThat(failed.failure().kind()).isEqualTo(Failure.Kind.TIMED_OUT);
       assertThat(failed.failure().detail())
           .startsWith("stream timed out after")
-          .contains("; REST timed out after");
+          .contains("; link over REST timed out after");
       assertThat(caller.age()).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(30));
       assertThat(caller.dialled()).startsWith(Protocol.GRPC_STREAM, Protocol.REST);
     }
   }
 
   @Test
-  void fallsBackToCallsIfStreamsBreakEarly() throws Exception {
-    PeerNode server = server(0, Protocol.values());
-    try (CuttingProxy proxy = new CuttingProxy(server.peerAddress(), Duration.ofSeconds(1))) {
-      LoneCaller caller = calls(LadderConfig.DEFAULT, proxy.address(), Optional.of(server.id()));
+  void branchThatNobodyCanDialKeepsExchangingIfStreamsBreakEarly() throws Exception {
+    PeerAddress inside = new PeerAddress("127.0.0.1", Ports.unused());
+    try (CuttingProxy proxy = new CuttingProxy(inside, Duration.ofSeconds(2))) {
+      PeerNode hub =
+          nodes.start(
+              nodes
+                  .settings("hub")
+                  .with(changes -> {
+                    changes.port = inside.port();
+                    changes.externalHost = proxy.address().toString();
+                  }));
+      PeerNode branch =
+          nodes.start(
+              nodes
+                  .settings("branch")
+                  .with(changes -> {
+                    changes.bootstrap =
+                        List.of(new BootstrapNode(proxy.address(), Optional.of(hub.id())));
+                    changes.served = Set.of();
+                  }));
+      await()
+          .atMost(Nodes.SOON)
+          .until(() ->
+              Nodes.status(branch).peers().stream().anyMatch(it -> it.connection().isCutOften()));
+      Transaction up = Nodes.transaction(100, 1);
+      Transaction down = Nodes.transaction(100, 2);
 
-      NodeEvent.RungChosen chosen = caller.awaitRung(Protocol.GRPC);
-      assertThat(chosen.reason()).contains("3 streams in a row died within 10.0 s");
-      assertThat(caller.age()).isLessThan(Duration.ofSeconds(40));
-      await().atMost(Nodes.SOON).until(() -> caller.pathTo(server.id()).equals("unary"));
+      Nodes.submit(branch, up);
+      Nodes.submit(hub, down);
+
+      Nodes.awaitHeld(up, hub);
+      Nodes.awaitHeld(down, branch);
     }
   }
 

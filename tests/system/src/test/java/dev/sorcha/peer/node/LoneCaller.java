@@ -89,7 +89,7 @@ final class LoneCaller implements AutoCloseable {
     switch (effect) {
       case Effect.Dial dial -> {
         dials.add(dial);
-        port.dial(dial.address(), dial.expected(), dial.transport());
+        port.dial(dial);
       }
       case Effect.Send(var link, var dialect, var frame, _) -> port.send(link, dialect, frame);
       case Effect.Close(var link, _) -> port.close(link);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,18 +24,28 @@ final class SlowDialsIT {
   @TempDir Path root;
 
   @Test
-  void unaryCallsAndRestReachAPeerOnTheSlowestLine() throws Exception {
+  void unaryCallsAndBothKindsOfRestReachAPeerOnTheSlowestLine() throws Exception {
     try (Nodes nodes = new Nodes(root)) {
       PeerNode hub = nodes.start(nodes.settings("hub"));
+      PeerNode withoutStreams =
+          nodes.start(
+              nodes.settings("old").with(changes -> changes.served = Set.of(Protocol.REST)));
       try (EmulatedLine first = lineTo(hub);
           EmulatedLine second = lineTo(hub);
+          EmulatedLine third = lineTo(withoutStreams);
           LoneCaller unary = caller(Protocol.GRPC, first);
-          LoneCaller rest = caller(Protocol.REST, second)) {
+          LoneCaller upgraded = caller(Protocol.REST, second);
+          LoneCaller rest = caller(Protocol.REST, third)) {
         await()
             .atMost(Duration.ofMinutes(2))
             .untilAsserted(() ->
-                assertThat(List.of(unary.pathTo(hub.id()), rest.pathTo(hub.id())))
-                    .containsExactly("unary", "rest"));
+                assertThat(
+                        List.of(
+                            unary.pathTo(hub.id()),
+                            upgraded.pathTo(hub.id()),
+                            rest.pathTo(withoutStreams.id())))
+                    .containsExactly("unary", "rest", "rest"));
+        assertThat(upgraded.dialled()).as("the upgrade needs no second dial").hasSize(1);
       }
     }
   }
@@ -45,7 +56,7 @@ final class SlowDialsIT {
 
   private LoneCaller caller(Protocol transport, EmulatedLine line) throws Exception {
     return new LoneCaller(
-        root.resolve(transport.name()),
+        root.resolve("caller-" + line.port()),
         LadderConfig.DEFAULT.withPreferred(transport),
         Optional.empty(),
         new BootstrapNode(new PeerAddress("127.0.0.1", line.port()), Optional.empty()));

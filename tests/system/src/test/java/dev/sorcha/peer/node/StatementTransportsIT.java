@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Direction;
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
@@ -126,7 +127,7 @@ final class StatementTransportsIT {
 
   @Test
   void linkCarriesGenuineStatementsAndDropsForgedOnes() throws Exception {
-    caller.port.dial(called.address(), Optional.empty(), Protocol.GRPC_STREAM);
+    caller.port.dial(new Effect.Dial(called.address(), Optional.empty(), Protocol.GRPC_STREAM));
     LinkId link = caller.await(Input.LinkUp.class).link();
 
     for (Frame frame :

@@ -10,10 +10,12 @@ import dev.sorcha.peer.node.sockets.Buffers;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +84,11 @@ final class Channels {
     return open(carriers, tls.dial(expected));
   }
 
+  /** Opens a channel by a {@link LinkUpgrade}, for a network that rejects HTTP/2. */
+  Opened openUpgraded(Connector.Dial carriers, Optional<PeerId> expected) throws SSLException {
+    return open(carriers, tls.dialRest(expected));
+  }
+
   /** Returns the carriers that may reach an address. */
   Connector.Dial carriers(PeerAddress address, Optional<PeerId> expected) {
     return connector.to(address, expected);
@@ -92,12 +99,12 @@ final class Channels {
     return open(carriers, tls.dialPinned(expected));
   }
 
-  private Opened open(Connector.Dial carriers, PeerTls.Dial dial) {
+  /** Opens a channel, by an upgrade if the TLS context does not offer HTTP/2. */
+  Opened open(Connector.Dial carriers, PeerTls.Dial dial) {
     PeerAddress address = carriers.address();
     NetworkHeader.OfChannel network = new NetworkHeader.OfChannel(tls.rules(), dial);
     ManagedChannel channel =
-        wired(builder(carriers), carriers)
-            .sslContext(ServerName.sending(address.host(), dial.context()))
+        secured(wired(builder(carriers), carriers), address, dial)
             // The name in the certificate is ignored: the key is the identity.
             .overrideAuthority(AUTHORITY)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.connectMillis())
@@ -116,6 +123,17 @@ final class Channels {
             .intercept(new CountingInterceptor(traffic), gzip.at(address), network)
             .build();
     return new Opened(channel, dial, network, carriers);
+  }
+
+  private NettyChannelBuilder secured(
+      NettyChannelBuilder builder, PeerAddress address, PeerTls.Dial dial) {
+    SslContext context = ServerName.sending(address.host(), dial.context());
+    if (dial.offersHttp2()) {
+      return builder.sslContext(context);
+    }
+    InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
+        builder, () -> new UpgradeDial(context, address, tls.rules().network()));
+    return builder;
   }
 
   /** Lets the wire add handlers to a pipeline before gRPC does. */

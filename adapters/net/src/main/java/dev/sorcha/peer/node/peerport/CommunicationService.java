@@ -86,7 +86,12 @@ final class CommunicationService extends PeerCommunicationGrpc.PeerCommunication
     out.setOnCloseHandler(() -> closed(link, "closed"));
     inbox.put(
         new Input.LinkUp(
-            link.id(), caller.id(), caller.host(), Direction.INBOUND, Optional.empty()));
+            link.id(),
+            caller.id(),
+            caller.host(),
+            Direction.INBOUND,
+            Optional.empty(),
+            LinkUpgrade.transportOf(CallerInterceptor.session())));
     out.request(LinkStream.IN_CORE);
     return new StreamObserver<>() {
       @Override

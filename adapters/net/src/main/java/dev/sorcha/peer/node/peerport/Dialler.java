@@ -83,7 +83,11 @@ final class Dialler {
     this.timer = timer;
   }
 
-  /** Starts a dial on a thread of its own, because its TLS context takes a millisecond to make. */
+  /**
+   * Starts a dial on a thread of its own, because its TLS context takes a millisecond to make.
+   *
+   * @param rung {@link Protocol#REST} asks for a link by a {@link LinkUpgrade}
+   */
   void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung) {
     start(channels.carriers(address, expected), expected, rung, it -> FailedDial.report(inbox, it));
   }
@@ -111,17 +115,17 @@ final class Dialler {
       Consumer<Input.DialFailed> onFailed) {
     PeerAddress address = carriers.address();
     try {
-      Channels.Opened opened = channels.open(carriers, expected);
-      switch (rung) {
-        case GRPC_STREAM ->
-            new Attempt(address, opened, onFailed, () -> start(carriers, expected, rung, onFailed))
-                .begin();
-        case GRPC -> {
-          UnaryDial dial = new UnaryDial(address, opened, calls, messages, refusals, onFailed);
-          dial.begin();
-          schedule(dial::requireHandshake, carriers.handshakeTimeoutMillis());
-        }
-        case REST -> throw new AssertionError("REST has a dialler of its own");
+      Channels.Opened opened =
+          rung == Protocol.REST
+              ? channels.openUpgraded(carriers, expected)
+              : channels.open(carriers, expected);
+      if (rung == Protocol.GRPC) {
+        UnaryDial dial = new UnaryDial(address, opened, calls, messages, refusals, onFailed);
+        dial.begin();
+        schedule(dial::requireHandshake, carriers.handshakeTimeoutMillis());
+      } else {
+        new Attempt(rung, opened, onFailed, () -> start(carriers, expected, rung, onFailed))
+            .begin();
       }
     } catch (SSLException unusable) {
       inbox.put(
@@ -150,6 +154,7 @@ final class Dialler {
    */
   private final class Attempt implements ClientResponseObserver<PeerMessage, PeerMessage> {
 
+    private final Protocol transport;
     private final PeerAddress address;
     private final ManagedChannel channel;
     private final PeerTls.Dial tls;
@@ -168,13 +173,14 @@ final class Dialler {
     private volatile boolean http2Ready;
 
     Attempt(
-        PeerAddress address,
+        Protocol transport,
         Channels.Opened opened,
         Consumer<Input.DialFailed> onFailed,
         Runnable repeat) {
       this.repeat = repeat;
       this.onFailed = onFailed;
-      this.address = address;
+      this.transport = transport;
+      this.address = opened.carriers().address();
       this.channel = opened.channel();
       this.tls = opened.tls();
       this.network = opened.network();
@@ -244,7 +250,12 @@ final class Dialler {
             peer.get(),
             tls,
             new Input.LinkUp(
-                link.id(), peer.get(), host(), Direction.OUTBOUND, Optional.of(address)));
+                link.id(),
+                peer.get(),
+                host(),
+                Direction.OUTBOUND,
+                Optional.of(address),
+                transport));
       }
     }
 
@@ -289,7 +300,10 @@ final class Dialler {
         repeat.run();
       }
       refusals.onFailedDial(carriers, tls.trust().presented(), error);
-      finish(Statuses.failure(error), Statuses.stage(http2Ready, error));
+      // The request for an upgrade follows the peer's key, and comes before HTTP/2.
+      boolean hasAskedForUpgrade =
+          transport == Protocol.REST && tls.trust().presented().isPresent();
+      finish(Statuses.failure(error), Statuses.stage(http2Ready || hasAskedForUpgrade, error));
     }
 
     @Override
@@ -305,8 +319,7 @@ final class Dialler {
       switch (last) {
         case State.Dialling() ->
             onFailed.accept(
-                new Input.DialFailed(
-                    address, Protocol.GRPC_STREAM, stage, tls.trust().presented(), failure));
+                new Input.DialFailed(address, transport, stage, tls.trust().presented(), failure));
         case State.Linked(var link) -> {
           links.remove(link);
           carriers.onLinkEnded();

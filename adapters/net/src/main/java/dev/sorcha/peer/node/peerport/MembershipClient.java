@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.peerport;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.core.boundary.DialStage;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 
 /**
  * Asks the node with the authority's key for certificates. It needs no running node, because a node
@@ -216,15 +218,13 @@ public final class MembershipClient {
             Wire.PLAIN,
             connector,
             Sockets.threads(false));
-    Deque<Connector.Dial> untried = new ArrayDeque<>();
-    addresses.forEach(address -> untried.add(connector.to(address, issuer)));
+    Deque<Attempt> untried = new ArrayDeque<>();
+    addresses.forEach(address -> untried.add(new Attempt(connector.to(address, issuer), false)));
     boolean proxyFailed = false;
     while (!untried.isEmpty()) {
-      Connector.Dial carriers = untried.remove();
-      Channels.Opened opened =
-          issuer.isPresent()
-              ? channels.openPinned(carriers, issuer.get())
-              : channels.open(carriers, issuer);
+      Attempt attempt = untried.remove();
+      Connector.Dial carriers = attempt.carriers();
+      Channels.Opened opened = channels.open(carriers, prepare(issuer, attempt));
       try {
         return call.apply(
             PeerMembershipGrpc.newBlockingStub(opened.channel())
@@ -235,14 +235,19 @@ public final class MembershipClient {
         Failure failure = Statuses.failure(failed);
         tried.append(failure.detail());
         proxyFailed |= failure.kind() == Failure.Kind.PROXY;
-        carriers.remaining().ifPresent(untried::addFirst);
+        carriers
+            .remaining()
+            .ifPresent(others -> untried.addFirst(new Attempt(others, attempt.upgrades())));
+        if (!attempt.upgrades() && mayRejectHttp2(opened, failed)) {
+          untried.add(new Attempt(carriers, true));
+        }
       } finally {
         opened.channel().shutdownNow();
       }
       Optional<PeerId> other = opened.tls().trust().presented();
       if (issuer.isPresent() && other.isPresent() && !other.equals(issuer)) {
         ManagedChannel relay =
-            channels.openPinned(carriers.toAnswering(other.get()), other.get()).channel();
+            channels.open(carriers.toAnswering(other.get()), prepare(other, attempt)).channel();
         try {
           return askInTunnel(GuestStream.through(relay), call);
         } catch (IOException notRelayed) {
@@ -256,6 +261,24 @@ public final class MembershipClient {
       throw new ProxyException(tried.toString());
     }
     throw new IOException(tried.isEmpty() ? "no address is known" : tried.toString());
+  }
+
+  /** One connection to try, with HTTP/2 or by a {@link LinkUpgrade}. */
+  private record Attempt(Connector.Dial carriers, boolean upgrades) {}
+
+  private PeerTls.Dial prepare(Optional<PeerId> pinned, Attempt attempt) throws SSLException {
+    if (pinned.isPresent()) {
+      return attempt.upgrades() ? tls.dialPinnedRest(pinned.get()) : tls.dialPinned(pinned.get());
+    }
+    return attempt.upgrades() ? tls.dialRest(pinned) : tls.dial(pinned);
+  }
+
+  /** Whether the connection was cut or fell silent before the peer had shown its key. */
+  private static boolean mayRejectHttp2(Channels.Opened opened, StatusRuntimeException failed) {
+    Failure.Kind kind = Statuses.failure(failed).kind();
+    return opened.tls().trust().presented().isEmpty()
+        && Statuses.stage(false, failed) == DialStage.HANDSHAKE
+        && (kind == Failure.Kind.UNREACHABLE || kind == Failure.Kind.TIMED_OUT);
   }
 
   private <T> T askInTunnel(TunnelEnd.Opener opener, Function<PeerMembershipBlockingStub, T> call)

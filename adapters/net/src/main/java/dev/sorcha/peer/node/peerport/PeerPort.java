@@ -42,7 +42,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -183,6 +182,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
             limits,
             guard,
             meters,
+            options.served().containsAll(List.of(Protocol.GRPC_STREAM, Protocol.REST)),
             (pipeline, ssl) -> {
               if (options.served().contains(Protocol.REST)) {
                 RestHandler.install(
@@ -320,10 +320,11 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
   }
 
   @Override
-  public void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung) {
-    switch (rung) {
-      case GRPC_STREAM, GRPC -> dialler.dial(address, expected, rung);
-      case REST -> rest.dial(address, expected);
+  public void dial(Effect.Dial dial) {
+    if (dial.transport() == Protocol.REST && !dial.opensLink()) {
+      rest.dial(dial.address(), dial.expected());
+    } else {
+      dialler.dial(dial.address(), dial.expected(), dial.transport());
     }
   }
 

@@ -9,12 +9,11 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import java.time.Duration;
-import java.util.Optional;
 
 /** Carries out the core's effects on the network. No method blocks. */
 public interface PeerTransport {
   /** Dials a peer by one transport; the outcome goes to the core. */
-  void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung);
+  void dial(Effect.Dial dial);
 
   /** Writes a frame on a link. */
   void send(LinkId link, Dialect dialect, Frame frame);

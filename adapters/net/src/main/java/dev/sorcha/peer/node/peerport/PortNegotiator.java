@@ -19,6 +19,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -36,11 +37,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves two protocols on one port: gRPC for connections that agree on {@code h2} in the TLS
- * handshake, REST for {@code http/1.1} or none.
+ * handshake, REST for {@code http/1.1} or none. The first REST request may ask for a {@link
+ * LinkUpgrade} to gRPC.
  *
  * <p>gRPC builds the pipeline. This class stands before its TLS, and admits or refuses the
- * connection. After a handshake without {@code h2} it removes gRPC's handlers. It uses internal
- * types of gRPC (docs/adr/0019), so tests pin the behaviour that it relies on.
+ * connection. For REST it removes gRPC's handlers. It uses internal types of gRPC (docs/adr/0019),
+ * so tests pin the behaviour that it relies on.
  */
 final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
 
@@ -54,6 +56,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
   private final InflateGuard guard;
   private final Consumer<ChannelPipeline> meters;
   private final BiConsumer<ChannelPipeline, SslHandler> rest;
+  private final boolean grantsUpgrades;
 
   /** gRPC's part for a TLS context, which changes when the node renews its certificates. */
   private record Secured(
@@ -77,6 +80,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
       PortLimits limits,
       InflateGuard guard,
       Consumer<ChannelPipeline> meters,
+      boolean grantsUpgrades,
       BiConsumer<ChannelPipeline, SslHandler> rest)
       throws SSLException {
     this.contexts = contexts;
@@ -87,6 +91,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     this.guard = guard;
     this.meters = meters;
     this.rest = rest;
+    this.grantsUpgrades = grantsUpgrades;
   }
 
   private synchronized InternalProtocolNegotiator.ProtocolNegotiator current() {
@@ -198,22 +203,46 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           return;
         }
         CallerInterceptor.setHost(session, ConnectionAcceptor.peerHost(context.channel()));
-        if (!"h2".equals(ssl.applicationProtocol())) {
-          ChannelPipeline pipeline = context.pipeline();
-          while (pipeline.last() != this) {
-            pipeline.removeLast();
-          }
-          rest.accept(pipeline, ssl);
-          pipeline.remove(this);
-          return;
-        }
-        guard.onOpen(context.channel());
-        FrameMeter meter =
-            new FrameMeter(limits, System::nanoTime, () -> limiter.onAbuse(context.channel()));
-        context.pipeline().addAfter(context.name(), null, meter);
+        choose(context, event);
         context.pipeline().remove(this);
+        return;
       }
       context.fireUserEventTriggered(event);
+    }
+
+    private void choose(ChannelHandlerContext context, Object handshake) {
+      String protocol = ssl.applicationProtocol();
+      if (ApplicationProtocolNames.HTTP_2.equals(protocol)) {
+        serveGrpc(context, handshake);
+      } else if (grantsUpgrades && ApplicationProtocolNames.HTTP_1_1.equals(protocol)) {
+        UpgradeListener listener =
+            new UpgradeListener(
+                upgraded -> {
+                  LinkUpgrade.markUpgraded(ssl.engine().getSession());
+                  serveGrpc(upgraded, handshake);
+                },
+                this::serveRest);
+        context.pipeline().addAfter(context.name(), null, listener);
+      } else {
+        serveRest(context);
+      }
+    }
+
+    /** gRPC's handlers begin when they hear of the handshake. */
+    private void serveGrpc(ChannelHandlerContext context, Object handshake) {
+      guard.onOpen(context.channel());
+      FrameMeter meter =
+          new FrameMeter(limits, System::nanoTime, () -> limiter.onAbuse(context.channel()));
+      context.pipeline().addAfter(context.name(), null, meter);
+      context.fireUserEventTriggered(handshake);
+    }
+
+    private void serveRest(ChannelHandlerContext context) {
+      ChannelPipeline pipeline = context.pipeline();
+      while (pipeline.last() != context.handler()) {
+        pipeline.removeLast();
+      }
+      rest.accept(pipeline, ssl);
     }
   }
 }

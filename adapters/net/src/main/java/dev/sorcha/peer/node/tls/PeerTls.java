@@ -141,7 +141,7 @@ public final class PeerTls {
   }
 
   /** The TLS context of one dial, and the trust that remembers which peer answered. */
-  public record Dial(SslContext context, OpenTrust trust) {}
+  public record Dial(SslContext context, OpenTrust trust, boolean offersHttp2) {}
 
   /**
    * Prepares one dial.
@@ -169,6 +169,11 @@ public final class PeerTls {
     return dial(new OpenTrust(Optional.of(expected)), ApplicationProtocolNames.HTTP_2);
   }
 
+  /** Prepares such a dial over HTTP/1.1. */
+  public Dial dialPinnedRest(PeerId expected) throws SSLException {
+    return dial(new OpenTrust(Optional.of(expected)), ApplicationProtocolNames.HTTP_1_1);
+  }
+
   private Dial dial(Optional<PeerId> expected, String protocol) throws SSLException {
     return dial(new OpenTrust(expected, Optional.of(rules)), protocol);
   }
@@ -177,7 +182,9 @@ public final class PeerTls {
     // The JDK's engine does not pass through {@link DialTrust}, so each dial needs a context of its
     // own.
     return new Dial(
-        provider == SslProvider.JDK ? client(trust, protocol) : marked(trust, protocol), trust);
+        provider == SslProvider.JDK ? client(trust, protocol) : marked(trust, protocol),
+        trust,
+        protocol.equals(ApplicationProtocolNames.HTTP_2));
   }
 
   private SslContext marked(OpenTrust trust, String protocol) throws SSLException {

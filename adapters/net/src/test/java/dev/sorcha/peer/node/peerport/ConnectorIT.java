@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.peerport.carrier.Carrier;
@@ -151,7 +152,8 @@ final class ConnectorIT {
     try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName("localhost"))) {
       server.setSoTimeout(60_000);
       ports.caller.dial(
-          new PeerAddress("localhost", server.getLocalPort()), Optional.empty(), transport);
+          new Effect.Dial(
+              new PeerAddress("localhost", server.getLocalPort()), Optional.empty(), transport));
 
       try (Socket client = server.accept()) {
         DataInputStream in = new DataInputStream(client.getInputStream());

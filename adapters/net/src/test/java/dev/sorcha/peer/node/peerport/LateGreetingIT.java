@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Direction;
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
@@ -37,7 +38,7 @@ final class LateGreetingIT {
               mayOpen.acquireUninterruptibly();
             }
           };
-      ports.caller.dial(ports.address(), Optional.empty(), Protocol.GRPC_STREAM);
+      ports.caller.dial(new Effect.Dial(ports.address(), Optional.empty(), Protocol.GRPC_STREAM));
       LinkId accepted = ((Input.LinkUp) ports.outcomes.take()).link();
       opening.acquire();
 

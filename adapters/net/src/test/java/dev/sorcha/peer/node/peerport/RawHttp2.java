@@ -70,7 +70,7 @@ public final class RawHttp2 implements AutoCloseable {
     }
   }
 
-  private static Socket secured(Path folder, PeerAddress to, String protocol) throws Exception {
+  static Socket secured(Path folder, PeerAddress to, String protocol) throws Exception {
     NodeIdentity identity = NodeIdentity.loadOrCreate(Files.createDirectories(folder));
     // PKCS #12 would hash the password 20,000 times for each connection.
     KeyStore store = KeyStore.getInstance("JKS");

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.peerport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Request;
@@ -47,16 +48,21 @@ final class TimeBoundsIT {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       long begin = System.nanoTime();
       ports.caller.dial(
-          new PeerAddress("127.0.0.1", silent.getLocalPort()),
-          Optional.empty(),
-          Protocol.GRPC_STREAM);
+          new Effect.Dial(
+              new PeerAddress("127.0.0.1", silent.getLocalPort()),
+              Optional.empty(),
+              Protocol.GRPC_STREAM));
       // An operator may give a bootstrap node by name.
       ports.caller.dial(
-          new PeerAddress("localhost", silent.getLocalPort()),
-          Optional.empty(),
-          Protocol.GRPC_STREAM);
+          new Effect.Dial(
+              new PeerAddress("localhost", silent.getLocalPort()),
+              Optional.empty(),
+              Protocol.GRPC_STREAM));
       ports.caller.dial(
-          new PeerAddress("127.0.0.1", silent.getLocalPort()), Optional.empty(), Protocol.GRPC);
+          new Effect.Dial(
+              new PeerAddress("127.0.0.1", silent.getLocalPort()),
+              Optional.empty(),
+              Protocol.GRPC));
       ports.caller.call(
           ports.calledId,
           new PeerAddress("127.0.0.1", silent.getLocalPort()),
@@ -78,7 +84,8 @@ final class TimeBoundsIT {
   void dialToAnUnknownNameEndsInTime() throws Exception {
     long begin = System.nanoTime();
     ports.caller.dial(
-        new PeerAddress("no-such-host.invalid", 5001), Optional.empty(), Protocol.GRPC_STREAM);
+        new Effect.Dial(
+            new PeerAddress("no-such-host.invalid", 5001), Optional.empty(), Protocol.GRPC_STREAM));
 
     assertThat(next().kind()).isIn(Failure.Kind.UNREACHABLE, Failure.Kind.TIMED_OUT);
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(BOUND);
@@ -87,7 +94,10 @@ final class TimeBoundsIT {
   @Test
   void dialResolvesAName() throws Exception {
     ports.caller.dial(
-        new PeerAddress("localhost", ports.called.port()), Optional.empty(), Protocol.GRPC_STREAM);
+        new Effect.Dial(
+            new PeerAddress("localhost", ports.called.port()),
+            Optional.empty(),
+            Protocol.GRPC_STREAM));
 
     Input first = ports.outcomes.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
     assertThat(first).isInstanceOf(Input.LinkUp.class);
@@ -97,7 +107,7 @@ final class TimeBoundsIT {
   void dialToAClosedPortFailsAtOnce() throws Exception {
     PeerAddress at = ports.address();
     ports.closeCalled();
-    ports.caller.dial(at, Optional.empty(), Protocol.GRPC_STREAM);
+    ports.caller.dial(new Effect.Dial(at, Optional.empty(), Protocol.GRPC_STREAM));
 
     assertThat(next().kind()).isEqualTo(Failure.Kind.NOT_LISTENING);
   }

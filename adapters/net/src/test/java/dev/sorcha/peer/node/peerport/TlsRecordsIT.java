@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Dialect;
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
@@ -45,20 +46,20 @@ final class TlsRecordsIT {
             pipeline.addLast(
                 new LengthFieldBasedFrameDecoder(1 << 16, LENGTH_OFFSET, 2), new Meter());
     try (var ports = new TwoPorts(folder, CallTimeouts.DEFAULT, FrontEnds.NONE, wire, isPaced)) {
-      ports.caller.dial(ports.address(), Optional.empty(), Protocol.GRPC_STREAM);
+      ports.caller.dial(new Effect.Dial(ports.address(), Optional.empty(), Protocol.GRPC_STREAM));
       Capabilities all = new Capabilities(true, true, 0);
-      LinkId accepted = next(ports, Input.LinkUp.class).link();
+      LinkId accepted = ports.next(Input.LinkUp.class).link();
       ports.called.send(
           accepted,
           Dialect.OURS,
           new Frame.Hello(new PeerInfo(ports.calledId, "", 0, List.of(), all), "test"));
-      LinkId dialled = next(ports, Input.LinkUp.class).link();
+      LinkId dialled = ports.next(Input.LinkUp.class).link();
       ports.caller.send(
           dialled,
           Dialect.OURS,
           new Frame.Hello(new PeerInfo(ports.callerId, "", 0, List.of(), all), "test"));
-      next(ports, Input.FrameArrived.class);
-      next(ports, Input.FrameArrived.class);
+      ports.next(Input.FrameArrived.class);
+      ports.next(Input.FrameArrived.class);
       longest.set(0);
       Frame frame =
           new Frame.NotFound(IntStream.range(0, 150).mapToObj(i -> new TxId(i, 1, 2, 3)).toList());
@@ -66,14 +67,9 @@ final class TlsRecordsIT {
       (isUpload ? ports.caller : ports.called)
           .send(isUpload ? dialled : accepted, Dialect.OURS, frame);
 
-      assertThat(next(ports, Input.FrameArrived.class).frame()).isEqualTo(frame);
+      assertThat(ports.next(Input.FrameArrived.class).frame()).isEqualTo(frame);
       assertThat(longest.get()).isBetween(isPaced ? 2_000 : 4_800, isPaced ? 2_100 : 5_000);
     }
-  }
-
-  private static <T> T next(TwoPorts ports, Class<T> type) throws InterruptedException {
-    Input input = ports.outcomes.take();
-    return type.isInstance(input) ? type.cast(input) : next(ports, type);
   }
 
   private final class Meter extends ChannelDuplexHandler {

@@ -100,6 +100,12 @@ final class TwoPorts implements AutoCloseable {
     return new PeerAddress("127.0.0.1", called.port());
   }
 
+  /** Waits for the next outcome of this type, and drops the others before it. */
+  <T> T next(Class<T> type) throws InterruptedException {
+    Input input = outcomes.take();
+    return type.isInstance(input) ? type.cast(input) : next(type);
+  }
+
   private static NodeIdentity identity(Path folder) throws IOException {
     return NodeIdentity.loadOrCreate(Files.createDirectories(folder));
   }

@@ -30,7 +30,7 @@ public final class EventLines {
   /** Returns the line of an event of the core. */
   public static EventLine of(NodeEvent event) {
     return switch (event) {
-      case NodeEvent.PeerUp(var peer, var path) ->
+      case NodeEvent.PeerUp(var peer, var path, _) ->
           info(CONNECTED, "peer-up").peer(peer).with("path", path);
       case NodeEvent.PeerDown(var peer, var reason) ->
           info(DISCONNECTED, "peer-down").peer(peer).reason(reason);

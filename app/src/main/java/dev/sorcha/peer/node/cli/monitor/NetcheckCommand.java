@@ -118,7 +118,10 @@ public final class NetcheckCommand extends NodeCommand {
   }
 
   private static boolean hasOpenedStream(AddressJson.Address response) {
-    return response.routes().stream().anyMatch(route -> route.path().equals("stream out"));
+    // A node of an earlier release does not say whether a peer is linked.
+    return response.routes().stream()
+        .anyMatch(route ->
+            route.path().equals("stream out") || (route.linked() && route.path().equals("rest")));
   }
 
   private Verdict verdict(AddressJson.Address response) {

@@ -111,15 +111,7 @@ public final class LinkedPeers {
       up.dialled().ifPresent(directory::onSelfDialled);
       directory.assess(out);
     }
-    links.onLinkUp(
-        up.link(),
-        up.peer(),
-        up.host(),
-        up.direction(),
-        up.dialled(),
-        addressing.toldTo(up.host()),
-        now,
-        out);
+    links.onLinkUp(up, addressing.toldTo(up.host()), now, out);
     if (dialling.isStopping()) {
       links.streams().close(up.link(), CloseReason.SHUTDOWN, out);
     } else if (guard.isBanned(up.peer(), now)) {

@@ -362,13 +362,15 @@ final class Network {
     }
 
     @Override
-    public void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung) {
+    public void dial(Effect.Dial dial) {
+      PeerAddress address = dial.address();
+      Protocol rung = dial.transport();
       connect(
           address,
-          expected,
+          dial.expected(),
           peer -> {
-            if (rung == Protocol.GRPC_STREAM) {
-              open(peer);
+            if (dial.opensLink()) {
+              open(peer, rung);
             } else {
               run.mailbox.put(new Input.DialAnswered(address, rung, peer.node.id));
             }
@@ -377,7 +379,7 @@ final class Network {
               new Input.DialFailed(address, rung, DialStage.CONNECT, presented, failure));
     }
 
-    private void open(NodeRun peer) {
+    private void open(NodeRun peer, Protocol transport) {
       LinkId near = new LinkId(++numbers);
       LinkId far = new LinkId(++numbers);
       ends.put(near, new End(near, far, run, peer));
@@ -388,10 +390,16 @@ final class Network {
               peer.node.id,
               peer.node.address.host(),
               Direction.OUTBOUND,
-              Optional.of(peer.node.address)));
+              Optional.of(peer.node.address),
+              transport));
       peer.mailbox.put(
           new Input.LinkUp(
-              far, run.node.id, run.node.address.host(), Direction.INBOUND, Optional.empty()));
+              far,
+              run.node.id,
+              run.node.address.host(),
+              Direction.INBOUND,
+              Optional.empty(),
+              transport));
     }
 
     @Override

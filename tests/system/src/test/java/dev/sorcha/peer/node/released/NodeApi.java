@@ -20,6 +20,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -36,12 +37,17 @@ final class NodeApi implements AutoCloseable {
   }
 
   /** Returns the response, which must be a success. */
-  JsonNode post(RunningNode node, String path, byte[] body) throws Exception {
+  byte[] postForBytes(RunningNode node, String path, byte[] body) throws Exception {
     HttpResponse<byte[]> response =
         send(request(node, path).POST(BodyPublishers.ofByteArray(body)));
-    JsonNode json = JsonMapper.shared().readTree(response.body());
-    assertThat(response.statusCode()).as("%s: %s", path, json).isBetween(200, 299);
-    return json;
+    assertThat(response.statusCode())
+        .as("%s: %s", path, new String(response.body(), StandardCharsets.UTF_8))
+        .isBetween(200, 299);
+    return response.body();
+  }
+
+  JsonNode post(RunningNode node, String path, byte[] body) throws Exception {
+    return JsonMapper.shared().readTree(postForBytes(node, path, body));
   }
 
   JsonNode post(RunningNode node, String path, String json) throws Exception {
@@ -59,18 +65,23 @@ final class NodeApi implements AutoCloseable {
   /** Returns the bodies of the node's deliveries as text, in their order. */
   List<String> deliveries(RunningNode node) throws Exception {
     List<String> bodies = new ArrayList<>();
+    forEachDelivery(node, body -> bodies.add(new String(body, StandardCharsets.UTF_8)));
+    return bodies;
+  }
+
+  void forEachDelivery(RunningNode node, Consumer<byte[]> action) throws Exception {
     long after = 0;
     while (true) {
       ByteBuffer page =
           ByteBuffer.wrap(send(request(node, "/transactions/batch?after=" + after)).body());
       if (!page.hasRemaining()) {
-        return bodies;
+        return;
       }
       while (page.hasRemaining()) {
         after = page.getLong();
         byte[] body = new byte[page.position(page.position() + TxId.BYTES).getInt()];
         page.get(body);
-        bodies.add(new String(body, StandardCharsets.UTF_8));
+        action.accept(body);
       }
     }
   }

@@ -52,8 +52,10 @@ public final class AddressJson {
    * @param path the transport, as in the list of peers
    * @param carrier direct, proxy, websocket or websocket+proxy; empty if the peer has dialled
    * @param fix what would improve the route, or empty
+   * @param linked whether the peer has a stream, which the paths rest and polled may carry too
    */
-  public record PeerConnection(String peer, String path, String carrier, String words, String fix) {
+  public record PeerConnection(
+      String peer, String path, String carrier, String words, String fix, boolean linked) {
 
     public static PeerConnection of(PeerRoute route, boolean streamsPreferred) {
       return new PeerConnection(
@@ -61,7 +63,8 @@ public final class AddressJson {
           route.path(),
           route.carrier(),
           route.words(),
-          route.fix(streamsPreferred));
+          route.fix(streamsPreferred),
+          route.isLinked());
     }
   }
 

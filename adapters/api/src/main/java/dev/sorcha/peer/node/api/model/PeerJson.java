@@ -93,6 +93,7 @@ public final class PeerJson {
    * @param status the word that commands and the dashboard show: online, slow, silent, failing,
    *     gone, left or unverified
    * @param displayName what a member calls itself, or empty; show it only beside the name
+   * @param linked whether the peer has a stream, which the paths rest and polled may carry too
    */
   public record Peer(
       String id,
@@ -119,7 +120,8 @@ public final class PeerJson {
       String name,
       boolean nameCertified,
       String status,
-      String displayName) {
+      String displayName,
+      boolean linked) {
 
     /** Converts a lost peer, which may be absent from the table. */
     public static Peer of(NodeStatus.Absent absent, PeerNames names) {
@@ -149,7 +151,8 @@ public final class PeerJson {
           names.text(absent.info().id()),
           names.isCertified(absent.info().id()),
           absent.presence().word(),
-          names.displayName(absent.info().id()));
+          names.displayName(absent.info().id()),
+          false);
     }
 
     public static Peer of(PeerPage.Entry entry, PeerNames names) {
@@ -179,7 +182,8 @@ public final class PeerJson {
           names.text(entry.id()),
           names.isCertified(entry.id()),
           PeerJson.status(entry.state(), view),
-          names.displayName(entry.id()));
+          names.displayName(entry.id()),
+          view.connection().isLinked());
     }
   }
 
