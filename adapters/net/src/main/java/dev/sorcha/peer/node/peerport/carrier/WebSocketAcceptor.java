@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.peerport.carrier;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -11,6 +13,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -23,12 +26,13 @@ import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts a WebSocket on the peer port, from a web server that has ended the outer TLS. It stands
  * below the port's own TLS, which then runs inside the WebSocket under the usual handshake timeout.
  * A connection that begins with TLS passes unchanged. A health check gets 200, and any other HTTP
- * request gets an error status.
+ * request gets an error status, in most cases with an explanation.
  */
 final class WebSocketAcceptor extends ChannelInboundHandlerAdapter {
 
@@ -36,6 +40,13 @@ final class WebSocketAcceptor extends ChannelInboundHandlerAdapter {
   private static final String METHOD_INITIALS = "GHO";
 
   private static final Set<String> HEALTH_PATHS = Set.of("/", "/healthz");
+
+  private static final String EXPECTED =
+      """
+      This is the peer port of a Sorcha Peer node, and the request was plain HTTP.
+      The port expects https:// with a client certificate, or a WebSocket upgrade from a web server.
+      The dashboard and the API for applications have another port.
+      """;
 
   private static final String VERSION = "13";
 
@@ -62,11 +73,11 @@ final class WebSocketAcceptor extends ChannelInboundHandlerAdapter {
       context.fireChannelRead(message);
       return;
     }
-    if (bytes.isReadable() && METHOD_INITIALS.indexOf(bytes.getByte(bytes.readerIndex())) >= 0) {
+    if (isHttp(bytes)) {
       context
           .pipeline()
           .addAfter(context.name(), null, new UpgradeRequest())
-          .addAfter(context.name(), null, new HttpObjectAggregator(0))
+          .addAfter(context.name(), null, new WithoutContent())
           .addAfter(
               context.name(),
               null,
@@ -75,6 +86,34 @@ final class WebSocketAcceptor extends ChannelInboundHandlerAdapter {
     context.fireChannelRead(message);
     if (!context.isRemoved()) {
       context.pipeline().remove(this);
+    }
+  }
+
+  /** A PROXY header has the same first letter as POST. */
+  private static boolean isHttp(ByteBuf bytes) {
+    String start =
+        bytes.toString(bytes.readerIndex(), Math.min(bytes.readableBytes(), 2), ISO_8859_1);
+    return start.equals("PO")
+        || (!start.isEmpty() && METHOD_INITIALS.indexOf(start.charAt(0)) >= 0);
+  }
+
+  /** Gives a request with content the same explanation as other plain HTTP, instead of 413. */
+  private static final class WithoutContent extends HttpObjectAggregator {
+
+    WithoutContent() {
+      super(0);
+    }
+
+    @Override
+    protected @Nullable Object newContinueResponse(
+        HttpMessage start, int maxContentLength, ChannelPipeline pipeline) {
+      return null;
+    }
+
+    @Override
+    protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) {
+      var _ = context.writeAndFlush(Handshake.lastResponse(HttpResponseStatus.BAD_REQUEST));
+      var _ = context.close();
     }
   }
 
@@ -148,10 +187,14 @@ final class WebSocketAcceptor extends ChannelInboundHandlerAdapter {
 
     private static FullHttpResponse lastResponse(HttpResponseStatus status) {
       FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status);
+      if (status.equals(HttpResponseStatus.BAD_REQUEST)) {
+        response.content().writeCharSequence(EXPECTED, ISO_8859_1);
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_PLAIN);
+      }
       response
           .headers()
           .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
-          .setInt(HttpHeaderNames.CONTENT_LENGTH, 0);
+          .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
       return response;
     }
   }

@@ -101,4 +101,18 @@ final class WebSocketAcceptorTest {
     assertThat(channel.isOpen()).isFalse();
     assertThat(upgrades).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET /api/v1/peers/ping, Accept: */*, ''",
+    "POST /api/v1/peers/register, Content-Length: 2, {}",
+    "POST /api/v1/peers/register, 'Expect: 100-continue\r\nContent-Length: 2', ''"
+  })
+  void plainHttpIsToldWhatThePortExpects(String request, String headers, String content) {
+    receive(request + " HTTP/1.1\r\n" + headers + "\r\n\r\n" + content);
+
+    assertThat(text(channel.readOutbound())).startsWith("HTTP/1.1 400");
+    assertThat(text(channel.readOutbound())).contains("https://", "client certificate");
+    assertThat(channel.isOpen()).isFalse();
+  }
 }
