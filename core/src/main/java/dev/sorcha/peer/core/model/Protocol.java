@@ -20,11 +20,12 @@ public enum Protocol {
   }
 
   /**
-   * The protocol with this wire name; empty for an unknown name, which may be newer than this node.
+   * The protocol with this wire name, in any case; empty for an unknown name, which may be newer
+   * than this node.
    */
   public static Optional<Protocol> ofWireName(String name) {
     for (Protocol protocol : values()) {
-      if (protocol.wireName.equals(name)) {
+      if (protocol.wireName.equalsIgnoreCase(name)) {
         return Optional.of(protocol);
       }
     }

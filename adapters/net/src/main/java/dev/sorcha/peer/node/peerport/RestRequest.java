@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.node.peerport.codec.ErrorText;
 import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
+import dev.sorcha.peer.node.peerport.codec.RestJson;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +35,12 @@ record RestRequest(
     }
   }
 
+  /** The first value of a parameter, whose name is compared like that of a field in JSON. */
   Optional<String> parameter(String name) {
-    return Optional.ofNullable(query.get(name)).map(List::getFirst);
+    return query.entrySet().stream()
+        .filter(it -> RestJson.isSameName(it.getKey(), name))
+        .map(it -> it.getValue().getFirst())
+        .findFirst();
   }
 
   boolean wantsOctets() {

@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.peerport.codec.MembersCodec;
 import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
 import dev.sorcha.peer.node.peerport.codec.RestJson;
 import dev.sorcha.peer.node.tls.TrustRules;
+import dev.sorcha.peer.wire.discovery.PeerInfo;
 import dev.sorcha.peer.wire.discovery.RegisterPeerRequest;
 import dev.sorcha.peer.wire.discovery.RegisterPeerResponse;
 import dev.sorcha.peer.wire.membership.SyncRequest;
@@ -170,10 +171,7 @@ final class RestRoutes {
   private Request read(Caller caller, RestRequest http) throws MalformedMessageException {
     return switch (http.path()) {
       case REGISTER ->
-          new Request.Register(
-              OriginalMessages.claim(
-                  RestJson.read(http.content(), RegisterPeerRequest.newBuilder()).getPeerInfo(),
-                  caller.id()));
+          new Request.Register(OriginalMessages.claim(registered(http.content()), caller.id()));
       case LIST -> {
         OriginalMessages.requireSender(http.parameter("requestingPeerId").orElse(""), caller.id());
         yield new Request.ListPeers(number(http, "maxPeers"));
@@ -199,6 +197,14 @@ final class RestRoutes {
         yield http.method().equals("POST") ? posted(id, http) : asked(id, http);
       }
     };
+  }
+
+  /** The specification gives this route no body, so a bare {@code PeerInfo} is accepted too. */
+  private static PeerInfo registered(ByteString json) throws MalformedMessageException {
+    var request = RestJson.read(json, RegisterPeerRequest.newBuilder());
+    return request.hasPeerInfo()
+        ? request.getPeerInfo()
+        : RestJson.read(json, PeerInfo.newBuilder()).build();
   }
 
   /** Ignores a range that names no chunk, as HTTP allows: the answer is the whole body. */
