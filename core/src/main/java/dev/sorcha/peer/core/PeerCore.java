@@ -174,6 +174,7 @@ public final class PeerCore {
     gossip.broadcast().setDependents(knownPeers::dependsOnAnnouncements);
     this.outbox = new Outbox(config.outbox(), !config.priority().isEmpty(), knownPeers, random);
     this.guard = new Guard(config.guard(), members::isRemoved);
+    directory.lists().setBans(guard::isBanned);
     this.budgets = new Budgets(config.limits());
     gossip.storeChecks().limit(config.limits().bytes());
     this.traces = new Traces(config.trace());
@@ -497,7 +498,7 @@ public final class PeerCore {
       case Timer.BootstrapDue() -> dialling.onBootstrapDue(now, out);
       case Timer.DiscoveryDue() -> directory.onDiscoveryDue(membership.hubs(), now, out);
       case Timer.RoundExpired(var number) -> directory.onRoundExpired(number, now, out);
-      case Timer.NewsDue() -> directory.onNewsDue(out);
+      case Timer.NewsDue() -> directory.onNewsDue(now, out);
       case Timer.RefreshDue() -> directory.checks().onRefreshDue(now, out);
       case Timer.FeelerDue() -> {
         directory.onFeelerDue(now, out);
@@ -527,6 +528,7 @@ public final class PeerCore {
       case Timer.PullExpired(var id, var peer) ->
           incoming.onPullExpired(peer, id, liveness, now, out);
       case Timer.PullsSwept() -> gossip.announcements().onSwept(now, out);
+      case Timer.RefetchDue() -> incoming.onRefetchDue(now, out);
       case Timer.TransfersDue() -> large.onDue(now, out);
       case Timer.GossipDue() -> gossip.onGossipDue(now);
       case Timer.RoundDue() -> gossip.onRoundDue(now, out);
@@ -744,11 +746,11 @@ public final class PeerCore {
       }
       case Response.NotFound(var get) -> {
         refills.onNotFound(from, get.id(), now, out);
-        gossip.bodies().onNotServed(from, get.id(), out);
+        incoming.onGetFailed(from, get.id(), /* isRefusal= */ true, out);
       }
       case Response.Part(var request, var chunkIndex, var size, var chunk) ->
           incoming.onPart(from, request, chunkIndex, chunk, now, out);
-      case Response.NoPart(var request) -> large.onCallFailed(from, request, "not there", now, out);
+      case Response.NoPart(var request) -> large.onNoPart(from, request, now, out);
       case Response.Contents contents -> {}
       case Response.PartPosted(var part, var taken) -> {
         if (taken && part.chunkIndex() + 1 == Chunk.countOf(part.sizeBytes())) {
@@ -803,7 +805,7 @@ public final class PeerCore {
     switch (request) {
       case Request.Get(var id) -> {
         refills.onNotFound(to, id, now, out);
-        gossip.bodies().onNotServed(to, id, out);
+        incoming.onGetFailed(to, id, failure.kind() == Failure.Kind.REFUSED, out);
       }
       // The outbox announces own submissions again until custody. Other peers announce the rest,
       // too.
@@ -815,7 +817,7 @@ public final class PeerCore {
       case Request.Poll poll -> links.onPollFailed(to, failure, out);
       case Request.ListPeers _, Request.Ping _, Request.Post _, Request.PostPart _ -> {}
       case Request.Removals _, Request.Statements _ -> {}
-      case Request.OfChunks chunks -> large.onCallFailed(to, chunks, failure.toString(), now, out);
+      case Request.OfChunks chunks -> large.onCallFailed(to, chunks, failure, now, out);
     }
     unaryPeers.onCallFailed(to, request, failure, now, out);
   }

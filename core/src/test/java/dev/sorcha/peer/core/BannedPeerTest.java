@@ -17,6 +17,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
+import dev.sorcha.peer.core.boundary.Offence;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Reputation;
@@ -175,5 +176,34 @@ final class BannedPeerTest {
 
     assertThat(node.framesTo(peer(1), node.written()))
         .endsWith(new Frame.Goodbye(CloseReason.BANNED));
+  }
+
+  /** Such a peer stays in the table, unlike one that an operator has banned. */
+  @Test
+  void peerBannedForViolationsIsInNoListUntilTheBanEnds() {
+    PeerId listener = node.dialledUp(2);
+    node.sends(listener, new Frame.AskPeers(100));
+    node.dialledUp(1);
+    assertThat(listedByCall()).contains(peer(1));
+    for (int i = 0; i < 3; i++) {
+      node.happens(new Input.Offended(peer(1), Offence.FALSE_SENDER, "another's ID"));
+    }
+
+    assertThat(listedByCall()).containsExactly(listener);
+    node.fired(new Timer.NewsDue());
+    node.sends(listener, new Frame.AskPeers(100));
+    assertThat(node.framesTo(listener, node.written()))
+        .filteredOn(Frame.Peers.class::isInstance)
+        .isNotEmpty()
+        .allSatisfy(list -> assertThat(((Frame.Peers) list).peers()).isEmpty());
+
+    node.happens(new Input.UnbanAsked(peer(1), new ReplyTo<>(8)));
+    assertThat(listedByCall()).contains(peer(1));
+  }
+
+  private List<PeerId> listedByCall() {
+    node.calls(3, new Request.ListPeers(100));
+    var list = (Response.Peers) only(Effect.Respond.class, node.written()).getLast().response();
+    return list.peers().stream().map(it -> it.id()).toList();
   }
 }

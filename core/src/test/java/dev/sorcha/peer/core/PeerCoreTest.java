@@ -38,6 +38,7 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -540,6 +541,18 @@ final class PeerCoreTest {
 
     idle(Duration.ofMinutes(10), u, call -> node.fails(u, call, Failure.Kind.NOT_LISTENING));
     assertThat(node.status().peers()).isEmpty();
+  }
+
+  /** A legacy peer has no polls, whose failure would show that it is gone. */
+  @Test
+  void idleNodeNoticesDeadRestPeerThatItDoesNotPoll() {
+    PeerId u = Samples.peer(1);
+    node.happens(new Input.DialAnswered(Samples.address(1), Protocol.REST, u));
+    node.written();
+
+    idle(Duration.ofMinutes(2), u, call -> node.fails(u, call, Failure.Kind.NOT_LISTENING));
+
+    assertThat(node.status().reachable()).isZero();
   }
 
   @Test

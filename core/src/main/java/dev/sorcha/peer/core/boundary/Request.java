@@ -28,7 +28,7 @@ public sealed interface Request {
   /**
    * {@code StreamTransaction}: all chunks of a body, in order. A peer's call is answered by a
    * {@link Response.Contents}, after which the adapter serves the chunks. A call by this node is
-   * answered by one {@link Response.Part} per chunk.
+   * answered by one {@link Response.Part} per chunk. Over REST, it asks for the whole body.
    *
    * @param sizeBytes the announced size, which limits the answer; 0 in a peer's call
    * @param skipChunks the leading chunks that are here already, which a peer may send nevertheless

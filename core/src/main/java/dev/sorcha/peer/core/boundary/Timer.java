@@ -81,6 +81,9 @@ public sealed interface Timer {
   /** Drop old announcements that no peer could serve. */
   record PullsSwept() implements Timer {}
 
+  /** Ask peers without a log again for the transactions that they have not served. */
+  record RefetchDue() implements Timer {}
+
   /** Check for stalled transfers of large transactions. */
   record TransfersDue() implements Timer {}
 

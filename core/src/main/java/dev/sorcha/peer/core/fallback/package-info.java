@@ -3,9 +3,9 @@
  * a stream. They keep no cursor, so these classes work from samples and times. No guarantee between
  * current members rests on them.
  *
- * <p>Gossip uses {@code Replay} and {@code UnaryReplay}, and reconciliation uses {@code
- * EarlierReleases}. The node's {@code AbsenceDetector} complements them, because it needs the wall
- * clock.
+ * <p>Gossip uses {@code Replay}, {@code UnaryReplay} and {@code Refetches}, and reconciliation uses
+ * {@code EarlierReleases}. The node's {@code AbsenceDetector} complements them, because it needs
+ * the wall clock.
  */
 @NullMarked
 package dev.sorcha.peer.core.fallback;

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.fallback.Refetches;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -38,6 +39,7 @@ public final class AnnouncementIntake {
   private final StoreChecks checks;
   private final Credits credits;
   private final Pulls pulls;
+  private final Refetches refetches;
   private final Announcer announcer;
   private final LivePause pause;
   private boolean sweepArmed;
@@ -58,6 +60,7 @@ public final class AnnouncementIntake {
       StoreChecks checks,
       Credits credits,
       Pulls pulls,
+      Refetches refetches,
       Announcer announcer) {
     this.config = config;
     this.neighbours = neighbours;
@@ -66,6 +69,7 @@ public final class AnnouncementIntake {
     this.checks = checks;
     this.credits = credits;
     this.pulls = pulls;
+    this.refetches = refetches;
     this.announcer = announcer;
     this.pause = new LivePause(neighbours);
   }
@@ -133,12 +137,14 @@ public final class AnnouncementIntake {
     if (what.sizeBytes() > Frame.MAX_WHOLE) {
       (holdings.isSeen(what.id()) ? largeAgain : large)
           .add(new LargeAnnouncement(from, what, wantsCustody));
+      refetches.onWanted(from, what, now, out);
       return true;
     }
     if (pulls.onAnnounced(from, what, wantsCustody, askFrom, now) == Pulls.Taken.IGNORED) {
       onLeftOut(from, what, "too many announcements are outstanding", out);
       return false;
     }
+    refetches.onWanted(from, what, now, out);
     if (!sweepArmed) {
       sweepArmed = true;
       out.schedule(config.announcedTtl(), new Timer.PullsSwept());

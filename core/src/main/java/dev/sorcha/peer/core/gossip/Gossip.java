@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.boundary.Usage.Resource;
+import dev.sorcha.peer.core.fallback.Refetches;
 import dev.sorcha.peer.core.fallback.Replay;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -44,6 +45,7 @@ public final class Gossip {
   private final AnnouncementIntake announcementIntake;
   private final Broadcast broadcast;
   private final Replay replay;
+  private final Refetches refetches = new Refetches();
   private final BodyIntake bodyIntake;
   private final BodyServer bodyServer;
 
@@ -66,7 +68,7 @@ public final class Gossip {
     this.announcer = new Announcer(config, neighbours, random);
     this.announcementIntake =
         new AnnouncementIntake(
-            config, neighbours, holdings, acks, checks, credits, pulls, announcer);
+            config, neighbours, holdings, acks, checks, credits, pulls, refetches, announcer);
     this.broadcast = new Broadcast(config, neighbours, holdings, announcer, random);
     this.replay = new Replay(random);
     this.bodyIntake =
@@ -96,6 +98,11 @@ public final class Gossip {
   /** Returns the part that tracks the announced transactions that are missing here. */
   public Pulls pulls() {
     return pulls;
+  }
+
+  /** Returns the part that repeats failed fetches from peers without a log. */
+  public Refetches refetches() {
+    return refetches;
   }
 
   /** Returns the part that verifies bodies from peers. */
@@ -274,6 +281,7 @@ public final class Gossip {
     gone.ifPresent(broadcast::onPeerDown);
     credits.onPeerDown(peer);
     pulls.onPeerDown(peer);
+    refetches.onPeerDown(peer);
   }
 
   // Own submissions.
@@ -359,6 +367,14 @@ public final class Gossip {
   /** A round of reconciliation has found these at a peer. */
   public void onReconciled(PeerId from, List<Announcement> entries, Instant now, Effects out) {
     entries.forEach(entry -> announcementIntake.onAnnounced(from, entry, false, now, out));
+  }
+
+  /** Forgets that a peer has failed to serve a transaction, and asks it again. */
+  public void fetchAgain(PeerId from, Announcement what, Instant now, Effects out) {
+    if (pulls.wasAsked(from, what.id())) {
+      pulls.onDeclined(from, what.id());
+    }
+    announcementIntake.onAnnounced(from, what, false, now, out);
   }
 
   /**
@@ -559,5 +575,6 @@ public final class Gossip {
     neighbours.checkInvariants(holdings::savingCostOf);
     holdings.checkInvariants();
     pulls.checkInvariants();
+    refetches.checkInvariants();
   }
 }

@@ -28,7 +28,8 @@ import java.util.function.Predicate;
  *       ten downloads.
  *   <li>A peer is never asked twice for the same transaction. Rationale: a peer that announces and
  *       does not serve causes one delay only. A peer that was lost and comes back starts again: its
- *       silence was the network's.
+ *       silence was the network's. So does a peer without a log, when {@link
+ *       dev.sorcha.peer.core.fallback.Refetches} repeats its announcement.
  *   <li>Silence, refusal, wrong bytes and a lost peer are one case: the next announcer is asked at
  *       once, chosen by a keyed hash. Rationale: an attacker that announces first, or mints IDs,
  *       cannot choose its place in the order.
@@ -429,8 +430,8 @@ public final class Pulls {
   }
 
   /**
-   * This node refuses the body that a peer has served. It forgets the announcement, so that a later
-   * one is judged again.
+   * This node refuses the body that a peer has served, or wants to ask that peer again. It forgets
+   * the announcement, so that a later one is judged again.
    */
   public void onDeclined(PeerId peer, TxId id) {
     onFailed(peer, id);

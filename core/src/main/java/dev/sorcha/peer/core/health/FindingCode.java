@@ -543,7 +543,8 @@ public enum FindingCode {
       Duration.ZERO,
       "Applications may have missed transactions",
       "The node was restored from a backup, was away or behind for longer than its peers keep"
-          + " transactions, or heard of one above its size limit. A leaf also reports the gaps"
+          + " transactions, or heard of one that is above its size limit or that no peer served."
+          + " A leaf also reports the gaps"
           + " of its hubs, which may concern other topics. Applications learn of it with"
           + " their next delivery. The finding ends after a day.",
       "if the applications need every transaction, import an export of an archive node, or of a"

@@ -90,16 +90,12 @@ final class UnaryRoutes {
     return route != null && !route.hasCalled;
   }
 
-  /**
-   * Returns the peers that are due for a ping. A route over REST is never idle, because it is
-   * polled.
-   */
+  /** Returns the peers that are due for a ping. A peer that answers polls never is. */
   Map<PeerId, PeerAddress> takeIdle(Instant now) {
     Map<PeerId, PeerAddress> idle = new LinkedHashMap<>();
     for (Map.Entry<PeerId, UnaryRoute> entry : routes.entrySet()) {
       UnaryRoute route = entry.getValue();
-      if (route.way.transport() == Protocol.REST
-          || route.pingAt.filter(now::isBefore).isPresent()) {
+      if (route.pingAt.filter(now::isBefore).isPresent()) {
         continue;
       }
       if (route.pingAt.isPresent()) {

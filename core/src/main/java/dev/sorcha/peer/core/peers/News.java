@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Peer exchange: sends newly reached peers to linked peers that have asked for a list.
@@ -74,8 +75,9 @@ final class News {
   }
 
   /** Sends the collected news to all listeners. */
-  void onDue(Effects out) {
+  void onDue(Predicate<PeerId> isBanned, Effects out) {
     isDue = false;
+    waiting.removeIf(isBanned);
     List<PeerInfo> told = new ArrayList<>();
     for (PeerId peer : waiting) {
       table

@@ -482,8 +482,8 @@ public final class PeerDirectory {
   }
 
   /** Sends the collected news. */
-  public void onNewsDue(Effects out) {
-    news.onDue(out);
+  public void onNewsDue(Instant now, Effects out) {
+    lists.onNewsDue(now, out);
   }
 
   // Health.

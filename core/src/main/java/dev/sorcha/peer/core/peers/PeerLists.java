@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -45,6 +46,7 @@ public final class PeerLists {
   private final Reachable reachable;
   private final RandomGenerator random;
   private final Unidentified unidentified;
+  private BiPredicate<PeerId, Instant> isBanned = (_, _) -> false;
 
   PeerLists(
       MembershipConfig config,
@@ -68,6 +70,16 @@ public final class PeerLists {
     this.reachable = reachable;
     this.random = random;
     this.unidentified = new Unidentified(config.refreshInterval());
+  }
+
+  /** A peer that is banned for violations stays in the table, but no list may name it. */
+  public void setBans(BiPredicate<PeerId, Instant> isBannedAt) {
+    isBanned = isBannedAt;
+  }
+
+  /** Sends the collected news to the peers that have asked for a list. */
+  void onNewsDue(Instant now, Effects out) {
+    news.onDue(peer -> isBanned.test(peer, now), out);
   }
 
   /**
@@ -147,8 +159,9 @@ public final class PeerLists {
   public Frame.Peers listFor(PeerId asker, int max, Instant now) {
     int share = table.size() < ALL_UP_TO ? table.size() : table.size() * HANDED_OUT_PERCENT / 100;
     int limit = Math.min(Math.min(max <= 0 ? Frame.MAX_PEERS : max, Frame.MAX_PEERS), share);
+    Predicate<PeerId> isLeftOut = peer -> peer.equals(asker) || isBanned.test(peer, now);
     return new Frame.Peers(
-        table.sample(limit, asker, now.minus(HANDED_OUT_FOR), random), table.size());
+        table.sample(limit, isLeftOut, now.minus(HANDED_OUT_FOR), random), table.size());
   }
 
   /** The answer to a call for peers, which also says when this node last saw each. */

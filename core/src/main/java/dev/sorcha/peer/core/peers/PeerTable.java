@@ -351,7 +351,8 @@ final class PeerTable {
   }
 
   /** A random sample, for another node, of the peers that this node reached lately. */
-  List<PeerInfo> sample(int max, PeerId asker, Instant since, RandomGenerator random) {
+  List<PeerInfo> sample(
+      int max, Predicate<PeerId> isLeftOut, Instant since, RandomGenerator random) {
     return answered
         .draw(
             max,
@@ -359,7 +360,7 @@ final class PeerTable {
                 row.failures == 0
                     && row.isReachedSince(since)
                     && row.info.hasAddress()
-                    && !row.info.id().equals(asker),
+                    && !isLeftOut.test(row.info.id()),
             random)
         .stream()
         .map(row -> row.info)

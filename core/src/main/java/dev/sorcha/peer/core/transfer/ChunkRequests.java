@@ -170,7 +170,7 @@ final class ChunkRequests {
   }
 
   private void askParts(Transfer transfer, Source source, Instant now, Effects out) {
-    ChunkTransports.Way way = ways.to(source.peer);
+    ChunkTransports.Way way = wayTo(source);
     if (way instanceof ChunkTransports.Way.Stream) {
       return;
     }
@@ -194,7 +194,7 @@ final class ChunkRequests {
   /** Without a manifest, the first suitable peer is asked for the whole body. */
   private void askForAll(Transfer transfer, boolean doubtful, Instant now, Effects out) {
     for (Source source : transfer.sources.values()) {
-      ChunkTransports.Way way = ways.to(source.peer);
+      ChunkTransports.Way way = wayTo(source);
       if (source.standing != Source.Standing.NEW
           || (!doubtful && announcers.isDoubtful(source.peer))
           || way instanceof ChunkTransports.Way.Link
@@ -219,5 +219,12 @@ final class ChunkRequests {
       }
       return;
     }
+  }
+
+  private ChunkTransports.Way wayTo(Source source) {
+    ChunkTransports.Way way = ways.to(source.peer);
+    return source.ignoresRanges && way instanceof ChunkTransports.Way.Ranges(var at)
+        ? new ChunkTransports.Way.Stream(at)
+        : way;
   }
 }

@@ -32,6 +32,9 @@ final class Source {
   boolean wantsCustody;
   Standing standing = Standing.NEW;
 
+  /** Whether the peer answers a request for a range of bytes with the whole body. */
+  boolean ignoresRanges;
+
   /** Positions of the requested chunks that have not arrived, with the time of each request. */
   final LinkedHashMap<Integer, Instant> asked = new LinkedHashMap<>();
 

@@ -248,6 +248,20 @@ public final class Transfers {
     onLacks(from, request.id(), why, now, out);
   }
 
+  /** A peer serves no ranges of bytes, so it is asked for the whole body instead. */
+  public void onRangeIgnored(PeerId from, TxId id) {
+    Transfer transfer = transfers.get(id);
+    Source source = transfer == null ? null : transfer.sources.get(from);
+    if (source != null && !source.ignoresRanges) {
+      source.ignoresRanges = true;
+      if (source.standing == Source.Standing.SENDS) {
+        source.asked.clear();
+        source.standing = Source.Standing.NEW;
+        requests.look();
+      }
+    }
+  }
+
   /** A peer asks to repeat a call after a while; others continue meanwhile. */
   public void onPostponed(
       PeerId from, Request.OfChunks request, Duration wait, Instant now, Effects out) {
@@ -487,6 +501,12 @@ public final class Transfers {
     return transfer == null
         ? !hasRoomFor(from) && isAnyArriving()
         : transfer.keeping || hasWorkingSource(transfer);
+  }
+
+  /** Whether a peer is asked for the body, or will be after a pause. */
+  public boolean hasSource(TxId id) {
+    Transfer transfer = transfers.get(id);
+    return transfer != null && (transfer.keeping || !transfer.sources.isEmpty());
   }
 
   private boolean hasRoomFor(PeerId announcer) {

@@ -245,7 +245,7 @@ final class PeerTableTest {
     SplittableRandom random = new SplittableRandom(3);
     Map<PeerInfo, Integer> counts = new HashMap<>();
     for (int i = 0; i < 2_000; i++) {
-      for (PeerInfo info : table.sample(5, peer(1), START, random)) {
+      for (PeerInfo info : table.sample(5, peer(1)::equals, START, random)) {
         counts.merge(info, 1, Integer::sum);
       }
     }

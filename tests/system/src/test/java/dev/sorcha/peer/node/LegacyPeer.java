@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.support.OpenSsl;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
@@ -16,12 +17,23 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import sorcha.peer.discovery.OriginalPeerDiscovery.PeerInfo;
+import sorcha.peer.discovery.OriginalPeerDiscovery.PeerListRequest;
+import sorcha.peer.discovery.OriginalPeerDiscovery.PeerListResponse;
+import sorcha.peer.discovery.OriginalPeerDiscovery.PeerStatus;
+import sorcha.peer.discovery.OriginalPeerDiscovery.PingRequest;
+import sorcha.peer.discovery.OriginalPeerDiscovery.PingResponse;
+import sorcha.peer.discovery.OriginalPeerDiscovery.RegisterPeerRequest;
+import sorcha.peer.discovery.OriginalPeerDiscovery.RegisterPeerResponse;
 import sorcha.peer.discovery.PeerDiscoveryGrpc;
 import sorcha.peer.transaction.OriginalTransactionDistribution.NotificationAck;
 import sorcha.peer.transaction.OriginalTransactionDistribution.TransactionChunk;
@@ -49,21 +61,38 @@ final class LegacyPeer implements AutoCloseable {
   final Queue<TransactionRequest> asked = new ConcurrentLinkedQueue<>();
   final PeerDiscoveryGrpc.PeerDiscoveryBlockingStub discovery;
   final TransactionDistributionGrpc.TransactionDistributionBlockingStub transactions;
+
+  /** The peers that it lists, and the ports of those that have registered with it. */
+  final Queue<PeerInfo> known = new ConcurrentLinkedQueue<>();
+
+  final Queue<Integer> registeredPorts = new ConcurrentLinkedQueue<>();
+
+  /** Whether the next request for a whole transaction fails with {@code UNAVAILABLE}. */
+  final AtomicBoolean failsNext = new AtomicBoolean();
+
   private final Server server;
   private final ManagedChannel channel;
 
+  /** A peer that serves only transactions. */
   LegacyPeer(Path folder, PeerAddress node) throws IOException, InterruptedException {
+    this(folder, node, false);
+  }
+
+  LegacyPeer(Path folder, PeerAddress node, boolean servesDiscovery)
+      throws IOException, InterruptedException {
     this.identity = OpenSsl.identity(folder);
-    this.server =
+    NettyServerBuilder services =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .sslContext(
                 GrpcSslContexts.forServer(identity.certificate(), identity.key())
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .clientAuth(ClientAuth.REQUIRE)
                     .build())
-            .addService(new Transactions())
-            .build()
-            .start();
+            .addService(new Transactions());
+    if (servesDiscovery) {
+      services.addService(new Discovery());
+    }
+    this.server = services.build().start();
     this.channel =
         NettyChannelBuilder.forAddress(node.host(), node.port())
             .sslContext(
@@ -103,6 +132,55 @@ final class LegacyPeer implements AutoCloseable {
         .build();
   }
 
+  /** Describes this peer. As in the original services, its ID is a name. */
+  PeerInfo info() {
+    return PeerInfo.newBuilder()
+        .setPeerId(name())
+        .setAddress("127.0.0.1")
+        .setPort(port())
+        .addSupportedProtocols("GrpcStream")
+        .addSupportedProtocols("Grpc")
+        .build();
+  }
+
+  private String name() {
+    return "node-" + port();
+  }
+
+  /** Fetches a transaction from the node with {@code StreamTransaction}. */
+  byte[] stream(String hash) {
+    List<ByteString> chunks = new ArrayList<>();
+    transactions
+        .streamTransaction(TransactionRequest.newBuilder().setTransactionHash(hash).build())
+        .forEachRemaining(chunk -> chunks.add(chunk.getChunkData()));
+    return ByteString.copyFrom(chunks).toByteArray();
+  }
+
+  private final class Discovery extends PeerDiscoveryGrpc.PeerDiscoveryImplBase {
+
+    @Override
+    public void getPeerList(PeerListRequest message, StreamObserver<PeerListResponse> answer) {
+      answer.onNext(
+          PeerListResponse.newBuilder().addAllPeers(known).setTotalPeers(known.size()).build());
+      answer.onCompleted();
+    }
+
+    @Override
+    public void registerPeer(
+        RegisterPeerRequest message, StreamObserver<RegisterPeerResponse> answer) {
+      registeredPorts.add(message.getPeerInfo().getPort());
+      answer.onNext(RegisterPeerResponse.newBuilder().setSuccess(true).build());
+      answer.onCompleted();
+    }
+
+    @Override
+    public void ping(PingRequest message, StreamObserver<PingResponse> answer) {
+      answer.onNext(
+          PingResponse.newBuilder().setPeerId(name()).setStatus(PeerStatus.ONLINE).build());
+      answer.onCompleted();
+    }
+  }
+
   private final class Transactions
       extends TransactionDistributionGrpc.TransactionDistributionImplBase {
 
@@ -120,6 +198,10 @@ final class LegacyPeer implements AutoCloseable {
       // A hash of zeros is a ping.
       if (!message.getTransactionHash().equals(NO_HASH)) {
         asked.add(message);
+        if (failsNext.getAndSet(false)) {
+          answer.onError(Status.UNAVAILABLE.asException());
+          return;
+        }
       }
       byte[] body = bodies.get(message.getTransactionHash());
       TransactionResponse.Builder response =

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.sorcha.peer.core.model.BootstrapNode;
+import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.config.SecuritySettings;
+import dev.sorcha.peer.ports.Ports;
 import dev.sorcha.peer.support.OpenSsl;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -18,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -169,6 +173,65 @@ class LegacyPeerIT {
                 .notifyTransaction(seed.notification(hash, body.length))
                 .getAlreadyKnown());
     assertThat(seed.asked).extracting(TransactionRequest::getTransactionHash).containsExactly(hash);
+  }
+
+  @Test
+  void failedFetchFromTheOnlyAnnouncerIsRepeated() {
+    register();
+    Transaction body = Nodes.transaction(100, 1);
+    seed.failsNext.set(true);
+
+    seed.transactions.notifyTransaction(seed.notification(seed.hold(body.bytes()), body.size()));
+
+    Nodes.awaitHeld(body, node);
+    assertThat(seed.asked).hasSize(2);
+  }
+
+  @Test
+  void joinsANetworkOfLegacyPeersAndExchangesFiveMegabytesBothWays() throws Exception {
+    PeerAddress address = new PeerAddress("127.0.0.1", Ports.unused());
+    try (LegacyPeer first = new LegacyPeer(root.resolve("first"), address, true);
+        LegacyPeer second = new LegacyPeer(root.resolve("second"), address, true)) {
+      first.known.add(second.info());
+      PeerNode birch =
+          nodes.start(
+              nodes
+                  .settings("birch")
+                  .with(changes -> {
+                    changes.port = address.port();
+                    changes.bootstrap = List.of(BootstrapNode.parse("127.0.0.1:" + first.port()));
+                  }));
+      for (LegacyPeer peer : List.of(first, second)) {
+        await().atMost(Nodes.SOON).until(() -> peer.registeredPorts.contains(address.port()));
+        var registration = RegisterPeerRequest.newBuilder().setPeerInfo(peer.info()).build();
+        assertThat(peer.discovery.registerPeer(registration).getSuccess()).isTrue();
+      }
+      assertThat(first.discovery.getPeerList(PeerListRequest.getDefaultInstance()).getPeersList())
+          .extracting(PeerInfo::getPort)
+          .containsExactly(second.port());
+
+      for (int size : List.of(1_000, 5_000_000)) {
+        Transaction inward = Nodes.transaction(size, 1);
+        var notification = first.notification(first.hold(inward.bytes()), size);
+        assertThat(first.transactions.notifyTransaction(notification).getWillRequest()).isTrue();
+        Nodes.awaitHeld(inward, birch);
+        fetchesWhenNotified(second, inward);
+
+        Transaction outward = Nodes.transaction(size, 2);
+        Nodes.submit(birch, outward);
+        fetchesWhenNotified(first, outward);
+        fetchesWhenNotified(second, outward);
+      }
+      await().atMost(Nodes.SOON).until(() -> Nodes.status(birch).outbox() == 0);
+    }
+  }
+
+  private static void fetchesWhenNotified(LegacyPeer peer, Transaction body) {
+    String hash = body.id().base64();
+    await()
+        .atMost(Nodes.SOON)
+        .until(() -> peer.notified.stream().anyMatch(it -> it.getTransactionHash().equals(hash)));
+    assertThat(Arrays.equals(peer.stream(hash), body.bytes())).isTrue();
   }
 
   @Test

@@ -17,8 +17,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -26,7 +24,6 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +51,7 @@ final class RestRoutesIT {
     nodes = new Nodes(root);
     node = nodes.start("alder");
     identity = NodeIdentity.loadOrCreate(Files.createDirectories(root.resolve("client")));
-    client = client(keys());
+    client = client(LegacyRestPeer.tls(identity));
   }
 
   @AfterEach
@@ -63,19 +60,7 @@ final class RestRoutesIT {
     nodes.close();
   }
 
-  private KeyManager[] keys() throws Exception {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setKeyEntry(
-        "node", identity.key(), new char[0], new Certificate[] {identity.certificate()});
-    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-    keys.init(store, new char[0]);
-    return keys.getKeyManagers();
-  }
-
-  private static HttpClient client(KeyManager[] keys) throws Exception {
-    SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(keys, new TrustManager[] {new OpenTrust(Optional.empty())}, null);
+  private static HttpClient client(SSLContext context) {
     return HttpClient.newBuilder().sslContext(context).version(HttpClient.Version.HTTP_1_1).build();
   }
 
@@ -346,10 +331,44 @@ final class RestRoutesIT {
 
   @Test
   void clientWithoutACertificateIsRefused() throws Exception {
-    try (HttpClient nobody = client(new KeyManager[0])) {
+    SSLContext context = SSLContext.getInstance("TLSv1.3");
+    context.init(new KeyManager[0], new TrustManager[] {new OpenTrust(Optional.empty())}, null);
+    try (HttpClient nobody = client(context)) {
       assertThatThrownBy(() ->
               nobody.send(to("/api/v1/peers/ping").build(), HttpResponse.BodyHandlers.ofString()))
           .isInstanceOf(IOException.class);
     }
+  }
+
+  /** System.Text.Json keeps the names of C# properties, and writes times in ISO 8601. */
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"PeerInfo\":%s}", "%s"})
+  void registrationOfACSharpServiceKeepsItsPort(String request) throws Exception {
+    String info =
+        """
+        {"PeerId":"node-7","Address":"127.0.0.1","Port":%d,"SupportedProtocols":["REST"],
+         "LastSeen":"2026-01-01T00:00:00+00:00","Capabilities":null}
+        """
+            .formatted(node.peerAddress().port());
+
+    JsonNode registered = json(post("/api/v1/peers/register", request.formatted(info)));
+
+    assertThat(registered.path("message").asString()).isEqualTo("known at " + node.peerAddress());
+  }
+
+  @Test
+  void notificationsAndParametersMayBeInPascalCase() throws Exception {
+    Transaction held = Nodes.transaction(100, 1);
+    Nodes.submit(node, held);
+    String notification =
+        "{\"TransactionHash\":\"%s\",\"Timestamp\":\"2026-01-01T00:00:00Z\",\"TransactionSize\":100}"
+            .formatted(held.id().base64());
+
+    JsonNode ack = json(post("/api/v1/transactions/notify", notification));
+
+    assertThat(ack.path("alreadyKnown").asBoolean()).isTrue();
+    assertThat(get("/api/v1/peers/list?MaxPeers=many").statusCode()).isEqualTo(400);
+    assertThat(get("/api/v1/peers/list?max_peers=many").statusCode()).isEqualTo(400);
+    assertThat(get("/api/v1/peers/ping?PeerId=" + "ab".repeat(32)).statusCode()).isEqualTo(403);
   }
 }

@@ -8,12 +8,11 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.loop.CoreInbox;
+import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
 import dev.sorcha.peer.wire.transaction.TransactionChunk;
 import dev.sorcha.peer.wire.transaction.TransactionRequest;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -30,10 +29,7 @@ final class ChunkReader implements ClientResponseObserver<TransactionRequest, Tr
   private final CoreInbox inbox;
   private final Consumer<Throwable> lost;
   private final AtomicBoolean over = new AtomicBoolean();
-  private final byte[] chunk = new byte[Chunk.SIZE];
-  private int filled;
-  private int place;
-  private int read;
+  private final ChunkCutter cutter;
   private @Nullable ClientCallStreamObserver<TransactionRequest> call;
 
   /**
@@ -44,6 +40,7 @@ final class ChunkReader implements ClientResponseObserver<TransactionRequest, Tr
     this.request = request;
     this.inbox = inbox;
     this.lost = lost;
+    this.cutter = new ChunkCutter(from, request);
   }
 
   @Override
@@ -58,7 +55,7 @@ final class ChunkReader implements ClientResponseObserver<TransactionRequest, Tr
     if (over.get()) {
       return;
     }
-    if (read == 0 && message.getSkippedChunks() != 0) {
+    if (!cutter.hasBegun() && message.getSkippedChunks() != 0) {
       if (message.getSkippedChunks() != request.skipChunks()) {
         fail(
             Failure.Kind.MALFORMED,
@@ -66,43 +63,22 @@ final class ChunkReader implements ClientResponseObserver<TransactionRequest, Tr
                 .formatted(message.getSkippedChunks(), request.skipChunks()));
         return;
       }
-      place = request.skipChunks();
-      read = place * Chunk.SIZE;
+      cutter.skip();
     }
-    if (data.isEmpty() || (long) read + data.size() > request.sizeBytes()) {
-      fail(Failure.Kind.MALFORMED, "chunk beyond the body's " + request.sizeBytes() + " bytes");
+    if (data.isEmpty()) {
+      fail(Failure.Kind.MALFORMED, "an empty chunk");
       return;
     }
-    read += data.size();
-    byte[] bytes = data.toByteArray();
-    List<Chunk> full = new ArrayList<>();
-    for (int at = 0; at < bytes.length; ) {
-      int taken = Math.min(bytes.length - at, Chunk.SIZE - filled);
-      System.arraycopy(bytes, at, chunk, filled, taken);
-      at += taken;
-      filled += taken;
-      if (filled == Chunk.SIZE || (at == bytes.length && read == request.sizeBytes())) {
-        full.add(Chunk.of(Arrays.copyOf(chunk, filled)));
-        filled = 0;
-      }
-    }
-    hand(full);
-  }
-
-  private void hand(List<Chunk> full) {
-    if (full.isEmpty()) {
-      more();
-    }
-    for (int i = 0; i < full.size(); i++) {
-      Input part =
-          new Input.Answered(
-              from, new Response.Part(request, place, request.sizeBytes(), full.get(i)));
-      place++;
-      if (i + 1 < full.size()) {
-        inbox.put(part);
+    try {
+      List<Input> parts = cutter.add(data.toByteArray());
+      if (parts.isEmpty()) {
+        more();
       } else {
-        inbox.put(part, this::more);
+        parts.subList(0, parts.size() - 1).forEach(inbox::put);
+        inbox.put(parts.getLast(), this::more);
       }
+    } catch (MalformedMessageException tooLong) {
+      fail(Failure.Kind.MALFORMED, tooLong.detail());
     }
   }
 
@@ -136,9 +112,10 @@ final class ChunkReader implements ClientResponseObserver<TransactionRequest, Tr
 
   @Override
   public void onCompleted() {
-    if (over.compareAndSet(false, true) && read < request.sizeBytes()) {
-      String detail = "the stream ended after " + read + " of " + request.sizeBytes() + " bytes";
-      inbox.put(new Input.CallFailed(from, request, new Failure(Failure.Kind.MALFORMED, detail)));
+    try {
+      cutter.requireEnd();
+    } catch (MalformedMessageException tooShort) {
+      fail(Failure.Kind.MALFORMED, tooShort.detail());
     }
   }
 }

@@ -212,7 +212,7 @@ final class RestCalls {
 
     private void answered(int status, byte[] content) {
       Optional<PeerId> peer = connection.tls().trust().presented();
-      if (status != 200 || peer.isEmpty()) {
+      if (status / 100 != 2 || peer.isEmpty()) {
         failed(true, new RestStatusException(status, content));
         connection.close(new RestStatusException(status, content));
         return;
@@ -281,10 +281,35 @@ final class RestCalls {
    */
   private void call(PeerId to, PeerAddress at, Request request, Request sent) {
     loop.execute(() -> {
-      if (!stopped) {
-        pool(new Target(to, at)).make(exchange(to, request, sent));
+      if (stopped) {
+        return;
+      }
+      RestPool pool = pool(new Target(to, at));
+      switch (request) {
+        case Request.Get _, Request.GetPart _, Request.Stream _ -> fetch(to, pool, request);
+        default -> pool.make(exchange(to, request, sent));
       }
     });
+  }
+
+  private void fetch(PeerId from, RestPool pool, Request request) {
+    // A further attempt waits until the connection is done with the answer that has caused it.
+    Consumer<RestExchange> send =
+        exchange ->
+            loop.execute(() -> {
+              if (!stopped) {
+                pool.make(exchange);
+              }
+            });
+    new RestFetch(
+            from,
+            request,
+            pool.abilities,
+            timeouts.millisFor(request),
+            inbox,
+            send,
+            (status, content) -> outcome(from, request, status, content, tls.rules()))
+        .begin();
   }
 
   private RestExchange exchange(PeerId to, Request request, Request sent) {
@@ -292,11 +317,14 @@ final class RestCalls {
         message(sent),
         request instanceof Request.Poll ? POLL_MILLIS : timeouts.millisFor(request),
         (status, content) -> answered(to, request, status, content),
-        why ->
-            inbox.put(
-                why instanceof Postponed later
-                    ? new Input.Answered(to, new Response.Later(request, later.pause()))
-                    : new Input.CallFailed(to, request, Statuses.ofConnection(why))));
+        why -> inbox.put(failure(to, request, why)));
+  }
+
+  /** Describes a request that has ended without an answer. */
+  static Input failure(PeerId to, Request request, Throwable why) {
+    return why instanceof Postponed later
+        ? new Input.Answered(to, new Response.Later(request, later.pause()))
+        : new Input.CallFailed(to, request, Statuses.ofConnection(why));
   }
 
   private RestExchange.Message message(Request request) {
@@ -337,14 +365,8 @@ final class RestCalls {
                   UnsafeByteOperations.unsafeWrap(chunk.buffer()),
                   RestAnswer.JSON)
               .with("content-range", ByteRange.of(place, size).contentRange());
-      case Request.GetPart(var id, var place, var size) ->
-          RestExchange.Message.get(RestRoutes.TRANSACTIONS + id.hex(), RestAnswer.OCTETS)
-              .with("range", ByteRange.of(place, size).range());
-      case Request.Stream stream -> throw new IllegalArgumentException("only over gRPC: " + stream);
-      case Request.Get(var id) ->
-          RestExchange.Message.get(
-              RestRoutes.TRANSACTIONS + id.hex(),
-              RestAnswer.OCTETS + ", " + RestAnswer.JSON + ";q=0.5");
+      case Request.Get _, Request.GetPart _, Request.Stream _ ->
+          throw new IllegalArgumentException("a request for RestFetch: " + request);
     };
   }
 
@@ -360,11 +382,16 @@ final class RestCalls {
   /** Reads an answer, or what is wrong with it. */
   static Input outcome(PeerId from, Request request, int status, byte[] content, TrustRules rules) {
     try {
-      if (status == 404 && request instanceof Request.Get get) {
+      // ASP.NET answers 204 if a handler returns null.
+      boolean isAbsent = status == 404 || status == 204;
+      if (isAbsent && request instanceof Request.Get get) {
         return new Input.Answered(from, new Response.NotFound(get));
       }
-      if (request instanceof Request.GetPart part && (status == 404 || status == 416)) {
+      if (request instanceof Request.GetPart part && (isAbsent || status == 416)) {
         return new Input.Answered(from, new Response.NoPart(part));
+      }
+      if (isAbsent && request instanceof Request.Stream stream) {
+        return new Input.Answered(from, new Response.NoPart(stream));
       }
       if (request instanceof Request.GetPart part && status == 206) {
         LargeCodec.requireChunk(content.length);
@@ -372,7 +399,7 @@ final class RestCalls {
         return new Input.Answered(
             from, new Response.Part(part, part.chunkIndex(), part.sizeBytes(), chunk));
       }
-      return status != 200
+      return status / 100 != 2
           ? new Input.CallFailed(
               from, request, Statuses.ofConnection(new RestStatusException(status, content)))
           : new Input.Answered(from, response(request, content, rules));
@@ -385,6 +412,11 @@ final class RestCalls {
       throws MalformedMessageException {
     ByteString content = UnsafeByteOperations.unsafeWrap(bytes);
     return switch (request) {
+      // The specification gives the routes no bodies, so a bare status of success must do.
+      case Request.Register register when content.isEmpty() ->
+          new Response.Registered(register, true, "");
+      case Request.Notify notify when content.isEmpty() ->
+          new Response.Ack(notify, false, true, Optional.empty());
       case Request.Register register -> {
         var message = RestJson.read(content, RegisterPeerResponse.newBuilder());
         yield new Response.Registered(register, message.getSuccess(), message.getMessage());
@@ -415,6 +447,10 @@ final class RestCalls {
 
   private static Response news(Request.Poll poll, ByteString content)
       throws MalformedMessageException {
+    // A legacy peer takes the path for a hash, and may answer with a TransactionResponse.
+    if (!content.toStringUtf8().contains("\"next\"")) {
+      throw new MalformedMessageException("news: the field 'next' is missing");
+    }
     var message = RestJson.read(content, News.newBuilder()).build();
     if (message.getAnnouncementsCount() > Frame.MAX_ANNOUNCED
         || message.getWantedCount() > Frame.MAX_ASKED) {

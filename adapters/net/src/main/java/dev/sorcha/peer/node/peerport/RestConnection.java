@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.peerport.limits.PortLimits;
 import dev.sorcha.peer.node.sockets.Buffers;
 import dev.sorcha.peer.node.tls.PeerTls;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -29,6 +30,7 @@ import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslHandler;
@@ -140,6 +142,7 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
                         .addLast(
                             new HttpClientCodec(
                                 PortLimits.REQUEST_LINE_BYTES, limits.headerBytes(), 16 << 10))
+                        .addLast(new StreamedAnswers(connection))
                         .addLast(new HttpObjectAggregator(limits.contentBytes()))
                         .addLast(connection);
                   }
@@ -270,7 +273,7 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     pending = null;
-    Optional<Throwable> refusal = refusal(response);
+    Optional<Throwable> refusal = refusal(response, response.content());
     if (refusal.isPresent()) {
       exchange.fail(refusal.get());
       end(refusal.get());
@@ -297,19 +300,37 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
       end(bad);
       return;
     }
-    if (!HttpUtil.isKeepAlive(response)) {
-      end(new IOException("closed by the peer"));
-    } else {
+    continueIf(HttpUtil.isKeepAlive(response));
+  }
+
+  /** Returns the waiting request, if it has a reader for the answer that begins with this head. */
+  Optional<RestExchange> streamedExchange(HttpResponse head) {
+    return Optional.ofNullable(pending)
+        .filter(exchange -> exchange.reader.isPresent() && head.status().code() == 200)
+        .filter(_ -> refusal(head, Unpooled.EMPTY_BUFFER).isEmpty());
+  }
+
+  /** A reader has taken the last byte of its answer. */
+  void onAnswerEnded(boolean isKeptAlive) {
+    pending = null;
+    answeredOnce = true;
+    continueIf(isKeptAlive);
+  }
+
+  private void continueIf(boolean isKeptAlive) {
+    if (isKeptAlive) {
       owner.onIdle(this);
+    } else {
+      end(new IOException("closed by the peer"));
     }
   }
 
   /** Which end refuses the other's network or certificate, if one does. */
-  private Optional<Throwable> refusal(FullHttpResponse response) {
+  private Optional<Throwable> refusal(HttpResponse response, ByteBuf content) {
     Optional<Exclusion> theirs =
         Exclusion.ofWord(response.headers().get(NetworkHeader.REFUSAL, ""));
     if (theirs.isPresent()) {
-      String body = response.content().toString(StandardCharsets.UTF_8);
+      String body = content.toString(StandardCharsets.UTF_8);
       return Optional.of(
           new RestRefusalException(
               theirs.get(),

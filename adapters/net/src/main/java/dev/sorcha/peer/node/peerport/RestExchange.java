@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.peerport;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
 import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.Optional;
@@ -42,13 +43,33 @@ final class RestExchange {
     }
   }
 
+  /** Takes an answer with status 200 while it arrives, in place of the listener for answers. */
+  interface Reader {
+
+    /**
+     * Returns whether the content is wanted. If it is not, the connection closes.
+     *
+     * @param contentLength -1 if it is unknown
+     */
+    boolean onBegun(String contentType, long contentLength);
+
+    /** Returns whether it has passed something on. Only then will it call {@code handled}. */
+    boolean onContent(byte[] content, Runnable handled) throws MalformedMessageException;
+
+    void onEnded() throws MalformedMessageException;
+  }
+
   final Message message;
   final long deadlineMillis;
+  final Optional<Reader> reader;
   private final BiConsumer<Integer, byte[]> answered;
   private final Consumer<Throwable> failed;
 
   /** Whether it was sent before, on a connection that turned out to be closed. */
   boolean sentBefore;
+
+  /** Whether its reader has passed something on since the deadline was set, which renews that. */
+  boolean hasAdvanced;
 
   private boolean over;
   @Nullable Future<?> deadline;
@@ -58,6 +79,16 @@ final class RestExchange {
       long deadlineMillis,
       BiConsumer<Integer, byte[]> answered,
       Consumer<Throwable> failed) {
+    this(message, deadlineMillis, Optional.empty(), answered, failed);
+  }
+
+  RestExchange(
+      Message message,
+      long deadlineMillis,
+      Optional<Reader> reader,
+      BiConsumer<Integer, byte[]> answered,
+      Consumer<Throwable> failed) {
+    this.reader = reader;
     this.message = message;
     this.deadlineMillis = deadlineMillis;
     this.answered = answered;
@@ -80,7 +111,8 @@ final class RestExchange {
     }
   }
 
-  private boolean end() {
+  /** Ends the exchange without telling a listener. Returns whether it was still open. */
+  boolean end() {
     boolean first = !over;
     over = true;
     Optional.ofNullable(deadline).ifPresent(timer -> timer.cancel(false));

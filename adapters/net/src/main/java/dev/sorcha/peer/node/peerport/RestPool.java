@@ -26,6 +26,8 @@ final class RestPool implements RestConnection.Owner {
     RestConnection open(PeerAddress address, RestConnection.Owner owner) throws SSLException;
   }
 
+  final RestFetch.Abilities abilities = new RestFetch.Abilities();
+
   private final PeerAddress address;
   private final Opener opener;
   private final EventLoop loop;
@@ -48,13 +50,22 @@ final class RestPool implements RestConnection.Owner {
       exchange.fail(new RestStatusException(503, "too many bytes wait for this peer"));
       return;
     }
-    exchange.deadline =
-        loop.schedule(() -> late(exchange), exchange.deadlineMillis, TimeUnit.MILLISECONDS);
+    setDeadline(exchange);
     waiting.add(exchange);
     pump();
   }
 
+  private void setDeadline(RestExchange exchange) {
+    exchange.hasAdvanced = false;
+    exchange.deadline =
+        loop.schedule(() -> late(exchange), exchange.deadlineMillis, TimeUnit.MILLISECONDS);
+  }
+
   private void late(RestExchange exchange) {
+    if (exchange.hasAdvanced) {
+      setDeadline(exchange);
+      return;
+    }
     waiting.remove(exchange);
     exchange.fail(new TimeoutException("no answer in time"));
     // Its connection must close, or it would give the late answer to the next request.

@@ -15,7 +15,9 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.peerport.codec.JsonBodyDecoder;
 import dev.sorcha.peer.node.peerport.codec.LinkMessages;
+import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
 import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
 import dev.sorcha.peer.node.peerport.codec.RestJson;
 import dev.sorcha.peer.node.tls.NoRules;
@@ -93,6 +95,9 @@ public final class HttpAnswers implements FuzzTarget {
     Request request = REQUESTS.get((input[0] & 0xff) % REQUESTS.size());
     int status = STATUSES[input[1] & 3];
     byte[] content = Arrays.copyOfRange(input, 2, input.length);
+    if (request instanceof Request.Get) {
+      decodeAsStream(content);
+    }
     switch (RestCalls.outcome(PEER, request, status, content, new NoRules())) {
       case Input.Answered(var from, var response) -> {
         assertThat(response.request()).isEqualTo(request);
@@ -101,6 +106,15 @@ public final class HttpAnswers implements FuzzTarget {
       case Input.CallFailed(var to, var failed, var why) ->
           assertThat(why.detail()).hasSizeLessThan(LinkMessages.MAX_DETAIL);
       default -> throw new AssertionError("neither an answer nor a failure");
+    }
+  }
+
+  /** The same answer is decoded while it arrives if its body was announced as large. */
+  private static void decodeAsStream(byte[] content) {
+    try {
+      assertThat(new JsonBodyDecoder().decode(content)).hasSizeLessThanOrEqualTo(content.length);
+    } catch (MalformedMessageException refused) {
+      assertThat(refused.detail()).hasSizeLessThan(LinkMessages.MAX_DETAIL);
     }
   }
 

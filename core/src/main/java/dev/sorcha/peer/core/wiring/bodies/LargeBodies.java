@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.wiring.bodies;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
@@ -198,8 +199,18 @@ public final class LargeBodies {
   }
 
   public void onCallFailed(
-      PeerId from, Request.OfChunks request, String why, Instant now, Effects out) {
-    transfers.onCallFailed(from, request, why, now, out);
+      PeerId from, Request.OfChunks request, Failure failure, Instant now, Effects out) {
+    if (request instanceof Request.GetPart && failure.kind() == Failure.Kind.UNIMPLEMENTED) {
+      transfers.onRangeIgnored(from, request.id());
+    } else {
+      transfers.onCallFailed(from, request, failure.toString(), now, out);
+    }
+  }
+
+  /** A peer answers a call that it does not have the body. */
+  public void onNoPart(PeerId from, Request.OfChunks request, Instant now, Effects out) {
+    transfers.onCallFailed(from, request, "not there", now, out);
+    gossip.refetches().onRefused(from, request.id());
   }
 
   public void onPostponed(
@@ -264,6 +275,7 @@ public final class LargeBodies {
   public void onSaveFailed(TxId id, String detail, Effects out) {
     out.publish(new NodeEvent.StorageFailed(id, detail));
     transfers.onSaveFailed(id, detail, out);
+    gossip.refetches().onArrived(id);
     repairs.remove(id);
   }
 
@@ -307,6 +319,11 @@ public final class LargeBodies {
 
   public Optional<Report.Arriving> arriving(TxId id) {
     return transfers.arriving(id);
+  }
+
+  /** Whether a peer is asked for the body, or will be after a pause. */
+  public boolean hasSource(TxId id) {
+    return transfers.hasSource(id);
   }
 
   public boolean isExpected(PeerId from, TxId id) {

@@ -37,6 +37,7 @@ public final class TransactionPeers {
    * @param streams whether the peer accepts lists of announcements
    */
   void onUp(PeerId peer, boolean streams) {
+    updateRefetches(peer);
     if (links.isLeaf(peer)) {
       gossip.onLeafUp(peer);
       return;
@@ -49,12 +50,17 @@ public final class TransactionPeers {
     }
   }
 
+  private void updateRefetches(PeerId peer) {
+    gossip.refetches().onPeerUp(peer, links.isLeaf(peer) || links.streams().speaksOurs(peer));
+  }
+
   /** Recent transactions to announce to a peer that has just become reachable. */
   List<Announcement> recent() {
     return gossip.recent(outbox::contains);
   }
 
   void onOurs(PeerId peer, Instant now, Effects out) {
+    updateRefetches(peer);
     if (!links.isLeaf(peer)) {
       gossip.onOurs(peer);
     }
@@ -62,6 +68,7 @@ public final class TransactionPeers {
   }
 
   void onRerouted(PeerId peer, boolean streams, Effects out) {
+    updateRefetches(peer);
     gossip.onTransportChanged(peer, streams);
     large.onTransportChanged(peer, out);
   }

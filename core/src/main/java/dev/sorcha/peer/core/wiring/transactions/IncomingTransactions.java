@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.fallback.Refetches;
 import dev.sorcha.peer.core.gossip.BodyVerdict;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.link.Links;
@@ -192,6 +193,7 @@ public final class IncomingTransactions {
       senders.onNewTransaction(from, verdict == BodyVerdict.NEW, now, out);
     }
     if (verdict == BodyVerdict.WRONG_BYTES) {
+      gossip.refetches().onWrongBytes(from, claimed);
       String detail = "bytes of " + transaction.id() + " as " + claimed;
       senders.onOffence(from, Offence.WRONG_BYTES, detail, now, out);
     }
@@ -210,12 +212,49 @@ public final class IncomingTransactions {
 
   public void onNotServed(PeerId from, TxId id, boolean silent, Instant now, Effects out) {
     gossip.bodies().onNotServed(from, id, out);
+    if (!silent) {
+      gossip.refetches().onRefused(from, id);
+    }
     if (gossip.pulls().isWithheld(id)) {
       senders.onWithheld(now, out);
     }
     if (reconcile.onNotServed(from, id, silent, now, out)) {
       onFalseClaims(from, now, out);
     }
+  }
+
+  /** A call for a body has failed, or the peer has answered it without the body. */
+  public void onGetFailed(PeerId from, TxId id, boolean isRefusal, Effects out) {
+    gossip.bodies().onNotServed(from, id, out);
+    if (isRefusal) {
+      gossip.refetches().onRefused(from, id);
+    }
+  }
+
+  public void onRefetchDue(Instant now, Effects out) {
+    Refetches.Fetcher fetcher =
+        new Refetches.Fetcher() {
+          @Override
+          public boolean has(TxId id) {
+            return gossip.holdings().has(id);
+          }
+
+          @Override
+          public boolean isFetching(TxId id) {
+            return gossip.isFetching(id) || large.hasSource(id);
+          }
+
+          @Override
+          public boolean isBanned(PeerId peer) {
+            return senders.isBanned(peer, now);
+          }
+
+          @Override
+          public void fetchAgain(PeerId from, Announcement what) {
+            gossip.fetchAgain(from, what, now, out);
+          }
+        };
+    gossip.refetches().onDue(fetcher, now, out);
   }
 
   public void onReconcileDue(Instant now, Effects out) {

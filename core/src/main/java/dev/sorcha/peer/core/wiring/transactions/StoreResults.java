@@ -76,6 +76,9 @@ public final class StoreResults {
     if (isOld) {
       gossip.seen().gone(id);
     }
+    if (!gossip.holdings().isSeen(id)) {
+      gossip.refetches().onArrived(id);
+    }
     catchUp.onKept(id, now, out);
     catchUp.recovery().comparisons().onStored();
     imports.onKept(id, kept.flushed(), kept.already(), out);
@@ -101,6 +104,7 @@ public final class StoreResults {
           submissions.onNotSaved(transaction.id(), code, detail, now, out);
       case Change.Keep(var transaction, var from, _, _, _) -> {
         unsaved.onNotSaved(from, new Announcement(transaction.id(), transaction.size()));
+        gossip.refetches().onArrived(transaction.id());
         gossip.onSaveFailed(transaction.id(), detail, out);
         catchUp.recovery().comparisons().onSaveFailed();
         catchUp.reader().onSaveFailed(transaction.id(), detail, now, out);
