@@ -29,12 +29,14 @@ record ReportedState(PeerNode node, Path dataDir) {
   static final String OPERATOR = "api.token";
 
   HttpRequest.Builder request(String tokenName, String path) throws IOException {
-    String token =
-        tokenName.equals(OPERATOR)
-            ? Files.readString(dataDir.resolve(OPERATOR)).strip()
-            : grants().stream().filter(it -> it[0].equals(tokenName)).findFirst().orElseThrow()[2];
     return HttpRequest.newBuilder(node.api().orElseThrow().resolve("/api/v1/" + path))
-        .header("Authorization", "Bearer " + token);
+        .header("Authorization", "Bearer " + token(tokenName));
+  }
+
+  String token(String tokenName) throws IOException {
+    return tokenName.equals(OPERATOR)
+        ? Files.readString(dataDir.resolve(OPERATOR)).strip()
+        : grants().stream().filter(it -> it[0].equals(tokenName)).findFirst().orElseThrow()[2];
   }
 
   HttpRequest.Builder publication(String tokenName, String topic, String text) throws IOException {
@@ -63,15 +65,19 @@ record ReportedState(PeerNode node, Path dataDir) {
 
   /** Returns the messages that a value of the parameter {@code topics} selects. */
   List<JsonNode> messages(String topics) throws Exception {
-    List<JsonNode> messages = new ArrayList<>();
+    return all("messages?topics=" + topics + "&strangers=true&", "messages");
+  }
+
+  /** Returns the items of all pages of a list that is ordered by position. */
+  private List<JsonNode> all(String pathWithQuery, String member) throws Exception {
+    List<JsonNode> items = new ArrayList<>();
     while (true) {
-      String after = messages.isEmpty() ? "0" : text(messages.getLast(), "position");
-      JsonNode page =
-          read("messages?topics=" + topics + "&strangers=true&after=" + after).required("messages");
+      String after = items.isEmpty() ? "0" : text(items.getLast(), "position");
+      JsonNode page = read(pathWithQuery + "after=" + after).required(member);
       if (page.isEmpty()) {
-        return messages;
+        return items;
       }
-      page.forEach(messages::add);
+      page.forEach(items::add);
     }
   }
 
@@ -136,8 +142,7 @@ record ReportedState(PeerNode node, Path dataDir) {
       String name = text(row, "name");
       String topics = list(row.path("topics").valueStream().map(JsonNode::asString).sorted());
       found.add("subscriber %s %s %s".formatted(name, text(row, "acknowledged"), topics));
-      JsonNode rejections = read("subscribers/" + name + "/rejections");
-      for (JsonNode item : rejections.path("withoutCopy")) {
+      for (JsonNode item : read("subscribers/" + name + "/rejections").path("withoutCopy")) {
         found.add(
             "counted %s %s"
                 .formatted(
@@ -145,7 +150,7 @@ record ReportedState(PeerNode node, Path dataDir) {
                     columns(
                         item, "origin", "count", "firstPosition", "lastPosition", "rejectedAt")));
       }
-      for (JsonNode item : rejections.required("rejections")) {
+      for (JsonNode item : all("subscribers/" + name + "/rejections?", "rejections")) {
         String state = item.required("retrying").asBoolean() ? "retrying" : "kept";
         found.add(
             "rejection %s %s %s %s"

@@ -2,7 +2,6 @@ package dev.sorcha.peer.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.ports.Ports;
@@ -55,14 +54,8 @@ final class TutorialPageIT {
   @Test
   @Timeout(value = 6, unit = TimeUnit.MINUTES)
   void vesselPrintsWhatThePageShows() throws Exception {
-    Path jar = Checkout.file("sinks/target/sorcha-peer-sinks-" + Checkout.version() + ".jar");
-    assumeTrue(Files.exists(jar), jar + " is made by Maven's phase 'package'");
-    assumeTrue(
-        new ProcessBuilder("sh", "-c", "command -v mosquitto && command -v mosquitto_sub")
-                .start()
-                .waitFor()
-            == 0,
-        "Mosquitto is not installed");
+    Path jar = SinkPackage.jar();
+    SinkPackage.assumeMosquitto();
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     install(
         "sorcha-peer-sink", "'%s' -XX:TieredStopAtLevel=1 -Xmx128m -jar '%s'".formatted(java, jar));

@@ -1,0 +1,28 @@
+package dev.sorcha.peer.node;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.sorcha.peer.support.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The packaged sink program, which is not on the class path of these tests. */
+public final class SinkPackage {
+
+  private SinkPackage() {}
+
+  /** Returns its jar, or skips the test if that was not built. */
+  public static Path jar() {
+    Path jar = Checkout.file("sinks/target/sorcha-peer-sinks-" + Checkout.version() + ".jar");
+    assumeTrue(Files.exists(jar), jar + " is made by Maven's phase 'package'");
+    return jar;
+  }
+
+  /** Skips the test unless the broker for the MQTT bridge is installed, with its commands. */
+  static void assumeMosquitto() throws IOException, InterruptedException {
+    String check = "command -v mosquitto && command -v mosquitto_pub && command -v mosquitto_sub";
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", check).start().waitFor() == 0, "Mosquitto is not installed");
+  }
+}
