@@ -52,6 +52,39 @@ final class SettingsFileTest {
     return Secrets.of(settings).mask(file.describe(mistake));
   }
 
+  /** {@code ReleasedNamesTest} keeps the keys. */
+  @ParameterizedTest
+  @CsvSource({
+    "reject, retry, 500ms",
+    "forward, reject, 5s",
+    "reject, retry, 5m",
+    "reject, retry, 1h"
+  })
+  void releasedValuesAreAccepted(String onLate, String onFailure, String linger) throws Exception {
+    Settings settings =
+        read(
+            """
+            data-dir: %s
+            subscriber: a
+            topics: a
+            on-late: %s
+            on-failure: %s
+            mqtt:
+              url: mqtts://broker.invalid
+              to-broker: out/{origin}/{topic}/{name}
+              from-broker: [{filters: a, topic: b, linger: %s}]
+            """
+                .formatted(root, onLate, onFailure, linger));
+
+    assertThat(settings.selection())
+        .isEqualTo(onLate.equals("forward") ? SinkFilter.ALL : SinkFilter.IN_ORDER);
+    assertThat(settings.rejectAfter().isPresent()).isEqualTo(onFailure.equals("reject"));
+    assertThat(settings.opener()).isNotNull();
+    try (PeerClient client = settings.client()) {
+      assertThat(settings.importers(client, Secrets.of(settings))).hasSize(1);
+    }
+  }
+
   @Test
   void fileInAnotherEncodingIsRefusedWithTheRemedy() throws Exception {
     Path path = Files.writeString(root.resolve("sink.yaml"), "after: 0", StandardCharsets.UTF_16);

@@ -46,6 +46,13 @@ public final class PythonPackage {
     return python;
   }
 
+  /** Returns the public names and signatures of the package's sources, one fact per line. */
+  public static List<String> publicNames() throws IOException, InterruptedException {
+    List<String> command =
+        List.of("env", "PYTHONPATH=src", SYSTEM_PYTHON, "-B", "tests/public_names.py");
+    return run(sources(), command).lines().toList();
+  }
+
   /** Copies the files that {@code build/package} puts into the tarball. */
   static void copyTo(Path target) throws IOException {
     Path code = Files.createDirectories(target.resolve("src/sorcha_peer"));
@@ -78,11 +85,12 @@ public final class PythonPackage {
     run(python.resolveSibling("."), command);
   }
 
-  private static void run(Path folder, List<String> command)
+  private static String run(Path folder, List<String> command)
       throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as("%s printed:%n%s", command, output).isZero();
+    return output;
   }
 }

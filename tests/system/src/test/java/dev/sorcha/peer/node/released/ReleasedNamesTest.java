@@ -3,15 +3,20 @@ package dev.sorcha.peer.node.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.node.PythonPackage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands, routes, JSON members, gRPC names, keys, metrics and events of the releases stay. */
+/**
+ * Commands, routes, JSON members, gRPC names, keys, metrics and events of the releases stay, and so
+ * do the settings of sinks and the Python package's names.
+ */
 final class ReleasedNamesTest {
 
   @TempDir Path folder;
@@ -25,6 +30,18 @@ final class ReleasedNamesTest {
   @Test
   void everyReleasedNameIsOfferedAndEveryOfferedNameIsRecorded() throws Exception {
     PromisedLines.named("names.txt").assertMatches(OfferedNames.all());
+  }
+
+  @Test
+  @Tag("system")
+  void settingsOfTheSinksAndTheBridgeAreKeptAndRecorded() throws Exception {
+    PromisedLines.named("sinks.txt").assertMatches(SinkSettingNames.all());
+  }
+
+  @Test
+  @Tag("system")
+  void namesAndSignaturesOfThePythonPackageAreKeptAndRecorded() throws Exception {
+    PromisedLines.named("python.txt").assertMatches(PythonPackage.publicNames());
   }
 
   @Test
