@@ -15,8 +15,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Compares the public Java types with those of the releases, using japicmp. A record that gains a
@@ -62,6 +60,7 @@ final class ReleasedApiTest {
   }
 
   @Test
+  @Tag("long")
   void typesOfC70feceAreKept() throws Exception {
     assertThat(new ReleasedApi("c70fece").breaksIn(ReleasedApi.currentClassPath())).isEmpty();
   }
@@ -71,14 +70,14 @@ final class ReleasedApiTest {
     assertThat(new ReleasedApi("c589218").breaksIn(ReleasedApi.currentClassPath())).isEmpty();
   }
 
-  /** The settings and reports behind {@code PeerNode} must be able to grow with the node. */
-  @ParameterizedTest
-  @CsvSource({"c70fece, 0.3.0", "c589218, 0.4.0"})
-  void typesOfApplicationsKeepTheirShapesAndTheChangelogNamesOtherChanges(
-      String commit, String version) throws Exception {
-    List<String> reshaped = new ReleasedApi(commit).reshapedIn(ReleasedApi.currentClassPath());
-    String laterVersions =
-        Files.readString(Path.of("../CHANGELOG.md")).split("\n## " + version + "\n", 2)[0];
+  /**
+   * The settings and reports behind {@code PeerNode} must be able to grow with the node. The newest
+   * release is enough, because it passed this test against the one before it.
+   */
+  @Test
+  void typesOfApplicationsKeepTheirShapesAndTheChangelogNamesOtherChanges() throws Exception {
+    List<String> reshaped = new ReleasedApi("c589218").reshapedIn(ReleasedApi.currentClassPath());
+    String laterVersions = Files.readString(Path.of("../CHANGELOG.md")).split("\n## 0.4.0\n", 2)[0];
 
     assertThat(reshaped).noneMatch(name -> name.matches("(client|node\\.embed|test)\\..*"));
     assertThat(reshaped)

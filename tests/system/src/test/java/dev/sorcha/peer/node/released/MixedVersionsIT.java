@@ -31,9 +31,14 @@ final class MixedVersionsIT {
   @TempDir Path folder;
 
   @ParameterizedTest(name = "{0} is the founder: {1}")
+  @CsvSource({"38fcef5, true", "38fcef5, false", "c589218, true", "c589218, false"})
+  void memberJoinsExchangesTransactionsAndIsRemoved(String commit, boolean founderIsReleased)
+      throws Exception {
+    assertMemberWorks(commit, founderIsReleased);
+  }
+
+  @ParameterizedTest(name = "{0} is the founder: {1}")
   @CsvSource({
-    "38fcef5, true",
-    "38fcef5, false",
     "1f40920, true",
     "1f40920, false",
     "6948564, true",
@@ -41,8 +46,13 @@ final class MixedVersionsIT {
     "c70fece, true",
     "c70fece, false"
   })
-  void memberJoinsExchangesTransactionsAndIsRemoved(String commit, boolean founderIsReleased)
-      throws Exception {
+  @Tag("long")
+  void memberOfAReleaseBetweenTheOldestAndTheNewestWorksToo(
+      String commit, boolean founderIsReleased) throws Exception {
+    assertMemberWorks(commit, founderIsReleased);
+  }
+
+  private void assertMemberWorks(String commit, boolean founderIsReleased) throws Exception {
     try (Program released = Program.released(commit, folder);
         Program current = Program.cached(folder)) {
       Program founding = founderIsReleased ? released : current;
@@ -82,7 +92,18 @@ final class MixedVersionsIT {
   @ValueSource(booleans = {true, false})
   void leafGetsOnlyItsTopicsAndBothEndsCatchUpAfterAnAbsence(boolean hubIsReleased)
       throws Exception {
-    try (Program released = Program.released("c70fece", folder);
+    assertLeafWorks("c589218", hubIsReleased);
+  }
+
+  @ParameterizedTest(name = "the hub is released: {0}")
+  @ValueSource(booleans = {true, false})
+  @Tag("long")
+  void leafOrHubOfTheFirstReleaseWithLeavesWorksToo(boolean hubIsReleased) throws Exception {
+    assertLeafWorks("c70fece", hubIsReleased);
+  }
+
+  private void assertLeafWorks(String commit, boolean hubIsReleased) throws Exception {
+    try (Program released = Program.released(commit, folder);
         Program current = Program.cached(folder)) {
       Program ofHub = hubIsReleased ? released : current;
       Program ofLeaf = hubIsReleased ? current : released;
@@ -123,6 +144,7 @@ final class MixedVersionsIT {
 
   @ParameterizedTest(name = "the hub is released: {0}")
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void releasedPeerGetsAPriorityTopicInTheOrderOfPublication(boolean hubIsReleased)
       throws Exception {
     try (Program released = Program.released("c70fece", folder);

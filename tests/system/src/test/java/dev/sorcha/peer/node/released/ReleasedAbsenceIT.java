@@ -52,6 +52,8 @@ final class ReleasedAbsenceIT {
    */
   private static final Absence UNDECODED = new Absence("1f40920", Role.BRANCH, Role.HUB, 5_000);
 
+  private static final Absence NEWEST = new Absence("c589218", Role.HUB, Role.BRANCH, 5_000);
+
   enum Role {
     HUB,
     BRANCH
@@ -101,6 +103,12 @@ final class ReleasedAbsenceIT {
     assertCatchesUp(UNDECODED);
   }
 
+  @Test
+  @Tag("system")
+  void branchCatchesUpAtAHubOfTheNewestRelease() throws Exception {
+    assertCatchesUp(NEWEST);
+  }
+
   @ParameterizedTest(name = "{0}")
   @MethodSource("otherAbsences")
   @Tag("long")
@@ -110,7 +118,8 @@ final class ReleasedAbsenceIT {
 
   static List<Absence> otherAbsences() {
     List<Absence> absences = new ArrayList<>();
-    for (String commit : List.of("0fdb649", "38fcef5", "1f40920", "6948564", "c70fece")) {
+    for (String commit :
+        List.of("0fdb649", "38fcef5", "1f40920", "6948564", "c70fece", "c589218")) {
       for (Role released : Role.values()) {
         for (Role lowerId : Role.values()) {
           absences.add(new Absence(commit, released, lowerId, 5_000));
@@ -119,7 +128,7 @@ final class ReleasedAbsenceIT {
       absences.add(new Absence(commit, Role.BRANCH, Role.HUB, 100));
       absences.add(new Absence(commit, Role.BRANCH, Role.HUB, 50_000));
     }
-    absences.remove(UNDECODED);
+    absences.removeAll(List.of(UNDECODED, NEWEST));
     return absences;
   }
 
