@@ -204,7 +204,7 @@ public sealed interface Frame {
    * Acknowledges copies: the sender has verified these transactions, and they are on its disk after
    * an fsync.
    *
-   * @param heldMillis per ID, time between the arrival of the push and this acknowledgement; 0 if
+   * @param heldMillis per ID, time between the arrival of the body and this acknowledgement; 0 if
    *     unknown. Empty if unknown for all
    */
   record Stored(List<TxId> ids, List<Integer> heldMillis) implements Frame {

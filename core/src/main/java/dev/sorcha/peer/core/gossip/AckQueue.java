@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The acknowledgements of stored copies that wait for one peer. They leave in lists, or at once if
  * a submitter waits for one of them.
  *
- * <p>Invariant: the queue remembers at most {@link Frame#MAX_ANNOUNCED} times of pushes.
+ * <p>Invariant: the queue remembers at most {@link Frame#MAX_ANNOUNCED} times of arrival.
  */
 final class AckQueue {
 
@@ -28,24 +28,22 @@ final class AckQueue {
   private boolean isUrgent;
   private Instant sentAt = Instant.MIN;
 
-  /**
-   * When the peer pushed each body that it wants acknowledged. Null while empty, to save memory.
-   */
-  private @Nullable LinkedHashMap<TxId, Instant> pushedAt;
+  /** When each body arrived that the peer wants acknowledged. Null while empty, to save memory. */
+  private @Nullable LinkedHashMap<TxId, Instant> arrivedAt;
 
   AckQueue(PushConfig config, Runnable onDueSooner) {
     this.config = config;
     this.onDueSooner = onDueSooner;
   }
 
-  /** The peer has pushed a body, and wants an acknowledgement when it is stored. */
-  void onPushed(TxId id, Instant now) {
-    if (pushedAt == null) {
-      pushedAt = new LinkedHashMap<>();
+  /** A body has arrived, and the peer wants an acknowledgement when it is stored. */
+  void onArrived(TxId id, Instant now) {
+    if (arrivedAt == null) {
+      arrivedAt = new LinkedHashMap<>();
     }
-    pushedAt.putIfAbsent(id, now);
-    if (pushedAt.size() > Frame.MAX_ANNOUNCED) {
-      pushedAt.pollFirstEntry();
+    arrivedAt.putIfAbsent(id, now);
+    if (arrivedAt.size() > Frame.MAX_ANNOUNCED) {
+      arrivedAt.pollFirstEntry();
     }
   }
 
@@ -62,7 +60,7 @@ final class AckQueue {
 
   void withdraw(TxId id) {
     waiting.remove(id);
-    takePushedAt(id);
+    takeArrivedAt(id);
   }
 
   /** When the next list is due; {@link Instant#MAX} if nothing waits. */
@@ -86,26 +84,26 @@ final class AckQueue {
 
   /** How long the peer has waited for each acknowledgement; see {@link Frame.Stored}. */
   private List<Integer> heldMillis(List<TxId> ids, Instant now) {
-    if (pushedAt == null) {
+    if (arrivedAt == null) {
       return List.of();
     }
     List<Integer> held = new ArrayList<>(ids.size());
     for (TxId id : ids) {
       held.add(
-          takePushedAt(id)
+          takeArrivedAt(id)
               .map(since -> Math.clamp(Duration.between(since, now).toMillis(), 1, 1 << 30))
               .orElse(0));
     }
     return held;
   }
 
-  private Optional<Instant> takePushedAt(TxId id) {
-    if (pushedAt == null) {
+  private Optional<Instant> takeArrivedAt(TxId id) {
+    if (arrivedAt == null) {
       return Optional.empty();
     }
-    Optional<Instant> since = Optional.ofNullable(pushedAt.remove(id));
-    if (pushedAt.isEmpty()) {
-      pushedAt = null;
+    Optional<Instant> since = Optional.ofNullable(arrivedAt.remove(id));
+    if (arrivedAt.isEmpty()) {
+      arrivedAt = null;
     }
     return since;
   }
@@ -116,7 +114,7 @@ final class AckQueue {
 
   void checkInvariants() {
     Check.invariant(
-        pushedAt == null || pushedAt.size() <= Frame.MAX_ANNOUNCED,
-        "the times of pushes are within their limit");
+        arrivedAt == null || arrivedAt.size() <= Frame.MAX_ANNOUNCED,
+        "the times of arrival are within their limit");
   }
 }

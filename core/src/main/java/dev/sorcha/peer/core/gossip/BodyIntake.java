@@ -237,7 +237,7 @@ public final class BodyIntake {
     boolean held = holdings.has(id);
     boolean wrong = !id.equals(pushed.claimed());
     if (wantsCustody && !wrong) {
-      neighbour.acks().onPushed(id, now);
+      neighbour.acks().onArrived(id, now);
       if (transaction.size() <= config.push().pushBytes()) {
         neighbour.setReach(pushed.told());
       }
@@ -286,6 +286,7 @@ public final class BodyIntake {
     if (isFromOrigin) {
       informed = withBacklogReaders(informed, from, now);
     }
+    noteArrivalForOrigins(id, now);
     pulls.onGiven(from);
     pulls.onArrived(id);
     credits.onLearned(transaction.size(), path);
@@ -296,6 +297,18 @@ public final class BodyIntake {
       broadcast.spreadToDependents(what, informed);
     } else {
       broadcast.spread(what, Optional.of(transaction), false, path, informed, now, out);
+    }
+  }
+
+  /**
+   * An origin that has only announced a body measures its latency by this time. A leaf gets none,
+   * which saves bytes on its line.
+   */
+  private void noteArrivalForOrigins(TxId id, Instant now) {
+    for (PeerId peer : pulls.announcersOf(id)) {
+      if (pulls.wantsCustody(peer, id) && !neighbours.isLeaf(peer)) {
+        neighbours.find(peer).ifPresent(origin -> origin.acks().onArrived(id, now));
+      }
     }
   }
 

@@ -130,6 +130,10 @@ final class Neighbours {
     return neighbours.containsKey(peer) || leaves.containsKey(peer);
   }
 
+  boolean isLeaf(PeerId peer) {
+    return leaves.containsKey(peer);
+  }
+
   Optional<Neighbour> find(PeerId peer) {
     Neighbour found = neighbours.get(peer);
     return Optional.ofNullable(found == null ? leaves.get(peer) : found);

@@ -224,6 +224,34 @@ final class GossipTest {
   }
 
   @Test
+  void acknowledgementOfARequestedBodySaysHowLongAgoItArrived() {
+    Transaction t = tx("t");
+    up(A);
+    announcesAsItsOwn(A, t);
+    written();
+    now = now.plusMillis(30);
+    serves(A, t);
+    now = now.plusMillis(700);
+    kept(t.id());
+
+    assertThat(framesTo(A)).containsExactly(new Frame.Stored(List.of(t.id()), List.of(700)));
+  }
+
+  @Test
+  void originLearnsTheTimeOfABodyThatAnotherPeerServed() {
+    Transaction t = tx("t");
+    up(A, B);
+    announces(B, t);
+    written();
+    announcesAsItsOwn(A, t);
+    serves(B, t);
+    now = now.plusMillis(700);
+    kept(t.id());
+
+    assertThat(framesTo(A)).containsExactly(new Frame.Stored(List.of(t.id()), List.of(700)));
+  }
+
+  @Test
   void acknowledgesOwnSubmissionToEarlierAnnouncer() {
     Transaction t = tx("t");
     up(A, B);
@@ -384,7 +412,7 @@ final class GossipTest {
     assertThat(framesTo(A)).isEmpty();
     kept(t.id());
     List<Effect> written = written();
-    assertThat(framesTo(A, written)).containsExactly(new Frame.Stored(List.of(t.id())));
+    assertThat(framesTo(A, written)).containsExactly(new Frame.Stored(List.of(t.id()), List.of(1)));
     assertThat(framesTo(B, written)).isEmpty();
     announcesAsItsOwn(B, t);
     verified(t.id());

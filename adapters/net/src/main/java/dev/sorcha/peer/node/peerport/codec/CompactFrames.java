@@ -16,6 +16,7 @@ import dev.sorcha.peer.wire.link.Stored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * Writes and reads the frames of one link in fewer bytes, if the peer's hello allows it. Short
@@ -86,15 +87,28 @@ public final class CompactFrames {
       Get.Builder number = Get.newBuilder().setFirstNumber(numbers.onSent(get.ids()));
       return merged(get, LinkFrame.newBuilder().setGet(number));
     }
-    if (isAllowed && frame instanceof Frame.Stored(var ids, var held) && held.isEmpty()) {
-      Stored.Builder numbered = Stored.newBuilder();
-      List<TxId> others = new ArrayList<>();
-      for (TxId id : ids) {
-        numbers.takeNumber(id).ifPresentOrElse(numbered::addNumbers, () -> others.add(id));
-      }
-      return merged(new Frame.Stored(others), LinkFrame.newBuilder().setStored(numbered));
+    if (isAllowed && frame instanceof Frame.Stored stored) {
+      return numbered(stored);
     }
     return codec.encode(Dialect.OURS, frame, /* shortHashes= */ isAllowed);
+  }
+
+  /** The times of the numbered transactions follow those of the others. */
+  private List<PeerMessage> numbered(Frame.Stored stored) {
+    Stored.Builder numbered = Stored.newBuilder();
+    List<TxId> others = new ArrayList<>();
+    List<Integer> heldOfOthers = new ArrayList<>();
+    for (int i = 0; i < stored.ids().size(); i++) {
+      TxId id = stored.ids().get(i);
+      var number = numbers.takeNumber(id);
+      number.ifPresentOrElse(numbered::addNumbers, () -> others.add(id));
+      if (i < stored.heldMillis().size()) {
+        IntConsumer times = number.isPresent() ? numbered::addHeldMillis : heldOfOthers::add;
+        times.accept(stored.heldMillis().get(i));
+      }
+    }
+    return merged(
+        new Frame.Stored(others, heldOfOthers), LinkFrame.newBuilder().setStored(numbered));
   }
 
   /** Protobuf merges two messages that are joined. */
@@ -126,7 +140,7 @@ public final class CompactFrames {
     } else if (frame instanceof Frame.Get get && wire.getGet().getFirstNumber() > 0) {
       numbers.onReceived(wire.getGet().getFirstNumber(), get.ids());
     } else if (frame instanceof Frame.Stored stored && wire.getStored().getNumbersCount() > 0) {
-      return List.of(new Incoming(resolve(stored, wire.getStored().getNumbersList()), true));
+      return List.of(new Incoming(resolve(stored, wire.getStored()), true));
     }
     return List.of(incoming.get());
   }
@@ -143,16 +157,26 @@ public final class CompactFrames {
     return frames;
   }
 
-  private Frame.Stored resolve(Frame.Stored stored, List<Long> numbered)
-      throws MalformedMessageException {
-    int count = stored.ids().size() + numbered.size();
+  private Frame.Stored resolve(Frame.Stored stored, Stored wire) throws MalformedMessageException {
+    int hashes = stored.ids().size();
+    int count = hashes + wire.getNumbersCount();
     if (count > Frame.MAX_ANNOUNCED) {
       throw new MalformedMessageException(
           "hashes and numbers: " + count + " (expected: <= " + Frame.MAX_ANNOUNCED + ")");
     }
-    List<TxId> ids = new ArrayList<>(stored.ids());
-    numbered.forEach(number -> numbers.takeId(number).ifPresent(ids::add));
-    return new Frame.Stored(ids);
+    List<TxId> ids = new ArrayList<>();
+    List<Integer> held = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Optional<TxId> id =
+          i < hashes
+              ? Optional.of(stored.ids().get(i))
+              : numbers.takeId(wire.getNumbers(i - hashes));
+      id.ifPresent(ids::add);
+      if (id.isPresent() && wire.getHeldMillisCount() == count) {
+        held.add(Math.max(0, wire.getHeldMillis(i)));
+      }
+    }
+    return new Frame.Stored(ids, held);
   }
 
   /** The memory that the numbers of requests take. */

@@ -92,6 +92,18 @@ final class CompactFramesTest {
   }
 
   @Test
+  void numberedAcknowledgementsKeepTheirTimes() throws Exception {
+    sendUnchanged(leaf, announcement, hub);
+    sendUnchanged(hub, new Frame.Get(ids.subList(0, 2)), leaf);
+    Frame stored = new Frame.Stored(ids.subList(0, 3), List.of(10, 20, 30));
+
+    assertThat(carry(hub.encode(stored).getFirst(), leaf))
+        .containsExactly(
+            new Frame.Stored(List.of(ids.get(2), ids.get(0), ids.get(1)), List.of(30, 10, 20)));
+    assertThat(crossings(ids.getFirst())).isEqualTo(2);
+  }
+
+  @Test
   void hashOfAPushedBodyCrossesTheLineOnce() throws Exception {
     sendUnchanged(leaf, push, hub);
     sendUnchanged(hub, new Frame.Stored(ids), leaf);
