@@ -75,10 +75,15 @@ final class Assembly {
   /** The parts that open before the core runs. */
   private record Adapters(
       NodeSpans spans,
-      TransactionStore store,
+      Storage.Opened storage,
       Engine engine,
       PeerNetwork network,
-      KeyDirectory keys) {}
+      KeyDirectory keys) {
+
+    TransactionStore store() {
+      return storage.store();
+    }
+  }
 
   /** The running core and its observers. */
   private record Core(
@@ -100,7 +105,8 @@ final class Assembly {
     try {
       Self self = identify();
       Adapters adapters = openAdapters(self);
-      PeerNode node = serve(startMaintenance(self, adapters, startCore(self, adapters)));
+      NodeParts running = startMaintenance(self, adapters, startCore(self, adapters));
+      PeerNode node = serve(running, adapters.storage().queueFile());
       started = true;
       return node;
     } catch (StageException failed) {
@@ -157,7 +163,7 @@ final class Assembly {
         parts.add(
             NodeSpans.start(environment.telemetry(), self.otlp(), context.clock(), context.log()));
     NodeSettings inForce = TrustedPeerLimits.apply(settings, self.setup().isClosed());
-    TransactionStore store =
+    Storage.Opened storage =
         Storage.open(
             context,
             inForce,
@@ -165,6 +171,7 @@ final class Assembly {
             dataDir,
             spans.isEnabled(),
             deliveries::committed);
+    TransactionStore store = storage.store();
     Engine engine =
         new Engine(
             inForce, dataDir, store, mailbox, Engine.Host.ofProcess(settings, context.clock()));
@@ -181,7 +188,7 @@ final class Assembly {
             store.loader()::readChunk,
             store::savingBytes,
             environment.inputFilter().apply(mailbox));
-    return new Adapters(spans, store, engine, network, keys);
+    return new Adapters(spans, storage, engine, network, keys);
   }
 
   private Core startCore(Self self, Adapters adapters) throws StoreException {
@@ -271,6 +278,7 @@ final class Assembly {
             reloads::settings,
             self.directory(),
             adapters.store(),
+            adapters.storage()::facts,
             topics,
             network,
             trust,
@@ -301,7 +309,7 @@ final class Assembly {
   }
 
   /** Opens the local API, and announces that the node is ready. */
-  private PeerNode serve(NodeParts node) throws StartException, IOException {
+  private PeerNode serve(NodeParts node, Path queueFile) throws StartException, IOException {
     parts.add(node.engine()::sayGoodbye);
     parts.add(() -> node.journal().happened(EventLines.stopping()));
     ApiWiring api = new ApiWiring(context, node);
@@ -311,7 +319,8 @@ final class Assembly {
     PeerId id = node.setup().identity().id();
     PeerAddress address = node.network().address();
     Map<String, String> local = listeners.map(ApiWiring::addresses).orElse(Map.of());
-    parts.add(NodeFile.write(node.directory().path(), settings, id, address, local));
+    parts.add(
+        NodeFile.write(node.directory().path(), settings.name(), queueFile, id, address, local));
     new StartReport(context, node.setup()).discovery();
     node.journal().happened(EventLines.started(PeerNode.VERSION, id));
     context.log().stage("ready", "ok", (System.nanoTime() - startNanos) / 1_000_000 + " ms");

@@ -252,9 +252,22 @@ public record Facts(
       String displaced,
       long lostThrough,
       long damaged,
-      long repaired) {
+      long repaired,
+      Databases databases) {
     public Storage {
       backlogs = List.copyOf(backlogs);
+    }
+  }
+
+  /**
+   * The paths of the node's databases of transactions.
+   *
+   * @param configured the one that the settings name, which is usually the one in use
+   * @param unused others that hold transactions
+   */
+  public record Databases(String used, String configured, List<String> unused) {
+    public Databases {
+      unused = List.copyOf(unused);
     }
   }
 

@@ -67,6 +67,27 @@ public enum FindingCode {
       "check that the disk of the old database is mounted; to use the old database, stop the node,"
           + " put the file back and start the node",
       List.of()),
+  STORAGE_UNUSED(
+      "storage.unused",
+      Severity.WARNING,
+      Duration.ZERO,
+      "An unused database holds transactions",
+      "The node neither delivers nor sends them, and its backups lack them. Some may never have"
+          + " reached a peer.",
+      "run a second node with a new data folder, the same Network and that database as its"
+          + " PersistencePath; 'export' there and 'import' here; then delete that database and the"
+          + " files named after it",
+      List.of()),
+  STORAGE_ELSEWHERE(
+      "storage.elsewhere",
+      Severity.INFO,
+      Duration.ZERO,
+      "Database is not where the settings say",
+      "After a restore or a change of PersistencePath, the node continues with the database that"
+          + " it has. Nothing is lost.",
+      "stop the node and move the database with the files named after it, or set"
+          + " OfflineMode.PersistencePath to where it is",
+      List.of()),
   STORAGE_DAMAGED(
       "storage.damaged",
       Severity.CRITICAL,
@@ -401,12 +422,12 @@ public enum FindingCode {
       List.of("net.offline")),
   FANOUT_TOO_SMALL(
       "gossip.fanout-too-small",
-      Severity.WARNING,
+      Severity.INFO,
       Duration.ofSeconds(30),
-      "FanoutFactor is too small for this network",
-      "Announcements do not reach every node. The others receive a transaction some seconds"
+      "FanoutFactor limits announcements",
+      "Announcements may miss a node. Nothing is lost: it receives the transaction some seconds"
           + " later, when neighbours compare what they have.",
-      "remove FanoutFactor, so that the node chooses it",
+      "if those seconds matter, remove FanoutFactor, so that the node chooses it",
       List.of()),
   DEDUP_SATURATED(
       "dedup.saturated",

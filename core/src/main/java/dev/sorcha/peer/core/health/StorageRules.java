@@ -35,6 +35,21 @@ final class StorageRules {
                   + storage.lostThrough()
                   + " had been used before"));
     }
+    Facts.Databases databases = storage.databases();
+    if (!databases.unused().isEmpty()) {
+      found.add(
+          new Finding(
+              FindingCode.STORAGE_UNUSED,
+              "the node uses %s, but there are also transactions in %s"
+                  .formatted(databases.used(), String.join(" and ", databases.unused()))));
+    }
+    if (!databases.used().equals(databases.configured())) {
+      found.add(
+          new Finding(
+              FindingCode.STORAGE_ELSEWHERE,
+              "the node continues with %s, although its settings name %s"
+                  .formatted(databases.used(), databases.configured())));
+    }
     if (storage.damaged() > 0) {
       found.add(
           new Finding(

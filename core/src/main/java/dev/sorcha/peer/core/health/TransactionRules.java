@@ -245,8 +245,8 @@ public final class TransactionRules {
             FindingCode.FANOUT_TOO_SMALL,
             String.format(
                 Locale.ROOT,
-                "with FanoutFactor %d announcements reach about %.0f %% of the network; %d peers"
-                    + " are linked",
+                "with FanoutFactor %d announcements reach about %.0f %% of a large network; %d"
+                    + " peers are linked",
                 fanout,
                 100 * reach,
                 linked)));

@@ -67,6 +67,14 @@ final class FindingsTest {
           on(FindingCode.STORAGE_DAMAGED, "awaiting repair: 3", world -> world.damaged = 3),
           on(FindingCode.STORAGE_REPAIRED, "since the start: 2", world -> world.repaired = 2),
           on(FindingCode.STORAGE_LOST, "sequences up to 8", world -> world.lostThrough = 8),
+          on(
+              FindingCode.STORAGE_UNUSED,
+              "uses a.db, but there are also transactions in b.db",
+              world -> world.databases = new Facts.Databases("a.db", "a.db", List.of("b.db"))),
+          on(
+              FindingCode.STORAGE_ELSEWHERE,
+              "continues with a.db, although its settings name b.db",
+              world -> world.databases = new Facts.Databases("a.db", "b.db", List.of())),
           on(FindingCode.STORAGE_FAILED, "could not be written", world -> world.storeFailed = true),
           on(
               FindingCode.DELIVERY_GAP,
@@ -264,7 +272,7 @@ final class FindingsTest {
               World::stunFails),
           on(
               FindingCode.FANOUT_TOO_SMALL,
-              "with FanoutFactor 3 announcements reach about 94 % of the network; 6 peers",
+              "with FanoutFactor 3 announcements reach about 94 % of a large network; 6 peers",
               world -> world.fanout = 3),
           on(FindingCode.DEDUP_SATURATED, "4.0 % of new IDs", world -> world.filterRate = 0.04),
           on(
@@ -691,6 +699,18 @@ final class FindingsTest {
     assertThat(Rules.findings(world.facts()))
         .extracting(Finding::code)
         .containsExactly(FindingCode.NET_OFFLINE);
+  }
+
+  @Test
+  void fanOutOfThreeIsOnlyANoteInASoundNetworkOfFive() {
+    World world = new World();
+    world.fanout = 3;
+    world.peers = World.peers(4, "stream out");
+
+    assertThat(Rules.findings(world.facts()))
+        .extracting(Finding::code)
+        .contains(FindingCode.FANOUT_TOO_SMALL)
+        .allMatch(code -> code.severity() == Severity.INFO);
   }
 
   @Test

@@ -33,6 +33,7 @@ final class World {
   int bootstrapNodes = 2;
   int minHealthyPeers = 5;
   int fanout;
+  Facts.Databases databases = new Facts.Databases("/data/a.db", "/data/a.db", List.of());
   int maxLinks = Integer.MAX_VALUE;
   boolean streamsPreferred = true;
   Map<PeerId, String> carriers = Map.of();
@@ -314,7 +315,8 @@ final class World {
             displaced,
             lostThrough,
             damaged,
-            repaired),
+            repaired,
+            databases),
         new Facts.Machine(
             loopSilence,
             accepting,

@@ -2,7 +2,6 @@ package dev.sorcha.peer.node.datadir;
 
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.store.disk.FileIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,21 +32,22 @@ public final class NodeFile implements AutoCloseable {
    */
   public static NodeFile write(
       Path dataDir,
-      NodeSettings settings,
+      String name,
+      Path queueFile,
       PeerId id,
       PeerAddress peer,
       Map<String, String> listeners)
       throws IOException {
     Map<String, Object> facts = new LinkedHashMap<>();
     facts.put("schema", "node/v1");
-    facts.put("name", settings.name());
+    facts.put("name", name);
     facts.put("id", id.hex());
     RunningProcess process = RunningProcess.current();
     facts.put("pid", process.pid());
     facts.put("pidStart", process.start());
     facts.put("pidSpace", process.space());
     facts.put("peer", peer.toString());
-    facts.put("queueFile", settings.queueFile().toAbsolutePath().toString());
+    facts.put("queueFile", queueFile.toAbsolutePath().toString());
     facts.putAll(listeners);
     Path file = dataDir.resolve("node.json");
     Path draft = dataDir.resolve("node.json.new");

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.engine;
 
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.lifecycle.StartContext;
 import dev.sorcha.peer.node.loop.Mailbox;
@@ -8,9 +9,13 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.store.location.DatabaseLocation;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens a node's store with the limits of its settings, and passes the store's results to the core.
@@ -29,16 +34,36 @@ public final class Storage {
         throws StoreException;
   }
 
+  /**
+   * An open store, and the databases that the start has found.
+   *
+   * @param queueFile the one in use
+   * @param configured the one that the settings name
+   * @param unused the others that hold transactions
+   */
+  public record Opened(TransactionStore store, Path queueFile, Path configured, List<Path> unused) {
+
+    /** Describes the databases, without those that the operator has removed since the start. */
+    public Facts.Databases facts() {
+      return new Facts.Databases(
+          queueFile.toString(),
+          configured.toString(),
+          unused.stream().filter(DatabaseLocation::exists).map(Path::toString).toList());
+    }
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(Storage.class);
+
   private Storage() {}
 
   /**
-   * Opens the store and reports the stage "store".
+   * Opens the database that {@link DatabaseLocation} chooses, and reports the stage "store".
    *
    * @param settings those in force
    * @param traced whether the node exports traces
    * @param committed receives committed deliveries on the store's thread
    */
-  public static TransactionStore open(
+  public static Opened open(
       StartContext context,
       NodeSettings settings,
       Factory factory,
@@ -48,16 +73,35 @@ public final class Storage {
       throws StoreException {
 
     Consumer<Input> sink = result -> forward(result, context.mailbox(), traced);
-    TransactionStore store =
-        factory.open(dataDir, settings.queueFile(), Engine.storeConfig(settings), sink, committed);
+    StoreConfig config = Engine.storeConfig(settings);
+    Path configured = settings.queueFile();
+    DatabaseLocation location = DatabaseLocation.of(dataDir);
+    Path queueFile = location.choose(configured);
+    TransactionStore store;
+    try {
+      store = factory.open(dataDir, queueFile, config, sink, committed);
+    } catch (StoreException unusable) {
+      if (queueFile.equals(configured)) {
+        throw unusable;
+      }
+      // A database that the settings do not name must not prevent the start.
+      log.warn("the node uses {}, because {}", configured, unusable.getMessage());
+      queueFile = configured;
+      store = factory.open(dataDir, queueFile, config, sink, committed);
+    }
     var _ = context.parts().add(store).failure().thenAccept(context.stop()::failed);
+    try {
+      location.record(queueFile, configured);
+    } catch (IOException unwritable) {
+      log.warn("cannot record the place of the database in {}: {}", dataDir, unwritable.toString());
+    }
     long lost = store.status().lostThrough();
     String contents =
         lost > 0
             ? "the database of earlier runs is missing; sequences continue after " + lost
             : store.lastSequence() + " deliveries";
-    context.log().stage("store", lost > 0 ? "NEW" : "ok", settings.queueFile() + "  " + contents);
-    return store;
+    context.log().stage("store", lost > 0 ? "NEW" : "ok", queueFile + "  " + contents);
+    return new Opened(store, queueFile, configured, location.unused(queueFile, configured));
   }
 
   /**

@@ -165,7 +165,8 @@ final class HealthFacts {
         stored.displaced().map(Path::toString).orElse(""),
         stored.lostThrough(),
         stored.awaitingRepair(),
-        stored.damaged() - stored.awaitingRepair() + store.rebuiltFiles());
+        stored.damaged() - stored.awaitingRepair() + store.rebuiltFiles(),
+        node.databases().get());
   }
 
   private Facts.Machine machine() {

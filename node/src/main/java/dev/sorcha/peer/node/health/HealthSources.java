@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.loop.EventLoop;
 import dev.sorcha.peer.node.peering.PeerNetwork;
@@ -18,6 +19,7 @@ public record HealthSources(
     Supplier<NodeSettings> settings,
     DataDirectory directory,
     TransactionStore store,
+    Supplier<Facts.Databases> databases,
     Topics topics,
     PeerNetwork network,
     TrustMaintenance trust,

@@ -12,6 +12,7 @@
  * <pre>
  *   engine     check
  *              backup
+ *              location
  *   retention  repair  sequence
  *   queuefile  outbox  upgrade   events
  *   delivery   large   peers

@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.datadir.StartFiles;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.backup.Backup;
 import dev.sorcha.peer.node.store.backup.BackupManifest;
+import dev.sorcha.peer.node.store.location.DatabaseLocation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -45,9 +46,7 @@ public final class BackupCommand extends Subcommand {
       names = "--queue-file",
       paramLabel = "FILE",
       converter = PathConverter.class,
-      description =
-          "Database of transactions, if PersistencePath names another place (default: that of the"
-              + " running node, or tx_queue.db in the folder).")
+      description = "Database of transactions (default: the one that the node last used).")
   private @Nullable Path queueFile;
 
   @Mixin private TextOutput output = new TextOutput();
@@ -78,6 +77,12 @@ public final class BackupCommand extends Subcommand {
         console().err().println(summary(output, "backed up", target, manifest));
       } else {
         console().print(summary(output, "backed up", target, writeFiles(queue, onCopied)));
+      }
+      for (Path unused : DatabaseLocation.of(dataDir).unused(queue, queue)) {
+        console()
+            .say(
+                "the backup lacks the transactions of the unused database "
+                    + Formats.sanitize(unused.toString(), 500));
       }
       requireStartable(dataDir, "the backup is written, but no node can start from it");
       return ExitCode.OK;

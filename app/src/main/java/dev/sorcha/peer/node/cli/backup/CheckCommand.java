@@ -45,9 +45,7 @@ public final class CheckCommand extends Subcommand {
       names = "--queue-file",
       paramLabel = "FILE",
       converter = PathConverter.class,
-      description =
-          "Database of transactions, if PersistencePath names another place (default: tx_queue.db"
-              + " in the folder).")
+      description = "Database of transactions (default: the one that the node last used).")
   private @Nullable Path queueFile;
 
   @Mixin private TextOutput output = new TextOutput();

@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.store.location.DatabaseLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -17,8 +18,9 @@ import java.util.Optional;
 /**
  * Finds the queue file of a data folder for commands that read it directly.
  *
- * <p>{@code node.json} names the file, but a crash or a snapshot leaves it behind. After the folder
- * has moved, the path in it may lead to the transactions of another node.
+ * <p>The folder remembers the file in its {@link DatabaseLocation}. A node of an earlier version
+ * names it only in {@code node.json}, which a crash or a snapshot leaves behind. After the folder
+ * has moved, either path may lead to the transactions of another node.
  */
 final class QueueLocation {
 
@@ -31,13 +33,15 @@ final class QueueLocation {
    */
   static Path of(Path dataDir) throws CommandFailed {
     Path here = dataDir.resolve(TransactionStore.QUEUE_FILE);
+    DatabaseLocation location = DatabaseLocation.of(dataDir);
     Optional<Path> recorded = recorded(dataDir);
-    if (recorded.isEmpty()) {
-      return here;
-    }
-    Path named = recorded.get();
-    if (isInside(named, dataDir)) {
+    Path named = recorded.orElse(location.lastUsed());
+    boolean isRemembered = location.hasLastUsed() && isSameFile(named, location.lastUsed());
+    if (isRemembered || isInside(named, dataDir)) {
       return named;
+    }
+    if (recorded.isEmpty() && (Files.exists(here) || !Files.exists(named))) {
+      return here;
     }
     boolean hasMoved =
         Files.notExists(named)
@@ -62,6 +66,14 @@ final class QueueLocation {
           .map(Path::of);
     } catch (NodeUnreachable | InvalidPathException e) {
       return Optional.empty();
+    }
+  }
+
+  private static boolean isSameFile(Path one, Path other) {
+    try {
+      return Files.isSameFile(one, other);
+    } catch (IOException missing) {
+      return false;
     }
   }
 

@@ -45,7 +45,7 @@ public final class RestoreCommand extends Subcommand {
       paramLabel = "FILE",
       converter = PathConverter.class,
       description =
-          "Database of transactions, if PersistencePath names another place (default: tx_queue.db"
+          "Where to put the database of transactions; the node finds it there (default: tx_queue.db"
               + " in the folder).")
   private @Nullable Path queueFile;
 

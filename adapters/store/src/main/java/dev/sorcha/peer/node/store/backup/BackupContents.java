@@ -83,7 +83,8 @@ final class BackupContents {
   }
 
   private void add(String name, Path path) throws IOException, StoreException {
-    if (BackupNames.isLeftOut(path.getFileName().toString())) {
+    // A restore accepts the location, because the backups of earlier versions may include it.
+    if (BackupNames.isLeftOut(path.getFileName().toString()) || name.equals(FileNames.LOCATION)) {
       return;
     }
     if (!BackupNames.isRestorable(name)) {

@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DiskFiles;
 import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.disk.SqliteLibrary;
+import dev.sorcha.peer.node.store.location.DatabaseLocation;
 import dev.sorcha.peer.node.store.sequence.RestoredHistory;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Schema;
@@ -146,6 +147,7 @@ public final class Restore {
       requireUsable(FileNames.QUEUE, Schema.QUEUE);
       requireUsable(FileNames.PEERS, Schema.PEERS);
       RestoredHistory.begin(dataDir, queueFile, clock.instant(), new SecureRandom());
+      DatabaseLocation.recordRestored(dataDir, queueFile);
       target.commit();
       return manifest;
     } catch (DamagedArchiveException e) {

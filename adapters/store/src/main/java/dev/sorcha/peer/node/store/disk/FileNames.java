@@ -6,6 +6,9 @@ public final class FileNames {
   /** The database beside the log. An operator may choose another path for it. */
   public static final String QUEUE = "tx_queue.db";
 
+  /** Where {@value #QUEUE} is, unless it is in its default place. */
+  public static final String LOCATION = "database-location.json";
+
   /** The database of known peers. */
   public static final String PEERS = "peers.db";
 
