@@ -257,7 +257,12 @@ final class Assembly {
                 settings.gossip().maxTransactionBytes(),
                 () -> trust.member().map(LocalMember::roster)));
     NameDirectory names =
-        new NameDirectory(() -> trust.member().map(LocalMember::roster), summaries::names, dataDir);
+        new NameDirectory(
+            self.setup().identity().id(),
+            self.setup().rules(),
+            () -> trust.member().map(LocalMember::roster),
+            summaries::names,
+            dataDir);
     core.journal().useNames(names::latest);
     Topics topics =
         TopicWiring.start(

@@ -164,7 +164,7 @@ final class PeersIT {
     assertThat(run("events").out()).contains("peer-banned-by-operator", "peers ban");
 
     assertThat(run("peers", "unban", id.substring(0, 8)).lines())
-        .containsExactly("unbanned  " + id);
+        .containsExactly("unbanned  " + id + "  \"birch\"?");
     assertThat(run("peers", "unban", id).exitCode()).isEqualTo(ExitCode.NOT_FOUND);
     awaitPeer(id);
   }

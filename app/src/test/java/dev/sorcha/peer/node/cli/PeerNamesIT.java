@@ -62,13 +62,13 @@ final class PeerNamesIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ban", "rm", "unban"})
+  @ValueSource(strings = {"peers ban", "peers rm", "peers unban", "ping"})
   void claimedNameChangesNothingAndIsAnsweredWithTheId(String command) {
     String claimant = add("111111", "lab", false);
     node.answer(
         "/api/v1/bans", "{\"bans\":[{\"id\":\"%s\",\"name\":\"lab\"}]}".formatted(claimant));
 
-    CommandRun refused = run("peers " + command + " lab");
+    CommandRun refused = run(command + " lab");
 
     assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(refused.err()).contains("is not a certified name", claimant);
@@ -77,13 +77,19 @@ final class PeerNamesIT {
   }
 
   @Test
-  void claimedNameSelectsAPeerToPing() {
+  void nameInASharedSummarySelectsAPeerToPing() {
     String claimant = add("111111", "lab", false);
+    node.answer(
+        "/api/v1/network/status",
+        "{\"sharing\":true,\"members\":[{\"id\":\"%s\",\"summary\":{}}]}".formatted(claimant));
     node.answer(
         "/api/v1/peers/" + claimant + "/ping",
         "{\"id\":\"%s\",\"name\":\"lab\",\"reply\":true}".formatted(claimant));
 
     assertThat(run("ping lab").out()).startsWith("reply from \"lab\"? 1111110000");
+
+    String namesake = add("222222", "lab", false);
+    assertThat(run("ping lab").err()).contains("is not a certified name", claimant, namesake);
   }
 
   @Test

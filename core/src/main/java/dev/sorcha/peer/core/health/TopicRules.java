@@ -155,7 +155,9 @@ public final class TopicRules {
             node.status().peers().stream()
                 .filter(it -> it.reachable() && it.presence() != NodeStatus.Presence.SILENT)
                 .map(it -> it.info().id()))
-        .anyMatch(id -> origin.equals(names.isCertified(id) ? names.text(id) : id.shortHex()));
+        .anyMatch(id ->
+            origin.equals(id.shortHex())
+                || (names.isCertified(id) && origin.equals(names.text(id))));
   }
 
   private static Finding unrecovered(List<TopicFacts.Unrecovered> streams) {

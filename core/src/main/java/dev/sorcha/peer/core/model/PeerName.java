@@ -30,6 +30,11 @@ public record PeerName(String text, boolean certified, String displayName) {
     this(text, certified, "");
   }
 
+  /** Shortens a name from another node, and replaces the characters that are not printable. */
+  public static String printable(String name) {
+    return PrintableText.of(name, MAX_SHOWN);
+  }
+
   /**
    * Returns {@code lab} for a certified name, {@code Müller (lab)} if it has a display name, and
    * {@code "lab"?} for any other.

@@ -4,17 +4,24 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
 import dev.sorcha.peer.node.facts.DisplayNames;
+import dev.sorcha.peer.node.tls.TrustRules;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The names of this node and its peers, for findings, events and the API. Thread-safe. */
+/**
+ * The one source of the names of this node and its peers, for findings, events and the API. A
+ * certified name comes from the member list of a private network, and otherwise from the peer's
+ * certificate. Any other name is the peer's own claim. Thread-safe.
+ */
 public final class NameDirectory {
 
+  private final PeerId self;
+  private final TrustRules rules;
   private final Supplier<Optional<Roster>> roster;
-  private final Supplier<Map<PeerId, String>> claimed;
+  private final Supplier<Map<PeerId, String>> summarised;
   private final DisplayNameFile saved;
   private volatile PeerNames latest = PeerNames.NONE;
   private volatile Optional<Derived> derived = Optional.empty();
@@ -24,25 +31,36 @@ public final class NameDirectory {
 
   /**
    * @param roster supplies the members of the private network, if there is one
-   * @param claimed supplies the names that nodes give themselves
+   * @param summarised supplies the names in the summaries, which also come from distant nodes
    */
   public NameDirectory(
-      Supplier<Optional<Roster>> roster, Supplier<Map<PeerId, String>> claimed, Path dataDir) {
+      PeerId self,
+      TrustRules rules,
+      Supplier<Optional<Roster>> roster,
+      Supplier<Map<PeerId, String>> summarised,
+      Path dataDir) {
+    this.self = self;
+    this.rules = rules;
     this.saved = new DisplayNameFile(dataDir);
     this.roster = roster;
-    this.claimed = claimed;
+    this.summarised = summarised;
   }
 
   /** Reads the names again. It may wait for the disk, so the event loop uses {@link #latest}. */
   public PeerNames current() {
+    Map<PeerId, String> claims = new LinkedHashMap<>(summarised.get());
+    rules.claimedNames().all().forEach(claims::putIfAbsent);
     PeerNames names =
-        roster.get().map(this::namesOf).orElseGet(() -> PeerNames.of(Map.of(), claimed.get()));
+        roster
+            .get()
+            .map(members -> namesOf(members, claims))
+            .orElseGet(() -> PeerNames.of(inCertificates(), claims));
     latest = names;
     return names;
   }
 
-  private PeerNames namesOf(Roster members) {
-    Map<PeerId, String> claims = saved.complete(claimed.get(), members.currentNames());
+  private PeerNames namesOf(Roster members, Map<PeerId, String> claimed) {
+    Map<PeerId, String> claims = saved.complete(claimed, members.currentNames());
     Derived current =
         derived
             .filter(last -> last.roster().equals(members) && last.claims().equals(claims))
@@ -50,6 +68,15 @@ public final class NameDirectory {
                 () -> new Derived(members, claims, DisplayNames.of(certified(members), claims)));
     derived = Optional.of(current);
     return current.names();
+  }
+
+  /**
+   * This node's own name counts as certified only in a private network, even if it dials itself.
+   */
+  private Map<PeerId, String> inCertificates() {
+    Map<PeerId, String> names = new LinkedHashMap<>(rules.certifiedNames());
+    names.remove(self);
+    return names;
   }
 
   /** Returns the names as of the last health check, or newer ones. It does not block. */

@@ -48,6 +48,7 @@ public record PeerNetwork(PeerTls tls, PeerPort port, InetAddress host, PeerAddr
       throws StageException, IOException {
     NodeSettings settings = context.settings();
     InetAddress host = resolve(settings.listenHost());
+    setup.rules().claimedNames().setOwn(settings.name());
     PeerTls tls = new PeerTls(setup.identity(), setup.rules());
     PortOptions options = options(settings, wire);
     InetSocketAddress bind = new InetSocketAddress(host, settings.port());

@@ -94,9 +94,14 @@ final class CallerInterceptor implements ServerInterceptor {
                 refused, authorizer.network(), authorizer.rules().removalOf(caller.id())));
         return new ServerCall.Listener<>() {};
       }
+      // Strangers may call the membership service.
+      boolean isPeer = !MembershipService.serves(call.getMethodDescriptor());
+      if (isPeer) {
+        authorizer.rules().claimedNames().onClaim(caller.id(), NameHeader.of(headers));
+      }
       return Contexts.interceptCall(
           Context.current().withValues(CALLER, caller, SESSION, session, ADDRESS, from),
-          NetworkHeader.naming(authorizer.network(), call),
+          NetworkHeader.naming(authorizer.rules(), isPeer, call),
           headers,
           next);
     } catch (SSLPeerUnverifiedException nobody) {

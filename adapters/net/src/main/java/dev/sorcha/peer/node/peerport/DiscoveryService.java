@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Caller;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
+import dev.sorcha.peer.node.tls.ClaimedNames;
 import dev.sorcha.peer.wire.discovery.PeerDiscoveryGrpc;
 import dev.sorcha.peer.wire.discovery.PeerListRequest;
 import dev.sorcha.peer.wire.discovery.PeerListResponse;
@@ -18,8 +19,10 @@ final class DiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryImplBase {
 
   private final UnaryInbox inbox;
   private final OriginalMessages messages;
+  private final ClaimedNames names;
 
-  DiscoveryService(UnaryInbox inbox, OriginalMessages messages) {
+  DiscoveryService(UnaryInbox inbox, OriginalMessages messages, ClaimedNames names) {
+    this.names = names;
     this.inbox = inbox;
     this.messages = messages;
   }
@@ -42,6 +45,8 @@ final class DiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryImplBase {
   public void registerPeer(
       RegisterPeerRequest message, StreamObserver<RegisterPeerResponse> answer) {
     Caller caller = CallerInterceptor.current();
+    // A legacy peer sends its name in place of an ID.
+    names.onClaim(caller.id(), message.getPeerInfo().getPeerId());
     inbox.serve(
         caller,
         () -> new Request.Register(OriginalMessages.claim(message.getPeerInfo(), caller.id())),

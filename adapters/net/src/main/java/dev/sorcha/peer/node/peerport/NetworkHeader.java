@@ -67,17 +67,24 @@ final class NetworkHeader {
     return Optional.ofNullable(trailers.get(REMOVAL_KEY)).orElse("");
   }
 
-  /** Names the network in the answer's headers. */
-  static <Q, A> ServerCall<Q, A> naming(String network, ServerCall<Q, A> call) {
-    return network.isEmpty()
-        ? call
-        : new SimpleForwardingServerCall<>(call) {
-          @Override
-          public void sendHeaders(Metadata headers) {
-            headers.put(NETWORK_KEY, network);
-            super.sendHeaders(headers);
-          }
-        };
+  /** Names the network in the answer's headers, and to a peer also this node. */
+  static <Q, A> ServerCall<Q, A> naming(TrustRules rules, boolean isPeer, ServerCall<Q, A> call) {
+    return new SimpleForwardingServerCall<>(call) {
+      @Override
+      public void sendHeaders(Metadata headers) {
+        nameNetwork(rules, headers);
+        if (isPeer) {
+          NameHeader.put(headers, rules.claimedNames().own());
+        }
+        super.sendHeaders(headers);
+      }
+    };
+  }
+
+  private static void nameNetwork(TrustRules rules, Metadata headers) {
+    if (!rules.network().isEmpty()) {
+      headers.put(NETWORK_KEY, rules.network());
+    }
   }
 
   /**
@@ -106,9 +113,8 @@ final class NetworkHeader {
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
         @Override
         public void start(Listener<A> listener, Metadata headers) {
-          if (!rules.network().isEmpty()) {
-            headers.put(NETWORK_KEY, rules.network());
-          }
+          nameNetwork(rules, headers);
+          NameHeader.put(headers, rules.claimedNames().own());
           super.start(
               new SimpleForwardingClientCallListener<>(listener) {
                 @Override
@@ -116,6 +122,9 @@ final class NetworkHeader {
                   if (!admitted && tls.trust().admission(of(answer)) instanceof Refused refused) {
                     cancel("refused", new ExcludedException(refused));
                     return;
+                  }
+                  if (!admitted) {
+                    tls.trust().onClaimedName(NameHeader.of(answer));
                   }
                   admitted = true;
                   super.onHeaders(answer);

@@ -220,7 +220,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
             .addStreamTracerFactory(WireBytes.forServer())
             .addStreamTracerFactory(guard)
             .addStreamTracerFactory(new MessageMeter(memory, guard::disconnect))
-            .addService(new DiscoveryService(unary, messages))
+            .addService(new DiscoveryService(unary, messages, authorizer.rules().claimedNames()))
             .addService(members)
             .addService(new TransactionService(unary, streams, large, options.compress()))
             .addService(

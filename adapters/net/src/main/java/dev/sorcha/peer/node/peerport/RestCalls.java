@@ -218,7 +218,9 @@ final class RestCalls {
         return;
       }
       over = true;
-      messages.ownHost().onPong(peer.get(), pongFrom(content));
+      String named = pongFrom(content);
+      messages.ownHost().onPong(peer.get(), named);
+      connection.tls().trust().onClaimedName(named);
       connection.carriers().onReached(peer.get());
       pool(new Target(peer.get(), address)).adopt(connection);
       authorizer.onDialled(

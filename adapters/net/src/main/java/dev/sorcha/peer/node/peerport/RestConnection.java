@@ -218,6 +218,7 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
     if (!network.isEmpty()) {
       request.headers().set(NetworkHeader.NAME, network);
     }
+    request.headers().set(NameHeader.NAME, NameHeader.encode(tls.trust().ownName()));
     request.headers().set(HttpHeaderNames.ACCEPT, message.accept());
     request.headers().set(HttpHeaderNames.ACCEPT_ENCODING, "gzip");
     if (compressed) {
@@ -278,6 +279,9 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
       exchange.fail(refusal.get());
       end(refusal.get());
       return;
+    }
+    if (!answeredOnce) {
+      tls.trust().onClaimedName(NameHeader.decode(response.headers().get(NameHeader.NAME, "")));
     }
     answeredOnce = true;
     Optional<Duration> pause =

@@ -78,6 +78,9 @@ final class RestHandler extends ChannelDuplexHandler {
   /** Whether the current request wants only headers. */
   private boolean head;
 
+  /** Whether the caller belongs to the network, so that it may learn this node's name. */
+  private boolean isAdmitted;
+
   private boolean ending;
 
   /** Whether the core holds the current request until it has news. */
@@ -209,6 +212,9 @@ final class RestHandler extends ChannelDuplexHandler {
           false);
       return;
     }
+    isAdmitted = true;
+    String name = NameHeader.decode(request.headers().get(NameHeader.NAME, ""));
+    authorizer.rules().claimedNames().onClaim(caller.id(), name);
     String encoding = request.headers().get(HttpHeaderNames.CONTENT_ENCODING, "");
     if (!Gzip.isKnown(encoding)) {
       String detail = "content-encoding: '" + encoding + "' (expected: gzip, or none)";
@@ -295,6 +301,10 @@ final class RestHandler extends ChannelDuplexHandler {
     answer.headers().forEach((name, value) -> response.headers().set(name, value));
     if (!authorizer.network().isEmpty()) {
       response.headers().set(NetworkHeader.NAME, authorizer.network());
+    }
+    if (isAdmitted) {
+      String name = authorizer.rules().claimedNames().own();
+      response.headers().set(NameHeader.NAME, NameHeader.encode(name));
     }
     long size = head ? 0 : content.heldBytes();
     PeerMemory.Holder unread = memory.holder(() -> busy ? size : 0, () -> end(context));

@@ -170,8 +170,12 @@ final class RestRoutes {
 
   private Request read(Caller caller, RestRequest http) throws MalformedMessageException {
     return switch (http.path()) {
-      case REGISTER ->
-          new Request.Register(OriginalMessages.claim(registered(http.content()), caller.id()));
+      case REGISTER -> {
+        var info = registered(http.content());
+        // A legacy peer sends its name in place of an ID.
+        rules.claimedNames().onClaim(caller.id(), info.getPeerId());
+        yield new Request.Register(OriginalMessages.claim(info, caller.id()));
+      }
       case LIST -> {
         OriginalMessages.requireSender(http.parameter("requestingPeerId").orElse(""), caller.id());
         yield new Request.ListPeers(number(http, "maxPeers"));

@@ -85,6 +85,7 @@ final class UnaryDial implements ClientResponseObserver<PingRequest, PingRespons
   @Override
   public void onNext(PingResponse pong) {
     tls.trust().presented().ifPresent(peer -> messages.ownHost().onPong(peer, pong.getPeerId()));
+    tls.trust().onClaimedName(pong.getPeerId());
     answered();
   }
 

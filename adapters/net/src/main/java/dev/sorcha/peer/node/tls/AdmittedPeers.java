@@ -1,20 +1,28 @@
 package dev.sorcha.peer.node.tls;
 
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerName;
 import dev.sorcha.peer.node.facts.Admission;
 import dev.sorcha.peer.node.facts.Admission.Admitted;
+import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.keys.PeerIds;
+import dev.sorcha.peer.node.network.authority.MemberCertificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiFunction;
+import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
+import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
 
 /**
  * The certificates with which peers were admitted, so that they can be judged again. A peer may
@@ -31,7 +39,10 @@ final class AdmittedPeers {
 
   private record Shown(List<X509Certificate> chain, String network) {}
 
-  private record Verdict(Admitted admitted, long version) {
+  /**
+   * @param name the name that an authority has certified, or empty
+   */
+  private record Verdict(Admitted admitted, long version, String name) {
     boolean hasExpired(Instant now) {
       return admitted.member().filter(member -> now.isAfter(member.until())).isPresent();
     }
@@ -40,7 +51,7 @@ final class AdmittedPeers {
   private record Stale(PeerId peer, Shown shown, Admitted admitted) {}
 
   /** The peer that was admitted longest ago comes first. */
-  private final LinkedHashMap<PeerId, Map<Shown, Verdict>> peers = new LinkedHashMap<>();
+  private final LinkedHashMap<PeerId, SequencedMap<Shown, Verdict>> peers = new LinkedHashMap<>();
 
   /** The peers that the next review reports. */
   private final Set<PeerId> dropped = new LinkedHashSet<>();
@@ -60,9 +71,11 @@ final class AdmittedPeers {
    */
   void add(List<X509Certificate> chain, String network, Admitted admitted, long judgedAt) {
     PeerId peer = PeerIds.of(chain.getFirst());
+    String name = admitted.member().map(member -> nameOf(chain.getFirst(), member)).orElse("");
     synchronized (this) {
-      Map<Shown, Verdict> shown = Objects.requireNonNullElseGet(peers.remove(peer), HashMap::new);
-      shown.put(new Shown(List.copyOf(chain), network), new Verdict(admitted, judgedAt));
+      SequencedMap<Shown, Verdict> shown =
+          Objects.requireNonNullElseGet(peers.remove(peer), LinkedHashMap::new);
+      shown.putLast(new Shown(List.copyOf(chain), network), new Verdict(admitted, judgedAt, name));
       peers.put(peer, shown);
       if (shown.size() > MAX_PER_PEER) {
         drop(peer);
@@ -70,6 +83,35 @@ final class AdmittedPeers {
         drop(peers.firstEntry().getKey());
       }
     }
+  }
+
+  /** Returns the name in a Sorcha URI, or else the subject's most specific common name. */
+  private static String nameOf(X509Certificate certificate, Member member) {
+    if (MemberCertificate.read(certificate).isPresent()) {
+      return member.name();
+    }
+    String name = "";
+    for (RDN part :
+        X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs()) {
+      for (AttributeTypeAndValue attribute : part.getTypesAndValues()) {
+        if (attribute.getType().equals(BCStyle.CN)
+            && attribute.getValue() instanceof ASN1String text) {
+          name = text.getString();
+        }
+      }
+    }
+    return PeerName.printable(name);
+  }
+
+  /** Returns the certified name of each peer that has one, from the certificate it showed last. */
+  synchronized Map<PeerId, String> names() {
+    Map<PeerId, String> names = new LinkedHashMap<>();
+    peers.forEach((peer, shown) ->
+        shown.values().stream()
+            .map(Verdict::name)
+            .filter(name -> !name.isBlank())
+            .forEach(name -> names.put(peer, name)));
+    return names;
   }
 
   /**
@@ -104,7 +146,7 @@ final class AdmittedPeers {
       for (var one : shown.entrySet()) {
         if (one.getValue().version() != current) {
           stale.add(new Stale(peer.getKey(), one.getKey(), one.getValue().admitted()));
-          one.setValue(new Verdict(one.getValue().admitted(), current));
+          one.setValue(new Verdict(one.getValue().admitted(), current, one.getValue().name()));
         }
       }
       if (shown.isEmpty()) {

@@ -61,6 +61,16 @@ public final class OpenTrust extends X509ExtendedTrustManager {
         : rules.get().judge(chain, named);
   }
 
+  /** The name that this node tells the peer, or empty. */
+  public String ownName() {
+    return rules.map(it -> it.claimedNames().own()).orElse("");
+  }
+
+  /** Remembers what the peer that answered calls itself. */
+  public void onClaimedName(String name) {
+    rules.ifPresent(it -> presented().ifPresent(peer -> it.claimedNames().onClaim(peer, name)));
+  }
+
   /** The peer that answered has another key than the expected one. */
   public static final class WrongIdentityException extends CertificateException {
     private static final long serialVersionUID = 1L;

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -57,6 +58,7 @@ public class TrustRules {
   private final Optional<StatementStore> statements;
   private final InstantSource clock;
   private final AdmittedPeers admitted = new AdmittedPeers();
+  private final ClaimedNames claimedNames = new ClaimedNames();
   private volatile Optional<Watcher> watcher = Optional.empty();
 
   /** Follows the decisions of the rules. */
@@ -179,6 +181,16 @@ public class TrustRules {
   /** The keys that the allow list admits; empty unless the mode is {@code list}. */
   public Set<PeerId> listedKeys() {
     return allowed.filter(_ -> mode == Mode.LIST).map(AllowedPeers::all).orElse(Set.of());
+  }
+
+  /** The names in the certificates of a trusted authority, for as long as these are accepted. */
+  public Map<PeerId, String> certifiedNames() {
+    return admitted.names();
+  }
+
+  /** The names that this node and its peers give themselves. No decision depends on them. */
+  public ClaimedNames claimedNames() {
+    return claimedNames;
   }
 
   /** The mode in force. */

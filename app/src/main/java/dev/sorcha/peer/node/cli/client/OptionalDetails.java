@@ -3,6 +3,10 @@ package dev.sorcha.peer.node.cli.client;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
 import dev.sorcha.peer.node.api.model.NameJson;
+import dev.sorcha.peer.node.api.model.NetworkStatusJson;
+import dev.sorcha.peer.node.api.model.NodeJson;
+import dev.sorcha.peer.node.cli.terminal.Console;
+import dev.sorcha.peer.node.cli.terminal.StandardStreams;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +29,25 @@ public final class OptionalDetails {
     }
   }
 
-  /** Returns the names of peers, for responses that contain only IDs. */
-  public static PeerNames names(NodeClient client) throws NodeUnreachable {
+  /**
+   * Whether a line may have a name beside or in place of a peer's ID. Scripts expect a bare ID
+   * unless the network is private or shares summaries.
+   */
+  public static boolean showsNames(NodeClient client, Console console) throws NodeUnreachable {
+    return StandardStreams.hasViewer(console)
+        || get(client, "/api/v1/status", NodeJson.Status.class)
+            .filter(status -> !status.memberName().isEmpty())
+            .isPresent()
+        || get(client, "/api/v1/network/status", NetworkStatusJson.Overview.class)
+            .map(NetworkStatusJson.Overview::sharing)
+            .orElse(true);
+  }
+
+  /** Returns the names of peers that this console shows, for responses that contain only IDs. */
+  public static PeerNames names(NodeClient client, Console console) throws NodeUnreachable {
+    if (!showsNames(client, console)) {
+      return PeerNames.NONE;
+    }
     Map<PeerId, String> certified = new LinkedHashMap<>();
     Map<PeerId, String> claimed = new LinkedHashMap<>();
     Map<PeerId, String> displayNames = new LinkedHashMap<>();

@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.api.model.EventJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.http.EventStream;
@@ -81,6 +82,8 @@ public final class EventsCommand extends NodeCommand {
 
   @Mixin private TextOutput output = new TextOutput();
 
+  private boolean showsNames;
+
   /** Subject of an event. */
   private enum Kind {
     CONNECTED,
@@ -121,6 +124,7 @@ public final class EventsCommand extends NodeCommand {
       throw new CommandFailed(ExitCode.USAGE, "--limit: " + limit + " (expected: 1..1000)");
     }
     NodeClient client = client();
+    showsNames = !output.isJson() && OptionalDetails.showsNames(client, console());
     Document<EventJson.Page> response =
         client.get("/api/v1/events?limit=" + limit + filter, EventJson.Page.class);
     response.elements(EventJson.Page::events, LoggedEvent.class).forEach(this::print);
@@ -182,7 +186,7 @@ public final class EventsCommand extends NodeCommand {
   }
 
   private void print(Document<LoggedEvent> event) {
-    console().print(output.isJson() ? event : line(event.value(), console()));
+    console().print(output.isJson() ? event : line(event.value(), console(), showsNames));
   }
 
   /** In a terminal, the ten-second totals of transactions would bury all other events. */
@@ -191,9 +195,9 @@ public final class EventsCommand extends NodeCommand {
   }
 
   /** Formats an event as one line: a sentence in a terminal, and otherwise its fields. */
-  static String line(LoggedEvent event, Console console) {
+  static String line(LoggedEvent event, Console console, boolean showsNames) {
     if (!isForPeople(console) || event.text().isEmpty()) {
-      return fields(event);
+      return fields(event, showsNames);
     }
     return String.format(
         Locale.ROOT,
@@ -207,15 +211,16 @@ public final class EventsCommand extends NodeCommand {
     return console.colour() || StandardStreams.writesTerminal(console);
   }
 
-  private static String fields(LoggedEvent event) {
+  private static String fields(LoggedEvent event, boolean showsNames) {
     Map<String, String> named = event.fields();
     Instant at = Instant.ofEpochMilli(event.at());
     List<String> fields = new ArrayList<>();
     named.forEach((key, value) -> {
       if (key.equals("peer")
           || (key.equals("target")
+              && showsNames
               && (named.containsKey("peerName") || named.containsKey("claimedName")))) {
-        fields.add(key + "=" + peer(named, value));
+        fields.add(key + "=" + peer(showsNames ? named : Map.of(), value));
       } else if (!key.equals("peerName") && !key.equals("claimedName")) {
         fields.add(Formats.sanitize(key, 40) + "=" + value(key, value));
       }

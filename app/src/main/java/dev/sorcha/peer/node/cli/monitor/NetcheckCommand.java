@@ -83,7 +83,7 @@ public final class NetcheckCommand extends NodeCommand {
       switch (output.format()) {
         case JSON -> console().print(response);
         case TABLE ->
-            lines(response.value(), verdict, OptionalDetails.names(client()))
+            lines(response.value(), verdict, OptionalDetails.names(client(), console()))
                 .forEach(console()::print);
       }
       return verdict.isGood() ? ExitCode.OK : ExitCode.FAILED;

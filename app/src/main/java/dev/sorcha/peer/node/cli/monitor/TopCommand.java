@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.api.model.NodeJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.json.CliJson;
@@ -98,8 +99,11 @@ public final class TopCommand extends NodeCommand {
     List<String> lines = new ArrayList<>();
     rows(status, metrics, now, last, client.now()).stream().map(hints()::in).forEach(lines::add);
     lines.add("");
+    boolean showsNames = OptionalDetails.showsNames(client, console());
     List<String> eventLines = new ArrayList<>();
-    events.events().forEach(event -> eventLines.add(EventsCommand.line(event, console())));
+    events
+        .events()
+        .forEach(event -> eventLines.add(EventsCommand.line(event, console(), showsNames)));
     if (console().colour()) {
       TerminalSize size = TerminalSize.current();
       int room = Math.max(0, size.rows() - 1 - lines.size());

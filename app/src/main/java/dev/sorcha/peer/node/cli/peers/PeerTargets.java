@@ -8,12 +8,14 @@ import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.input.Digits;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Resolves the peers that an operator gives by name, by ID or by its first digits.
  *
- * <p>Any peer can claim any name. A claimed name therefore counts only if the text is neither an ID
- * nor a certified name, and never for a command that changes something.
+ * <p>Any peer can claim any name, so a claimed name selects no peer. The one exception keeps
+ * released scripts working: {@code ping} accepts a name in a shared summary, if it is neither an ID
+ * nor a certified name, and no other peer claims it.
  */
 final class PeerTargets {
 
@@ -36,17 +38,17 @@ final class PeerTargets {
       int dots = text.indexOf("...");
       return dots > 0
           ? full.startsWith(text.substring(0, dots)) && full.endsWith(text.substring(dots + 3))
-          : !full.isEmpty() && full.equalsIgnoreCase(text);
+          : !full.isEmpty() && full.replace(' ', '_').equalsIgnoreCase(text.replace(' ', '_'));
     }
   }
 
   private final List<Target> known;
-  private final boolean acceptsClaimedNames;
+  private final Set<String> selectableByClaim;
   private final String consequence;
 
-  private PeerTargets(List<Target> known, boolean acceptsClaimedNames, String consequence) {
+  private PeerTargets(List<Target> known, Set<String> selectableByClaim, String consequence) {
     this.known = known;
-    this.acceptsClaimedNames = acceptsClaimedNames;
+    this.selectableByClaim = selectableByClaim;
     this.consequence = consequence;
   }
 
@@ -56,12 +58,16 @@ final class PeerTargets {
    * @param consequence ends the message of a refusal, such as "nobody was banned"
    */
   static PeerTargets toChange(List<Target> known, String consequence) {
-    return new PeerTargets(known, false, consequence);
+    return new PeerTargets(known, Set.of(), consequence);
   }
 
-  /** For a command that only looks at a peer. */
-  static PeerTargets toInspect(List<Target> known, String consequence) {
-    return new PeerTargets(known, true, consequence);
+  /**
+   * For a command that only looks at a peer.
+   *
+   * @param summarised the IDs of the peers whose summaries the node has
+   */
+  static PeerTargets toInspect(List<Target> known, Set<String> summarised, String consequence) {
+    return new PeerTargets(known, summarised, consequence);
   }
 
   /**
@@ -116,7 +122,7 @@ final class PeerTargets {
               + "' (expected: the name or ID of a known peer, or at least the first 6 digits of an"
               + " ID)");
     }
-    if (!acceptsClaimedNames) {
+    if (claimants.size() > 1 || !selectableByClaim.contains(claimants.getFirst().id())) {
       throw refusal(
           text, "is not a certified name, and any peer can claim it (expected: an ID)", claimants);
     }

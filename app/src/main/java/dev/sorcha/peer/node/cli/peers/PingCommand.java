@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.api.model.PeerPingJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.json.Document;
@@ -49,7 +50,7 @@ public final class PingCommand extends NodeCommand {
 
   @Parameters(
       paramLabel = "ID",
-      description = "Name of a peer, its ID, or at least the first six digits.")
+      description = "Certified name of a peer, its ID, or at least the first six digits.")
   private String id = "";
 
   @Override
@@ -63,14 +64,16 @@ public final class PingCommand extends NodeCommand {
       throw new CommandFailed(ExitCode.USAGE, "--count: " + count + " (expected: 1..100)");
     }
     NodeClient client = client();
+    PeersClient peers = new PeersClient(client);
     PeerTargets.Target peer =
-        PeerTargets.toInspect(new PeersClient(client).peersAndMembers(), "nothing was sent")
+        PeerTargets.toInspect(peers.peersAndMembers(), peers.summarised(), "nothing was sent")
             .require(id, false);
+    boolean showsName = !output.isJson() && OptionalDetails.showsNames(client, console());
     boolean good = true;
     for (int i = 0; i < count; i++) {
       Document<PeerPingJson.Result> response = ping(client, peer);
       PeerPingJson.Result answer = response.value();
-      console().print(output.isJson() ? response : text(answer));
+      console().print(output.isJson() ? response : text(answer, showsName));
       console().out().flush();
       good &= answer.reply() && answer.path().startsWith(require);
     }
@@ -99,8 +102,8 @@ public final class PingCommand extends NodeCommand {
     }
   }
 
-  private static String text(PeerPingJson.Result answer) {
-    String who = Cells.peer(answer.name(), answer.nameCertified(), answer.id());
+  private static String text(PeerPingJson.Result answer, boolean showsName) {
+    String who = Cells.peer(showsName ? answer.name() : "", answer.nameCertified(), answer.id());
     String at = Cells.text(answer.address());
     String path = Cells.text(answer.path());
     String line =

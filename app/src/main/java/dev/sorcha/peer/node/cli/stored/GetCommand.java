@@ -144,7 +144,10 @@ public final class GetCommand extends NodeCommand {
               ItemTable.time(row.get().receivedAt()) + ", sequence " + row.get().sequence()));
       rows.add(
           List.of(
-              "via", from.isEmpty() ? "local" : Cells.peer(OptionalDetails.names(client()), from)));
+              "via",
+              from.isEmpty()
+                  ? "local"
+                  : Cells.peer(OptionalDetails.names(client(), console()), from)));
     }
     rows.add(List.of("size", Formats.count(body.length, "byte")));
     print(rows, messages.isEmpty() ? PayloadText.lines(body) : lines(messages, body));

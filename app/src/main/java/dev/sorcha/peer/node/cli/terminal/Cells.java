@@ -28,9 +28,15 @@ public final class Cells {
     return name(new PeerName(name, certified), width);
   }
 
-  /** Formats the same with a member's display name, if there is room for it. */
+  /**
+   * Formats the same with a member's display name, if there is room for it. The name itself stays
+   * one word, so that a peer cannot add columns to its row.
+   */
   public static String name(PeerName name, int width) {
-    return name.text().isEmpty() ? "-" : name.shown(width);
+    String word = name.text().replace(' ', '_');
+    return word.isEmpty()
+        ? "-"
+        : new PeerName(word, name.certified(), name.displayName()).shown(width);
   }
 
   /** Formats a peer's name and short ID. A text that is no ID is only shortened. */

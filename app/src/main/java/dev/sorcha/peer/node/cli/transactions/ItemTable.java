@@ -78,7 +78,7 @@ public final class ItemTable {
     Optional<PeerId> peer = PeerId.named(from);
     Instant now = Instant.now();
     if (peer.flatMap(names::get).isEmpty() && now.isAfter(namesAt.plus(NAME_REFRESH))) {
-      names = OptionalDetails.names(client);
+      names = OptionalDetails.names(client, console);
       namesAt = now;
     }
     return peer.flatMap(names::get)

@@ -106,7 +106,7 @@ public final class TraceCommand extends NodeCommand {
       console().print(((ObjectNode) trace.json()).set("hops", hops(id).json()));
       return;
     }
-    PeerNames names = OptionalDetails.names(client());
+    PeerNames names = OptionalDetails.names(client(), console());
     TraceRows.of(
             trace.value(),
             EnvelopeMessages.rows(client(), id.hex(), TransactionLookup.checked(hash)),

@@ -46,7 +46,7 @@ public final class TxCommand extends NodeCommand {
       TxRows.of(
               status.value(),
               EnvelopeMessages.rows(client, status.value().hash(), digits),
-              OptionalDetails.names(client),
+              OptionalDetails.names(client, console()),
               client.now())
           .forEach(console()::print);
     }

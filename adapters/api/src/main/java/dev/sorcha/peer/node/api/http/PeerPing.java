@@ -77,8 +77,11 @@ final class PeerPing {
         names.isCertified(peer));
   }
 
+  /** This node's own name is certified only in a private network. */
   private boolean isOtherMember(PeerId peer) {
-    return monitor.names().isCertified(peer) && !peer.equals(monitor.facts().id());
+    PeerNames names = monitor.names();
+    PeerId self = monitor.facts().id();
+    return names.isCertified(self) && names.isCertified(peer) && !peer.equals(self);
   }
 
   private PeerPingJson.Result pingRelayed(PeerId member) {
