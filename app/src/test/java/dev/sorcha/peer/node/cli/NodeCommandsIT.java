@@ -85,6 +85,41 @@ final class NodeCommandsIT {
   }
 
   @Test
+  void statusShowsTheExternalAddressAndExplainsPassingStates() {
+    node.answer(
+        "/api/v1/status",
+        """
+        {"state":"degraded","verdict":"healthy","peerAddress":"0.0.0.0:5001","discovery":{"phase":"discovery"}}\
+        """);
+    node.answer("/api/v1/address", "{\"advertised\":\"203.0.113.7:5001\",\"source\":\"STUN\"}");
+
+    assertThat(run("status").lines())
+        .contains(
+            "health     healthy, but a finding follows if the network stays degraded",
+            "discovery  running, finding new peers; no peer has answered",
+            "external   203.0.113.7:5001, source: STUN",
+            "address    0.0.0.0:5001 (listening on every interface)");
+  }
+
+  @Test
+  void membersWithoutSummariesHasNoEmptyColumnsOnATerminalAndDoesNotDoubtItself() {
+    node.answer(
+        "/api/v1/network/status",
+        """
+        {"members":[{"id":"aaaaaaaaaa","name":"alder","self":true,"state":"online"},\
+        {"id":"bbbbbbbbbb","name":"birch","state":"silent","heardAgeMillis":20000}]}\
+        """);
+
+    assertThat(CommandRun.onTerminal("members", "--data-dir", node.folder().toString()).lines())
+        .contains(
+            "NAME      ID          STATE   LAST SEEN",
+            "alder     aaaaaaaaaa  online  this node",
+            "\"birch\"?  bbbbbbbbbb  silent  20 s ago");
+    assertThat(run("members").lines())
+        .contains("alder     aaaaaaaaaa  online  -       -       -          -     -");
+  }
+
+  @Test
   void statusNamesTheSignsOfAPartitionAndTheLastRound() {
     long now = System.currentTimeMillis();
     node.look(

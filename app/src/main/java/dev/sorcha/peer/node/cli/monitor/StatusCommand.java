@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.monitor;
 
+import dev.sorcha.peer.node.api.model.AddressJson;
 import dev.sorcha.peer.node.api.model.NodeJson;
 import dev.sorcha.peer.node.api.model.StorageJson;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
@@ -49,9 +50,12 @@ public final class StatusCommand extends WatchableCommand {
     Document<NodeJson.Status> response = client.status();
     switch (output.format()) {
       case JSON -> console().print(response);
-      case TABLE ->
-          Layout.labelled(hints().in(StatusRows.of(response, storage(client), client.now())))
-              .forEach(console()::print);
+      case TABLE -> {
+        var external = OptionalDetails.get(client, "/api/v1/address", AddressJson.Address.class);
+        Layout.labelled(
+                hints().in(StatusRows.of(response, storage(client), external, client.now())))
+            .forEach(console()::print);
+      }
     }
     return ExitCode.OK;
   }

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.cli.monitor;
 
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.node.api.model.AddressJson;
 import dev.sorcha.peer.node.api.model.FindingJson;
 import dev.sorcha.peer.node.api.model.NodeJson;
 import dev.sorcha.peer.node.cli.json.Document;
@@ -10,6 +11,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the status of a node as a table with a label and a sentence in each row. */
@@ -17,6 +19,8 @@ final class StatusRows {
 
   /** A reason is about a line long. Longer text is cut. */
   private static final int MAX_TEXT = 300;
+
+  private static final List<String> WILDCARDS = List.of("0.0.0.0:", "[::]:", "[0:0:0:0:0:0:0:0]:");
 
   private final Document<NodeJson.Status> document;
   private final NodeJson.Status status;
@@ -33,13 +37,17 @@ final class StatusRows {
    * @param storage the rows about subscribers and storage
    */
   static List<List<String>> of(
-      Document<NodeJson.Status> status, List<List<String>> storage, Instant now) {
+      Document<NodeJson.Status> status,
+      List<List<String>> storage,
+      Optional<AddressJson.Address> external,
+      Instant now) {
     StatusRows all = new StatusRows(status, now);
     all.node();
     all.discovery();
     all.transactions();
     all.rows.addAll(storage);
     all.history();
+    all.addresses(external);
     all.process();
     return all.rows;
   }
@@ -103,7 +111,7 @@ final class StatusRows {
     row(
         "health",
         isPending
-            ? "healthy, unless the network stays " + status.state()
+            ? "healthy, but a finding follows if the network stays " + status.state()
             : text(status.verdict()) + ", " + FindingRows.summary(status));
     for (FindingJson finding : findings) {
       if (!FindingRows.text(finding.under()).isEmpty()) {
@@ -135,8 +143,7 @@ final class StatusRows {
     String phase = text(discovery.phase());
     row(
         "discovery",
-        phase
-            + meaning(phase)
+        describe(phase)
             + relative(discovery.lastSuccess(), "; a peer answered ", "; no peer has answered")
             + relative(discovery.nextRound(), "; next search ", ""));
     NodeEvent.RoundEnded last = discovery.lastRound();
@@ -145,13 +152,13 @@ final class StatusRows {
     }
   }
 
-  private static String meaning(String phase) {
+  private static String describe(String phase) {
     return switch (phase) {
-      case "initial" -> ", not started";
-      case "bootstrap" -> ", dialling the bootstrap nodes";
-      case "discovery" -> ", finding new peers";
-      case "retry" -> ", no bootstrap node answered; dialling again after a pause";
-      default -> "";
+      case "initial" -> "initial, not started";
+      case "bootstrap" -> "bootstrap, dialling the bootstrap nodes";
+      case "discovery" -> "running, finding new peers";
+      case "retry" -> "retry, no bootstrap node answered; dialling again after a pause";
+      default -> phase;
     };
   }
 
@@ -243,8 +250,16 @@ final class StatusRows {
     return Math.min(100, history.reached() * 100 / end);
   }
 
+  private void addresses(Optional<AddressJson.Address> external) {
+    external
+        .filter(it -> !it.advertised().isEmpty())
+        .ifPresent(it -> row("external", text(it.advertised()) + ", source: " + text(it.source())));
+    String listening = text(status.peerAddress());
+    boolean isWildcard = WILDCARDS.stream().anyMatch(listening::startsWith);
+    row("address", listening + (isWildcard ? " (listening on every interface)" : ""));
+  }
+
   private void process() {
-    row("address", text(status.peerAddress()));
     row("metrics", text(status.telemetry()) + "/metrics");
     row("version", text(status.version()));
     row("started", started(text(status.startedAt())));

@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.cli.command.WatchableCommand;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import dev.sorcha.peer.node.cli.terminal.StandardStreams;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -97,8 +98,8 @@ public final class NetworkStatusCommand extends WatchableCommand {
     } else if (showsTraffic) {
       TrafficTable.lines(response.value().members()).forEach(console()::print);
     } else {
-      new NetworkStatusText(response.value(), client().now(), listsLeaves)
-          .lines()
+      var text = new NetworkStatusText(response.value(), client().now(), listsLeaves);
+      (StandardStreams.hasViewer(console()) ? text.linesForPeople() : text.lines())
           .forEach(console()::print);
     }
     return ExitCode.OK;

@@ -28,6 +28,9 @@ final class NetworkStatusText {
   private static final List<String> COLUMNS =
       List.of("NAME", "ID", "HEALTH", "OUTBOX", "BEHIND", "FREE DISK", "CERT", "AGE");
 
+  private static final List<String> COLUMNS_WITHOUT_SUMMARIES =
+      List.of("NAME", "ID", "STATE", "LAST SEEN");
+
   private static final int MAX_NAMED = 10;
 
   /** A self-signed certificate ends in the year 9999, which means that it does not expire. */
@@ -59,10 +62,22 @@ final class NetworkStatusText {
     return member.role().equals("leaf");
   }
 
+  /** Returns the lines with every column, which is what scripts expect. */
   List<String> lines() {
+    return lines(Layout.table(COLUMNS, listed, this::cells));
+  }
+
+  /** Returns the lines without the columns that only summaries can fill, if none are shared. */
+  List<String> linesForPeople() {
+    return overview.sharing()
+        ? lines()
+        : lines(Layout.table(COLUMNS_WITHOUT_SUMMARIES, listed, NetworkStatusText::presence));
+  }
+
+  private List<String> lines(List<String> table) {
     List<String> lines = new ArrayList<>(List.of(Cells.text(overview.headline())));
     addSection(lines, Layout.labelled(problems()));
-    addSection(lines, Layout.table(COLUMNS, listed, this::cells));
+    addSection(lines, table);
     addSection(lines, Layout.labelled(notes()));
     return lines.stream().map(Layout::cut).toList();
   }
@@ -145,6 +160,16 @@ final class NetworkStatusText {
         summary == null ? "-" : span(Duration.ofMillis(summary.ageMillis())));
   }
 
+  private static List<String> presence(Member member, int nameWidth) {
+    Long age = member.heardAgeMillis();
+    String seen = age == null ? "never" : span(Duration.ofMillis(age)) + " ago";
+    return List.of(
+        Cells.name(name(member), nameWidth),
+        Formats.shortId(Cells.text(member.id())),
+        Formats.sanitize(member.state(), 10),
+        member.self() ? "this node" : seen);
+  }
+
   /** A member can have a problem before its own health check reports it. */
   private static String health(Member member) {
     Summary summary = member.summary();
@@ -205,8 +230,8 @@ final class NetworkStatusText {
       rows.add(
           List.of(
               "note",
-              "This node exchanges no summaries. Set ShareSummary to true on every node to see"
-                  + " the others."));
+              "Set ShareSummary to true on every node to see each one's health, outbox and disk."
+                  + " 'sorcha-peer peers' shows the connections of this node."));
     }
     return rows;
   }
@@ -242,8 +267,10 @@ final class NetworkStatusText {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
+  /** A node has no reason to doubt its own name. */
   static PeerName name(Member member) {
-    return new PeerName(member.name(), member.nameCertified(), member.displayName());
+    return new PeerName(
+        member.name(), member.nameCertified() || member.self(), member.displayName());
   }
 
   private String timeLeft(Instant until) {
