@@ -42,7 +42,15 @@ function known(id: string, hint?: Name): { text: string; claimed: boolean } | un
     return { text: chosen, claimed: false };
   }
   const found = directory.value.get(id) ?? hint;
-  return found?.name ? { text: found.certified ? found.name : `"${found.name}"?`, claimed: !found.certified } : undefined;
+  if (!found?.name) {
+    return undefined;
+  }
+  const text = visible(found.name);
+  return { text: found.certified ? text : `"${text}"?`, claimed: !found.certified };
+}
+
+export function isClaimed(id: string): boolean {
+  return known(id)?.claimed ?? false;
 }
 
 /** Returns the name of a peer, or its short ID, for places that have room for only one. */

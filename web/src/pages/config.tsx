@@ -1,9 +1,10 @@
 import { useMemo } from 'preact/hooks';
-import { ago, exact, NONE, until } from '../format';
+import { reachability, search } from '../discovery';
+import { ago, exact, NONE } from '../format';
 import { nodeTime, now } from '../live';
 import { ownName } from '../names';
 import { kept } from '../router';
-import type { Address, Setting, Status } from '../api';
+import type { Setting } from '../api';
 import { Card, Copy, Empty, Tabs } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { Table, type Column } from '../ui/table';
@@ -20,33 +21,6 @@ const COLUMNS: Column<Setting>[] = [
   { id: 'origin', title: 'Source', width: '190px', wide: true, by: (row) => row.origin, cell: (row) => (row.origin === 'default' ? <span class="muted">default</span> : <span class="tag own cut">{row.origin}</span>) },
   { id: 'fallback', title: 'Default', wide: true, cell: (row) => <span class="cut muted" title={row.fallback}>{row.origin === 'default' ? '' : row.fallback || NONE}</span> },
 ];
-
-const REACHED: Record<Address['verdict'], string> = {
-  public: 'reachable from outside',
-  private: 'not reachable from outside',
-  unknown: 'unknown whether it is reachable from outside',
-};
-
-const LOOPBACK = /^(127\.|\[?::1\b|\[?(0:){7}1\b|localhost\b)/;
-
-/** Says from where peers can reach the node. Peers on the same machine confirm a loopback address, too. */
-function reachability(address: Address): string {
-  return LOOPBACK.test(address.advertised || address.listening) ? 'this machine only' : REACHED[address.verdict];
-}
-
-const PHASES: Record<string, string> = {
-  initial: 'not started',
-  bootstrap: 'connecting to bootstrap nodes',
-  discovery: 'finding new peers',
-  active: 'peers are known',
-  retry: 'no bootstrap node answered',
-};
-
-/** Describes the phase of the discovery and its next round. */
-function search({ discovery }: Status, time: number): string {
-  const phase = PHASES[discovery.phase] ?? discovery.phase;
-  return discovery.nextRound ? `${phase}; next search ${until(discovery.nextRound, time)}` : phase;
-}
 
 export function ConfigPage() {
   const address = useApi('address', 15_000).data;

@@ -13,7 +13,7 @@ import { Icon } from '../ui/icons';
 import { Table, type Column } from '../ui/table';
 import { useApi } from '../ui/use-api';
 
-export const TONES: Record<NodeEvent['severity'], Tone> = { info: 'idle', warning: 'warn', critical: 'bad' };
+const TONES: Record<NodeEvent['severity'], Tone> = { info: 'idle', warning: 'warn', critical: 'bad' };
 const KINDS = ['connected', 'disconnected', 'transaction', 'discovery', 'error', 'state', 'health', 'action'];
 
 const filter = kept<string>('events', 'filter', '');
@@ -48,17 +48,13 @@ function Value({ name, value, event }: { name: string; value: string; event: Nod
 }
 
 /** Shows an event as its sentence. Without one, it shows the fields, except the value that the page is about. */
-export function Fields({ event, but }: { event: NodeEvent; but?: string }) {
+function Fields({ event, but }: { event: NodeEvent; but?: string | undefined }) {
   if (event.text) {
-    return (
-      <span class="cut" title={event.text}>
-        {event.text}
-      </span>
-    );
+    return <span class="event-text">{event.text}</span>;
   }
   const fields = Object.entries(event.fields).filter(([name, value]) => value !== but && name !== 'peerName' && name !== 'claimedName');
   return (
-    <span class="cut">
+    <span class="event-text">
       {fields.map(([name, value], i) => (
         <span key={name}>
           {i > 0 && <span class="muted"> · </span>}
@@ -70,8 +66,37 @@ export function Fields({ event, but }: { event: NodeEvent; but?: string }) {
   );
 }
 
+/**
+ * Lists a few events.
+ *
+ * @param about ID of the peer that the page is about
+ */
+export function EventCard({ shown, about }: { shown: NodeEvent[]; about?: string }) {
+  return (
+    <Card title="Events" aside={<a href="/admin/events">All events</a>}>
+      {shown.length === 0 ? (
+        <p class="muted">None among the newest 200.</p>
+      ) : (
+        <ol class="happened">
+          {shown.map((event) => (
+            <li key={event.sequence}>
+              <time class="muted" title={exact(event.at)}>
+                {when(event.at, nodeTime.peek())}
+              </time>
+              <Chip tone={TONES[event.severity]} {...(event.severity === 'info' ? { icon: 'events' as const } : {})}>
+                {event.code}
+              </Chip>
+              <Fields event={event} but={about} />
+            </li>
+          ))}
+        </ol>
+      )}
+    </Card>
+  );
+}
+
 const COLUMNS: Column<NodeEvent>[] = [
-  { id: 'at', title: 'Time', width: '118px', cell: (event) => <time title={exact(event.at)}>{when(event.at, nodeTime.peek())}</time> },
+  { id: 'at', title: 'Time', width: 'var(--event-time-width)', cell: (event) => <time title={exact(event.at)}>{when(event.at, nodeTime.peek())}</time> },
   {
     id: 'code',
     title: 'Event',
@@ -171,6 +196,7 @@ export function EventsPage({ sequence }: { sequence: string | undefined }) {
         </div>
         <Table
           label="Events, newest first"
+          wraps
           columns={COLUMNS}
           rows={rows}
           id={(event) => String(event.sequence)}

@@ -1,11 +1,14 @@
 import type { ComponentChildren } from 'preact';
-import { amount, count, millis, plural, span } from '../format';
-import { nodeTime, now } from '../live';
+import { reachability, search } from '../discovery';
+import { ago, amount, count, millis, plural, span, until, when } from '../format';
+import { events, nodeTime, now } from '../live';
 import { nameOf } from '../names';
 import { isLeaf, isOnline, isTroubled, type KnownNode, type Nodes, useNodes, useTimeLeft } from '../nodes';
-import type { Status, Submissions } from '../api';
+import type { Address, NodeEvent, Status, Submissions } from '../api';
 import { Tile, type Tone } from '../ui/bits';
 import { answering, expectedPeers, stateOf } from '../ui/shell';
+import { useApi } from '../ui/use-api';
+import { EventCard } from './events';
 import { PeerList } from './peers';
 import { ToDo } from './to-do';
 import { Traffic } from './traffic';
@@ -39,7 +42,7 @@ function safety(own: Submissions, time: number): Answer {
     return { value: plural(own.refused, 'dead letter'), note: 'not taken by enough peers; see the list of dead letters', tone: 'warn', href: '/admin/outbox?tab=dead' };
   }
   if (own.safe === 0) {
-    return { value: own.waiting ? `${amount(own.waitingContents, own.waiting)} in the outbox` : 'Nothing waits', note: own.waiting ? 'submitted just now' : 'the outbox is empty', href: '/admin/outbox' };
+    return { value: own.waiting ? `${amount(own.waitingContents, own.waiting)} in the outbox` : 'Nothing yet', note: own.waiting ? 'submitted just now' : 'since the node started', href: '/admin/outbox' };
   }
   const within = own.p95Ms === null ? '' : `, 95 % within ${millis(own.p95Ms)}`;
   return { value: `${confirmed(own)} confirmed`, note: `stored by other nodes${within}`, tone: 'ok', href: '/admin/outbox' };
@@ -50,13 +53,10 @@ function behind({ status }: KnownNode): number {
 }
 
 /** Says who lacks transactions. Nodes that are away come first, because those that are online catch up by themselves. */
-function useLack({ all, sharing }: Nodes, hasLeaves: boolean): Answer {
+function useLack(all: KnownNode[], hasLeaves: boolean): Answer {
   const lacking = all.filter((node) => behind(node) > 0).sort((a, b) => Number(isOnline(a)) - Number(isOnline(b)) || behind(b) - behind(a));
   const [worst] = lacking;
   const timeLeft = useTimeLeft(worst?.status);
-  if (!sharing) {
-    return { value: 'Unknown', note: sharing === undefined ? 'asking the node' : 'set ShareSummary on every node to see it' };
-  }
   const unknown = all.filter((node) => node.status?.behind === null);
   if (worst?.status) {
     const others = lacking.length - 1;
@@ -111,23 +111,60 @@ function connection(status: Status, members: KnownNode[]): Answer {
   return { value: word, note: `${count(answering(status))} of ${plural(expectedPeers(status), 'peer')} ${silent ? 'answer' : 'connected'}`, tone: absent && tone === 'ok' ? 'warn' : tone };
 }
 
+function outbox({ outbox: size, outboxCapacity, draining }: Status): Answer {
+  const answer = { value: `${count(size)} queued`, href: '/admin/outbox' };
+  return draining ? { ...answer, note: 'draining: submissions are refused', tone: 'warn' } : { ...answer, note: `of at most ${count(outboxCapacity)}` };
+}
+
+function externalAddress(address: Address | undefined): Answer {
+  const href = '/admin/config';
+  if (!address?.advertised) {
+    return address ? { value: 'Not set', note: 'peers use the address they see', href } : { value: '…', note: 'asking the node', href };
+  }
+  return { value: <span class="small-value">{address.advertised}</span>, note: reachability(address), href };
+}
+
+function lastDiscovery(status: Status, time: number): Answer {
+  const { lastSuccess: last, nextRound: next } = status.discovery;
+  if (last === null) {
+    return { value: 'Not yet', note: search(status, time) };
+  }
+  return { value: ago(last, time), note: next ? `${when(last, time)}; next search ${until(next, time)}` : when(last, time) };
+}
+
+/** Shows the Peer Service first. A leaf takes no part in discovery, and only summaries tell who is behind. */
 function Answers({ nodes }: { nodes: Nodes }) {
   const status = now.value?.status;
+  const address = useApi('address', 15_000).data;
   const atLeaf = nodes.network?.self?.role === 'leaf';
   const leaves = atLeaf ? [] : nodes.all.filter(isLeaf);
-  const lack = useLack({ ...nodes, all: nodes.all.filter((node) => !isLeaf(node)) }, leaves.length > 0);
+  const others = nodes.all.filter((node) => !isLeaf(node));
+  const lack = useLack(others, leaves.length > 0);
   return status ? (
-    <div class="tiles">
+    <div class="tiles answers">
+      <Tile label="Network" {...connection(status, atLeaf ? [] : others.filter((node) => node.member))} />
+      <Tile label="Outbox" {...outbox(status)} />
+      {!atLeaf && <Tile label="External address" {...externalAddress(address)} />}
+      {!atLeaf && <Tile label="Last discovery" {...lastDiscovery(status, nodeTime.value)} />}
       {status.submissions && <Tile label="Sent from here" {...safety(status.submissions, nodeTime.value)} />}
-      <Tile label={leaves.length > 0 ? 'Hubs that are behind' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack)} />
+      {nodes.sharing && <Tile label={leaves.length > 0 ? 'Hubs that are behind' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack)} />}
       {leaves.length > 0 && <Tile label="Leaves" {...sumOfLeaves(leaves)} />}
-      <Tile label="Network" {...connection(status, atLeaf ? [] : nodes.all.filter((node) => node.member && !isLeaf(node)))} />
-      {status.draining && <Tile label="Outbox" value="Draining" note="submissions are refused" tone="warn" href="/admin/outbox" />}
     </div>
   ) : null;
 }
 
-/** The first screen: whether the data is safe, who lacks something, and what to do. */
+const RECENT_EVENTS = 8;
+
+/** Events that recur every few seconds. Only the newest of each is listed, so that they do not bury the others. */
+const PERIODIC = ['transactions', 'reconciled'];
+
+function RecentEvents() {
+  const newestFirst = [...events.value].reverse();
+  const isShown = (event: NodeEvent): boolean => !PERIODIC.includes(event.code) || event === newestFirst.find(({ code }) => code === event.code);
+  return <EventCard shown={newestFirst.filter(isShown).slice(0, RECENT_EVENTS)} />;
+}
+
+/** The first screen: the state of the network and of this node's data, what to do, the peers and the latest events. */
 export function OverviewPage() {
   const nodes = useNodes();
   return (
@@ -139,6 +176,7 @@ export function OverviewPage() {
         <PeerList nodes={nodes} />
       </div>
       <Traffic />
+      <RecentEvents />
     </>
   );
 }

@@ -25,16 +25,18 @@ export function pingPeer(peer: Peer): Promise<void> {
   });
 }
 
-export function forgetPeer(peer: Peer): void {
+/** Removes a peer from this node's table. For a member, the words differ from those of its removal from the network. */
+export function forgetPeer(peer: Peer, isMember: boolean): void {
+  const label = labelOf(peer.id);
   confirm({
-    title: `Forget the address of ${labelOf(peer.id)}?`,
+    title: isMember ? `Forget the address of ${label}?` : `Remove ${label}?`,
     text: (
       <p>
         The node ends its links to the peer and forgets it. This is no ban: the peer returns when it connects, or when another peer reports it.
       </p>
     ),
     command: `sorcha-peer peers rm ${peer.id}`,
-    action: 'Forget',
+    action: isMember ? 'Forget' : 'Remove',
     dangerous: true,
     act: () =>
       attempt(async () => {
@@ -42,7 +44,7 @@ export function forgetPeer(peer: Peer): void {
         if (route.value[1] === peer.id) {
           go('/admin/peers');
         }
-        return `The address of ${labelOf(peer.id)} was forgotten.`;
+        return isMember ? `The address of ${label} was forgotten.` : `${label} was removed.`;
       }),
   });
 }

@@ -1,14 +1,14 @@
 import { useBans } from '../bans';
-import { ago, exact, failureText, millis, NONE, path, plural, until, when } from '../format';
+import { ago, exact, failureText, millis, NONE, path, plural, until } from '../format';
 import { deliveries, events, nodeTime, now, peers } from '../live';
-import { labelOf, namePeer, nameOf, WithDisplayName } from '../names';
+import { isClaimed, labelOf, namePeer, nameOf, WithDisplayName } from '../names';
 import { type KnownNode, useNodes } from '../nodes';
 import { go } from '../router';
 import type { Ban, Peer } from '../api';
 import { Card, Chip, Copy, Empty } from '../ui/bits';
 import { Icon, Identicon } from '../ui/icons';
 import { banPeer, unbanPeer } from './ban-actions';
-import { Fields, TONES } from './events';
+import { EventCard } from './events';
 import { MemberCard } from './member-card';
 import { changeRights, removeMember } from './network-actions';
 import { StateChip } from './node-state';
@@ -152,7 +152,7 @@ function Head({ id, node, ban, issues }: { id: string; node: KnownNode | undefin
       <Identicon id={id} size={44} />
       <div class="page-title">
         <h1>
-          {member ? 'Member' : 'Peer'} <WithDisplayName id={id} name={nameOf(id)} />
+          {member ? 'Member' : 'Peer'} <WithDisplayName id={id} name={isClaimed(id) ? labelOf(id) : nameOf(id)} />
         </h1>
         <p class="id-line">
           <code>{id}</code>
@@ -170,8 +170,8 @@ function Head({ id, node, ban, issues }: { id: string; node: KnownNode | undefin
             <button type="button" class="button" onClick={() => void pingPeer(peer)}>
               <Icon name="refresh" size={16} /> Ping
             </button>
-            <button type="button" class="button" onClick={() => forgetPeer(peer)}>
-              Forget its address
+            <button type="button" class="button" onClick={() => forgetPeer(peer, member !== undefined)}>
+              {member ? 'Forget its address' : 'Remove'}
             </button>
           </>
         )}
@@ -242,27 +242,7 @@ const MOST_EVENTS = 12;
 /** Shows the peer's events among the newest ones. */
 function EventsOf({ id }: { id: string }) {
   const own = events.value.filter((event) => Object.values(event.fields).includes(id)).slice(-MOST_EVENTS).reverse();
-  return (
-    <Card title="Events" aside={<a href="/admin/events">All events</a>}>
-      {own.length === 0 ? (
-        <p class="muted">None among the newest 200.</p>
-      ) : (
-        <ol class="happened">
-          {own.map((event) => (
-            <li key={event.sequence}>
-              <time class="muted" title={exact(event.at)}>
-                {when(event.at, nodeTime.peek())}
-              </time>
-              <Chip tone={TONES[event.severity]} {...(event.severity === 'info' ? { icon: 'events' as const } : {})}>
-                {event.code}
-              </Chip>
-              <Fields event={event} but={id} />
-            </li>
-          ))}
-        </ol>
-      )}
-    </Card>
-  );
+  return <EventCard shown={own} about={id} />;
 }
 
 function Back() {

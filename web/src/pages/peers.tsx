@@ -2,7 +2,7 @@ import { useMemo } from 'preact/hooks';
 import { useBans } from '../bans';
 import { ago, count, exact, failureText, millis, NONE, path, until } from '../format';
 import { nodeTime, now, peers } from '../live';
-import { displayNameOf, labelOf, nameOf, PeerName } from '../names';
+import { displayNameOf, isClaimed, labelOf, nameOf, PeerName } from '../names';
 import { lagOf, needsAttention } from '../network-status';
 import { isOnline, isOtherLeaf, isTroubled, type KnownNode, type Nodes, STATES, stateOfNode } from '../nodes';
 import { go, kept } from '../router';
@@ -16,7 +16,7 @@ import { topicsText } from './leaf-rights';
 import { invite } from './network-actions';
 import { invitationColumns, REMOVED } from './network-lists';
 import { Behind, rolesOf, StateChip } from './node-state';
-import { checkAll, pingPeer } from './peer-actions';
+import { checkAll, forgetPeer, pingPeer } from './peer-actions';
 import { Outbox, SiteTraffic, totalBytes, Unknown } from './site-figures';
 
 const GROUPS = ['all', 'attention', 'online', 'leaves', 'banned', 'removed', 'invitations'] as const;
@@ -56,11 +56,19 @@ function Note({ node }: { node: KnownNode }) {
   );
 }
 
-function Ping({ peer }: { peer: Peer }) {
+/** A member of a private network is removed on its own page, by the authority. */
+function Actions({ peer, isMember }: { peer: Peer; isMember: boolean }) {
   return (
-    <button type="button" class="link-button" aria-label={`Ping peer ${labelOf(peer.id)}`} onClick={() => void pingPeer(peer)}>
-      Ping
-    </button>
+    <span class="row-actions">
+      <button type="button" class="link-button" aria-label={`Ping peer ${labelOf(peer.id)}`} onClick={() => void pingPeer(peer)}>
+        Ping
+      </button>
+      {!isMember && (
+        <button type="button" class="link-button" aria-label={`Remove peer ${labelOf(peer.id)}`} onClick={() => forgetPeer(peer, false)}>
+          Remove
+        </button>
+      )}
+    </span>
   );
 }
 
@@ -92,7 +100,7 @@ const COLUMNS: Column<KnownNode>[] = [
   { id: 'seen', title: 'Last seen', width: '100px', roomy: true, by: (node) => lastSeen(node) ?? undefined, cell: (node) => <Seen at={lastSeen(node)} /> },
   { id: 'latency', title: 'Latency', width: '86px', end: true, roomy: true, by: ({ peer }) => peer?.latencyMs ?? undefined, cell: ({ peer }) => <span title={peer?.latencyAt ? `measured ${ago(peer.latencyAt, nodeTime.peek())}` : ''}>{millis(peer?.latencyMs)}{peer?.latencyAt && !peer.path ? <div class="second-line muted">last check</div> : null}</span> },
   { id: 'path', title: 'Transport or problem', width: '18%', roomy: true, by: ({ peer }) => peer?.path || undefined, cell: (node) => <Note node={node} /> },
-  { id: 'actions', title: 'Actions', width: '72px', end: true, wide: true, hiddenTitle: true, cell: ({ peer }) => peer && <Ping peer={peer} /> },
+  { id: 'actions', title: 'Actions', width: 'var(--actions-width)', end: true, wide: true, hiddenTitle: true, cell: ({ peer, member }) => peer && <Actions peer={peer} isMember={member !== undefined} /> },
 ];
 
 /** Without summaries, nothing is known about what other nodes lack. */
@@ -231,6 +239,7 @@ export function PeerList({ nodes: { all, removed, network, sharing } }: { nodes:
           {count(table.rows.size)} of {count(table.total)} peers are shown, connected ones first. <code>sorcha-peer peers</code> lists all.
         </p>
       )}
+      {all.some(({ id }) => isClaimed(id)) && <p class="foot">A name in quotes is the peer's own claim, and is not verified. Only the ID identifies that peer.</p>}
       {group === 'leaves' && network?.self?.role !== 'leaf' && <p class="foot">Each leaf reports its own outbox and traffic. Select one to see its whole report.</p>}
       {network?.self?.role === 'leaf' && <p class="foot">A leaf sees only its hubs. The dashboard of a hub shows the state of all members.</p>}
       {isPrivate && !issues && <p class="foot">Invite and remove members on the dashboard of the authority.</p>}

@@ -17,7 +17,7 @@ const WORDING: Record<string, string> = {
   'net.silent': 'Check the machines and the network of the peers that the list below shows as silent.',
   'network.duplicate-name': "Compare the members in the list below. In the authority's dashboard, remove the one that should not have the name.",
   'network.several-keys': "If the member is the authority, check its clock and run 'sorcha-peer network change-key' there, which retires all of these keys. Otherwise, remove the member in the authority's dashboard, and invite the rightful machine again.",
-  'peer.gone': 'Start the node again. If it will not return, open its page to forget its address, or to remove it from a private network.',
+  'peer.gone': 'Start the node again. If it will not return, remove it on its page.',
   'queue.stuck': 'The outbox shows what is waiting, and why.',
   'subscriber.lagging': 'Start or fix the application, or skip what it cannot handle.',
   'subscriber.rejected': 'Fix the application and retry what it has rejected. Discard messages with outdated state, because a retry comes after newer ones.',

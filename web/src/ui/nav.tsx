@@ -15,13 +15,13 @@ interface Page {
 
 export const PAGES: Page[] = [
   { id: 'peers', title: 'Overview', key: 'p', primary: true },
-  { id: 'topics', title: 'Topics', key: 'o', primary: true },
-  { id: 'subscribers', title: 'Subscribers', key: 'u', primary: true },
   { id: 'transactions', title: 'Transactions', key: 'r', primary: true },
-  { id: 'outbox', title: 'Outbox', key: 'q', startsGroup: true },
+  { id: 'outbox', title: 'Outbox', key: 'q', primary: true },
+  { id: 'events', title: 'Events', key: 'e', primary: true },
   { id: 'topology', title: 'Topology', key: 't' },
-  { id: 'storage', title: 'Storage', key: 's' },
-  { id: 'events', title: 'Events', key: 'e' },
+  { id: 'topics', title: 'Topics', key: 'o', startsGroup: true },
+  { id: 'subscribers', title: 'Subscribers', key: 'u' },
+  { id: 'storage', title: 'Storage', key: 's', startsGroup: true },
   { id: 'config', title: 'This node', key: 'c' },
 ];
 

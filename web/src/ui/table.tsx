@@ -28,6 +28,8 @@ interface Props<R> {
   sort?: { by: string; down: boolean };
   /** Signal with the order: the ID of a column, with a minus for descending. */
   order?: Signal<string>;
+  /** Whether long text makes its row higher. Such a table renders all its rows. */
+  wraps?: boolean;
   empty: ComponentChildren;
   chosen?: string | undefined;
   onChoose?: (row: R) => void;
@@ -78,7 +80,7 @@ function MemoisedCells<R>({ table, row }: { table: Props<R>; row: R }) {
  * the pointer or the focus, rows keep their places, so that none moves away from a click.
  */
 export function Table<R>(props: Props<R>) {
-  const { label, columns, rows, id, sort, order: keptOrder, empty, chosen, onChoose } = props;
+  const { label, columns, rows, id, sort, order: keptOrder, wraps, empty, chosen, onChoose } = props;
   const [own, setOwn] = useState(sort ?? { by: '', down: false });
   const text = keptOrder?.value;
   const order = useMemo(() => (text === undefined ? own : { by: text.replace(/^-/, ''), down: text.startsWith('-') }), [text, own]);
@@ -114,7 +116,7 @@ export function Table<R>(props: Props<R>) {
     return all;
   }, [rows, columns, order]);
 
-  const virtual = sorted.length > WHOLE;
+  const virtual = !wraps && sorted.length > WHOLE;
   const first = virtual ? Math.max(0, Math.min(Math.floor(top / ROW), sorted.length - 1) - BEYOND) : 0;
   const last = virtual ? Math.min(sorted.length, Math.ceil((top + height) / ROW) + BEYOND) : sorted.length;
 
@@ -142,7 +144,7 @@ export function Table<R>(props: Props<R>) {
       onFocusIn={(event) => (held.current = event.target !== event.currentTarget)}
       onFocusOut={() => (held.current = false)}
     >
-      <table aria-rowcount={sorted.length + 1} class={onChoose ? 'choosable' : ''}>
+      <table aria-rowcount={sorted.length + 1} class={`${onChoose ? 'choosable' : ''} ${wraps ? 'wraps' : ''}`}>
         <caption class="unseen">{label}</caption>
         <colgroup>
           {columns.map((column) => (

@@ -24,17 +24,17 @@ final class ActionsIT {
   @RegisterExtension static final Stage STAGE = new Stage();
 
   @Test
-  void aPeerIsPingedAndForgotten() {
+  void aPeerIsPingedAndRemoved() {
     Page page = STAGE.signedIn();
     page.locator("text=Ping all").click();
     assertThat(page.locator(".toast").first()).containsText("Checking");
     String id = page.locator("tbody tr[data-row]").first().getAttribute("data-row");
 
-    page.locator("button[aria-label='Ping peer " + id.substring(0, 10) + "']").click();
+    page.locator("tr[data-row='" + id + "'] button:text-is('Ping')").click();
     assertThat(page.locator(".toast").last()).containsText(id.substring(0, 10));
 
     STAGE.open(page, "peers/" + id);
-    String forget = "text=Forget its address";
+    String forget = ".page-head >> text=Remove";
     page.locator(forget).click();
     Locator dialog = page.locator("dialog[open]");
     assertThat(dialog).containsText(STAGE.command("peers rm " + id));
@@ -44,7 +44,7 @@ final class ActionsIT {
 
     page.locator(forget).click();
     dialog.locator("button.danger").click();
-    assertThat(page.locator(".toast").last()).containsText("was forgotten");
+    assertThat(page.locator(".toast").last()).containsText("was removed");
 
     assertInEvents(page, "peers refresh", "all");
     assertInEvents(page, "peers ping", id.substring(0, 10));

@@ -34,7 +34,7 @@ final class LeavesIT {
         MockedNode.look(its, "leaves-own");
 
         shop.publish("sales.shop-1", "tea");
-        its.locator("a.tile[href*=outbox]").click();
+        its.locator("a.tile:has-text('queued')").click();
         assertThat(its.locator("main")).containsText("has accepted 1 message since its start");
         assertThat(its.locator("main")).containsText("The last acknowledgement came");
       }

@@ -36,14 +36,14 @@ final class ViewsIT {
             .replace("\"draining\":false", "\"draining\":true");
     BrowserContext context = STAGE.context(Chromium.look(800, ColorScheme.LIGHT));
     Page page = MockedNode.signedIn(STAGE, context, live);
-    assertThat(page.locator(".tile")).hasCount(3);
+    assertThat(page.locator(".tile")).hasCount(4);
     assertThat(page.evaluate("(e => e.scrollWidth - e.clientWidth)" + first(".who-name")))
         .as("pixels missing for the name")
         .isEqualTo(0);
     assertThat(
             page.evaluate(
                 "(e => e.clientWidth - e.lastElementChild.offsetWidth)" + first(".tiles")))
-        .as("pixels beside the last of three tiles")
+        .as("pixels beside the last of four tiles")
         .isEqualTo(0);
 
     page.navigate(STAGE.network().origin() + "/admin/targets");
