@@ -134,8 +134,14 @@ const PATHS: Record<string, string> = {
   polled: 'polls this node',
 };
 
-export function path(value: string): string {
-  return PATHS[value] ?? value;
+const STREAMS_OVER_REST: Record<string, string> = {
+  rest: 'REST stream, outbound',
+  polled: 'REST stream, inbound',
+};
+
+/** Names a transport. The paths `rest` and `polled` carry a stream if the peer is linked. */
+export function path({ path: value, linked }: { path: string; linked?: boolean | undefined }): string {
+  return (linked ? STREAMS_OVER_REST[value] : undefined) ?? PATHS[value] ?? value;
 }
 
 /** Formats a share from 0 to 1. Only the whole is 100 %. */

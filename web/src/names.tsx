@@ -58,6 +58,12 @@ export function nameOf(id: string): string {
   return known(id)?.text ?? shortId(id);
 }
 
+/** Returns the same in at most this many characters. It keeps the end, which has the mark of a claimed name. */
+export function shortNameOf(id: string, length: number): string {
+  const name = nameOf(id);
+  return name.length > length ? `${name.slice(0, length - 3)}…${name.slice(-2)}` : name;
+}
+
 /** Returns the name of a peer with its short ID. */
 export function labelOf(id: string): string {
   const name = known(id);

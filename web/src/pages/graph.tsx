@@ -1,6 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { plural, shortId } from '../format';
-import { labelOf, nameOf } from '../names';
+import { labelOf, shortNameOf } from '../names';
 import { needsAttention, SEVERITY_TONES } from '../network-status';
 import type { MemberLink, MemberStatus, NetworkStatus } from '../api';
 import { Card, type Tone } from '../ui/bits';
@@ -66,13 +66,13 @@ function Dot({ spot: { member, x, y, radius } }: { spot: Spot }) {
 }
 
 function Label({ spot: { member, x, y, radius, above } }: { spot: Spot }) {
-  const name = nameOf(member.id);
+  const name = shortNameOf(member.id, MAX_NAME_LENGTH);
   const note = needsAttention(member) ? stateWord(member) : member.self ? 'this node' : '';
   const id = name === shortId(member.id) ? '' : shortId(member.id);
   const top = above ? y - radius - 21 : y + radius + 15;
   return (
     <text class={`member-label ${toneOf(member)}`} x={x} y={top} text-anchor="middle">
-      {name.length > MAX_NAME_LENGTH ? `${name.slice(0, MAX_NAME_LENGTH - 3)}…${name.slice(-2)}` : name}
+      {name}
       <tspan x={x} dy="14">
         {[id, note].filter(Boolean).join(' · ')}
       </tspan>

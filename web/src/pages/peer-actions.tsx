@@ -21,7 +21,7 @@ export function pingPeer(peer: Peer): Promise<void> {
     if (!ping.reply) {
       throw new Error(`No reply from ${labelOf(peer.id)}: ${ping.failure || 'no answer'}`);
     }
-    return `Reply from ${labelOf(peer.id)} in ${millis(ping.latencyMs)}${ping.path ? `, by ${path(ping.path)}` : ''}.`;
+    return `Reply from ${labelOf(peer.id)} in ${millis(ping.latencyMs)}${ping.path ? `, by ${path({ path: ping.path, linked: peer.linked })}` : ''}.`;
   });
 }
 

@@ -59,7 +59,7 @@ function Link({ peer }: { peer: Peer }) {
             <dt>Address</dt>
             <dd>{peer.address || 'none, so it cannot be dialled'}</dd>
             <dt>Transport</dt>
-            <dd>{peer.path ? path(peer.path) : 'none'}</dd>
+            <dd>{peer.path ? path(peer) : 'none'}</dd>
             <dt>Last contact</dt>
             <dd title={exact(peer.lastSeen)}>{ago(peer.lastSeen, time)}</dd>
             <dt>Reached at its address</dt>

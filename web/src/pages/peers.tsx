@@ -47,7 +47,7 @@ function Note({ node }: { node: KnownNode }) {
     return <span class="two-lines muted">{problems(node) || NONE}</span>;
   }
   if (peer.path) {
-    return <span class="cut">{path(peer.path)}</span>;
+    return <span class="cut" title={path(peer)}>{path(peer)}</span>;
   }
   return (
     <span class="two-lines muted" title={peer.lastFailure}>

@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import { count, millis, path, plural } from '../format';
 import { now, peers } from '../live';
-import { labelOf, nameOf, ownName, PeerName } from '../names';
+import { labelOf, ownName, PeerName, shortNameOf } from '../names';
 import { useNetworkStatus } from '../network-status';
 import { kept } from '../router';
 import type { Peer } from '../api';
@@ -44,13 +44,13 @@ function ring(row: Peer[], radius: number, turn: number): Place[] {
 }
 
 function kind(peer: Peer): string {
-  return peer.path.startsWith('stream') ? 'stream' : peer.path === 'unary' ? 'unary' : peer.path ? 'rest' : peer.state === 'failing' ? 'failing' : 'known';
+  return peer.linked ? 'stream' : peer.path === 'unary' ? 'unary' : peer.path ? 'rest' : peer.state === 'failing' ? 'failing' : 'known';
 }
 
 const KINDS: [string, string][] = [
   ['stream', 'stream'],
   ['unary', 'unary calls'],
-  ['rest', 'REST or polled'],
+  ['rest', 'REST calls or polled'],
   ['known', 'known, not linked'],
   ['failing', 'failing'],
 ];
@@ -109,8 +109,8 @@ function OwnLinks({ sharing }: { sharing: boolean }) {
               <line key={peer.id} class={`edge ${kind(peer)}`} x1={MIDDLE} y1={MIDDLE} x2={x} y2={y} />
             ))}
             {drawn.map(({ peer, x, y, r, named }) => (
-              <a key={peer.id} href={`/admin/peers/${peer.id}`} aria-label={`${labelOf(peer.id)}${peer.latencyMs === null ? '' : ` ${millis(peer.latencyMs)}`}, ${peer.state}${peer.path ? `, ${path(peer.path)}` : ''}`}>
-                <title>{`${labelOf(peer.id)}  ${peer.address}\n${peer.path ? path(peer.path) : peer.state}  ${millis(peer.latencyMs)}`}</title>
+              <a key={peer.id} href={`/admin/peers/${peer.id}`} aria-label={`${labelOf(peer.id)}${peer.latencyMs === null ? '' : ` ${millis(peer.latencyMs)}`}, ${peer.state}${peer.path ? `, ${path(peer)}` : ''}`}>
+                <title>{`${labelOf(peer.id)}  ${peer.address}\n${peer.path ? path(peer) : peer.state}  ${millis(peer.latencyMs)}`}</title>
                 <circle class={`spot ${kind(peer)}`} cx={x} cy={y} r={r} />
                 {r > 11 && (
                   <svg x={x - r * 0.56} y={y - r * 0.56} width={r * 1.12} height={r * 1.12}>
@@ -119,7 +119,7 @@ function OwnLinks({ sharing }: { sharing: boolean }) {
                 )}
                 {named && (
                   <text class="spot-name" x={x} y={y + (y >= MIDDLE ? r + 16 : -r - 8)} text-anchor="middle">
-                    {nameOf(peer.id).slice(0, 12)}
+                    {shortNameOf(peer.id, 12)}
                     {peer.latencyMs !== null && <tspan class="spot-more">{` ${millis(peer.latencyMs)}`}</tspan>}
                   </text>
                 )}
@@ -158,7 +158,7 @@ function OwnLinks({ sharing }: { sharing: boolean }) {
                       <PeerName id={peer.id} />
                     </a>
                   </td>
-                  <td>{peer.path ? path(peer.path) : <Chip tone={peer.state === 'failing' ? 'bad' : 'idle'}>{peer.state === 'failing' ? 'failing' : 'not linked'}</Chip>}</td>
+                  <td>{peer.path ? path(peer) : <Chip tone={peer.state === 'failing' ? 'bad' : 'idle'}>{peer.state === 'failing' ? 'failing' : 'not linked'}</Chip>}</td>
                   <td class="end">{millis(peer.latencyMs)}</td>
                 </tr>
               ))}

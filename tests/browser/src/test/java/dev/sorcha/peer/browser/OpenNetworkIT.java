@@ -81,6 +81,17 @@ final class OpenNetworkIT {
 
     assertThat(page.locator("tbody .peer-name")).hasText("\"<b>a\\u202eb\"?");
     assertThat(page.locator("#members .foot")).containsText("is not verified");
+
+    page.locator(".nav >> text=Topology").click();
+    assertThat(page.locator(".spot-name")).containsText("\u2026\"?");
+  }
+
+  @Test
+  void linkedPeerOverRestIsShownAsAStream() {
+    String peers = MockedNode.peers(2, "").replace("\"stream in\"", "\"polled\",\"linked\":true");
+    Page page = MockedNode.signedIn(STAGE, STAGE.context(), MockedNode.live("alder", peers));
+
+    assertThat(page.locator("tbody")).containsText("REST stream, inbound");
   }
 
   private static Locator tile(Page page, String label) {

@@ -93,13 +93,13 @@ final class ViewsIT {
     Page page = STAGE.signedIn();
     page.locator("tbody a.peer-link").first().click();
     page.locator("button:text-is('Name')").click();
-    page.locator("dialog[open] input").fill("birch");
+    page.locator("dialog[open] input").fill("warehouse");
     page.locator("dialog[open] button[type=submit]").click();
-    assertThat(page.locator("h1")).hasText("Peer birch");
+    assertThat(page.locator("h1")).hasText("Peer warehouse");
 
-    STAGE.open(page, "peers?filter=birch");
+    STAGE.open(page, "peers?filter=warehouse");
     assertThat(page.locator("tbody tr[data-row]")).hasCount(1);
-    assertThat(page.locator("tbody .peer-name")).hasText("birch");
+    assertThat(page.locator("tbody .peer-name")).hasText("warehouse");
   }
 
   @Test
