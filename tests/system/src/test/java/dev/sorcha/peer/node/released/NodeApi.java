@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -57,9 +58,10 @@ final class NodeApi implements AutoCloseable {
   /** Waits until the node serves this transaction. */
   void awaitBytes(RunningNode node, byte[] body) {
     String path = "/transactions/" + TxId.hash(body).hex();
-    await()
+    // A failed assertion would format megabytes at every poll, and stall the proxies in this JVM.
+    await(path + " on " + node.dataDir().getFileName())
         .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(send(request(node, path)).body()).isEqualTo(body));
+        .until(() -> Arrays.equals(send(request(node, path)).body(), body));
   }
 
   /** Returns the bodies of the node's deliveries as text, in their order. */
