@@ -189,7 +189,7 @@ public sealed interface Claim {
    * missed the change may sign again for a renewal.
    *
    * @param granted for each pattern to receive, in their order, when the leaf first had any of its
-   *     topics; empty once version 0.3.0 has changed these rights
+   *     topics; empty in a change by version 0.3.0, and in those by 0.4.0 that follow one
    */
   record Rights(PeerId member, LeafRights rights, Optional<List<Instant>> granted)
       implements Claim {

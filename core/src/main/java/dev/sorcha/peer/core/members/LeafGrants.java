@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,15 +19,28 @@ import java.util.stream.Stream;
  * may have been restored or behind, so every withdrawal applies on top of it.
  *
  * @param signed the rights by the admissions and the winning change, which version 0.3.0 enforces
+ * @param admitted the patterns that its first admission lets it receive
  */
 public record LeafGrants(
     PeerId member,
     Instant joined,
     LeafRights signed,
     Optional<Claim.Rights> change,
-    List<Claim.WithdrawnRight> withdrawals) {
+    List<Claim.WithdrawnRight> withdrawals,
+    List<String> admitted) {
   public LeafGrants {
     withdrawals = List.copyOf(withdrawals);
+    admitted = List.copyOf(admitted);
+  }
+
+  /** The grants of a leaf that has lost no right without a statement of the withdrawal. */
+  public LeafGrants(
+      PeerId member,
+      Instant joined,
+      LeafRights signed,
+      Optional<Claim.Rights> change,
+      List<Claim.WithdrawnRight> withdrawals) {
+    this(member, joined, signed, change, withdrawals, List.of());
   }
 
   /** The rights in force. */
@@ -57,33 +69,32 @@ public record LeafGrants(
   }
 
   /**
-   * When the leaf could first receive any topic of a pattern; empty if never, or if that is
-   * unknown.
+   * When the leaf could first receive any topic of a pattern; empty if no statement shows that it
+   * ever could. A grant without a date counts from the admission.
    */
   public Optional<Instant> firstGrantOf(String pattern) {
-    return dates()
-        .flatMap(dates ->
-            Stream.concat(
-                    IntStream.range(0, dates.size())
-                        .filter(i -> TopicPatterns.overlap(signed.receive().get(i), pattern))
-                        .mapToObj(dates::get),
-                    withdrawals.stream()
-                        .filter(it ->
-                            it.kind() == LeafRights.Kind.RECEIVE
-                                && TopicPatterns.overlap(it.pattern(), pattern))
-                        .map(Claim.WithdrawnRight::granted))
-                .min(Comparator.naturalOrder()));
+    Optional<List<Instant>> dates = change.flatMap(Claim.Rights::granted);
+    return Stream.concat(
+            IntStream.range(0, signed.receive().size())
+                .filter(i -> TopicPatterns.overlap(signed.receive().get(i), pattern))
+                .mapToObj(i -> dates.map(it -> it.get(i)).orElse(joined)),
+            withdrawals.stream()
+                .filter(it ->
+                    it.kind() == LeafRights.Kind.RECEIVE
+                        && TopicPatterns.overlap(it.pattern(), pattern))
+                .map(Claim.WithdrawnRight::granted))
+        .min(Comparator.naturalOrder())
+        // Version 0.3.0 signs no withdrawals, so only the admission shows what it took away.
+        .or(() -> Optional.of(joined).filter(_ -> wasAdmittedTo(pattern)));
+  }
+
+  private boolean wasAdmittedTo(String pattern) {
+    return admitted.stream().anyMatch(it -> TopicPatterns.overlap(it, pattern));
   }
 
   /** The {@linkplain #firstGrantOf first grant} of a pattern, if it followed the admission. */
   public Optional<Instant> addedAt(String pattern) {
     return change.flatMap(_ -> firstGrantOf(pattern)).filter(joined::isBefore);
-  }
-
-  private Optional<List<Instant>> dates() {
-    return change.isPresent()
-        ? change.get().granted()
-        : Optional.of(Collections.nCopies(signed.receive().size(), joined));
   }
 
   /**
@@ -126,7 +137,6 @@ public record LeafGrants(
     return new Claim.Rights(
         member,
         rights,
-        dates()
-            .map(_ -> rights.receive().stream().map(it -> firstGrantOf(it).orElse(now)).toList()));
+        Optional.of(rights.receive().stream().map(it -> firstGrantOf(it).orElse(now)).toList()));
   }
 }

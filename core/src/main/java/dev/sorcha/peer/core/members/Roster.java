@@ -150,7 +150,8 @@ public final class Roster {
                   first.joined(),
                   signed,
                   changed.reversed().stream().findFirst(),
-                  withdrawals.getOrDefault(leaf, List.of()));
+                  withdrawals.getOrDefault(leaf, List.of()),
+                  first.leaf().orElseThrow().receive());
           grants.put(leaf, granted);
           rights.put(leaf, granted.rights());
         });

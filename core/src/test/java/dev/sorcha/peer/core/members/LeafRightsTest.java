@@ -7,6 +7,7 @@ import static dev.sorcha.peer.core.members.SampleStatements.statement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.core.Samples;
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.model.LeafRights;
@@ -16,6 +17,7 @@ import dev.sorcha.peer.core.model.Roles;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LeafRightsTest {
   private static final PeerId SHOP = key(1);
   private static final LeafRights FIRST = LeafRights.parse("all.*", "sales.*");
+  private static final Instant LATER = Samples.START.plus(Duration.ofDays(30));
 
   private static Roster roster(Statement... statements) {
     StatementSet set = new StatementSet();
@@ -121,13 +124,62 @@ final class LeafRightsTest {
   }
 
   @Test
-  void noDateIsInventedAfterAChangeWithoutDates() {
+  void topicThatIsAddedAfterAChangeWithoutDatesCountsFromItsGrant() {
+    Statement undated = statement(2, new Claim.Rights(SHOP, LeafRights.parse("all.*,costs", "")));
+
+    LeafGrants grants = grantsAfter(change(undated, "all.*,costs,news", LATER));
+
+    assertThat(grants.addedAt("news")).contains(LATER);
+    assertThat(grants.firstGrantOf("all.*")).contains(grants.joined());
+    assertThat(grants.firstGrantOf("costs")).contains(grants.joined());
+  }
+
+  @Test
+  void topicOfTheAdmissionKeepsItsDateAfterAWithdrawalWithoutAStatement() {
+    Statement undated = statement(2, new Claim.Rights(SHOP, LeafRights.NONE));
+
+    Statement added = change(undated, "news", LATER);
+    LeafGrants grants = grantsAfter(change(added, "news,all.prices", LATER.plusSeconds(60)));
+
+    assertThat(grants.firstGrantOf("all.prices")).contains(grants.joined());
+    assertThat(grants.addedAt("news")).contains(LATER);
+  }
+
+  /** Version 0.4.0 signs withdrawals, but no dates once a change lacks them. */
+  @Test
+  void topicThatWasWithdrawnBesideAChangeWithoutDatesKeepsItsDate() {
+    Statement undated = statement(2, new Claim.Rights(SHOP, FIRST));
+    Instant joined = grantsAfter(undated).joined();
+    var withdrawal =
+        new Claim.WithdrawnRight(
+            SHOP, "1", LeafRights.Kind.RECEIVE, "costs", FIRST.receive(), joined);
     LeafGrants grants =
-        roster(leaf(1, SHOP, FIRST), statement(2, new Claim.Rights(SHOP, LeafRights.NONE)))
+        roster(leaf(1, SHOP, FIRST), undated, statement(3, withdrawal))
             .grantsOf(SHOP)
             .orElseThrow();
+    LeafRights wider = LeafRights.parse("costs,news,all.*", "sales.*");
 
-    assertThat(grants.changeTo(FIRST, LeafRights.NONE, id -> id, Instant.EPOCH))
-        .containsExactly(new Claim.Rights(SHOP, FIRST));
+    assertThat(grants.changeTo(wider, LeafRights.NONE, id -> id, LATER))
+        .last()
+        .isEqualTo(
+            new Claim.Rights(
+                SHOP,
+                wider,
+                Optional.of(
+                    wider.receive().stream()
+                        .map(it -> it.equals("news") ? LATER : joined)
+                        .toList())));
+  }
+
+  private static LeafGrants grantsAfter(Statement change) {
+    return roster(leaf(1, SHOP, FIRST), change).grantsOf(SHOP).orElseThrow();
+  }
+
+  /** The change that follows another and gives the leaf these patterns to receive. */
+  private static Statement change(Statement previous, String receive, Instant now) {
+    List<Claim> claims =
+        grantsAfter(previous)
+            .changeTo(LeafRights.parse(receive, ""), LeafRights.NONE, id -> id, now);
+    return statement(previous.version() + 1, claims.getLast());
   }
 }
