@@ -105,7 +105,6 @@ final class OfferedNames {
         }
       }
     }
-    // Generated clients name their types after the schemas.
     openApi.at("/components/schemas").propertyNames().forEach(name -> add("openapi-schema", name));
     addContent("problem", openApi.at("/components/responses/Problem"));
   }
@@ -113,14 +112,37 @@ final class OfferedNames {
   private void addContent(String prefix, JsonNode body) {
     for (var content : body.path("content").properties()) {
       add(prefix, content.getKey());
-      addMembers(prefix, "", content.getValue().path("schema"));
+      JsonNode schema = content.getValue().path("schema");
+      addMembers(prefix, "", schema);
+      addSchemaNames(prefix + " line", schema.path("x-line"));
+      for (var event : schema.path("x-events").properties()) {
+        addSchemaNames(prefix + " event " + event.getKey(), event.getValue());
+      }
     }
   }
 
-  /** Adds the path and type of each member, in the notation of jq. */
+  /** Adds the schemas that the items of a stream can have. */
+  private void addSchemaNames(String place, JsonNode schema) {
+    addSchemaName(place, schema);
+    resolved(schema).path("oneOf").forEach(choice -> addSchemaNames(place, choice));
+    resolved(schema).path("allOf").forEach(part -> addSchemaNames(place, part));
+  }
+
+  private void addSchemaName(String place, JsonNode reference) {
+    if (reference.has("$ref")) {
+      add(place, "schema", reference.path("$ref").asString().replaceFirst(".*/", ""));
+    }
+  }
+
+  /**
+   * Adds the path and type of each member, in the notation of jq. Generated clients name their
+   * types after the schemas, so each place must keep its schema, or get one that extends it.
+   */
   private void addMembers(String prefix, String path, JsonNode reference) {
     JsonNode schema = resolved(reference);
+    addSchemaName(prefix + " " + (path.isEmpty() ? "." : path), reference);
     schema.path("oneOf").forEach(choice -> addMembers(prefix, path, choice));
+    schema.path("allOf").forEach(part -> addMembers(prefix, path, part));
     JsonNode type = schema.path("type");
     String name = (type.isArray() ? type.path(0) : type).asString("");
     if (!path.isEmpty() && !name.isEmpty() && !name.equals("null")) {

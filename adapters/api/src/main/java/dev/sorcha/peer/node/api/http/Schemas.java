@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.api.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.node.api.model.ApiJson;
+import dev.sorcha.peer.node.api.model.NetworkJson;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -28,6 +29,10 @@ final class Schemas {
           "Invitation", "NetworkInvitation",
           "InvitationInvitations", "NetworkInvitations",
           "InvitationInvited", "NetworkInvited");
+
+  /** Records that have replaced another as a call's answer, each with the one that it extends. */
+  private static final Map<Class<?>, Class<?>> BASES =
+      Map.of(NetworkJson.ChangedRights.class, NetworkJson.Members.class);
 
   private final Map<String, Object> named = new TreeMap<>();
   private final Map<String, Class<?>> owners = new LinkedHashMap<>();
@@ -108,7 +113,16 @@ final class Schemas {
     Map<String, Object> properties = new LinkedHashMap<>();
     List<String> required = new ArrayList<>();
     Set<String> nullables = NullableComponents.of(type);
+    Optional<Class<?>> base = Optional.ofNullable(BASES.get(type));
+    List<String> inherited =
+        base.stream()
+            .flatMap(it -> Stream.of(it.getRecordComponents()))
+            .map(RecordComponent::getName)
+            .toList();
     for (RecordComponent part : type.getRecordComponents()) {
+      if (inherited.contains(part.getName())) {
+        continue;
+      }
       Map<String, Object> schema = of(part.getGenericType());
       KnownValues.of(name(type), part.getName())
           .ifPresent(values -> schema.put(KnownValues.KEYWORD, values));
@@ -123,7 +137,7 @@ final class Schemas {
     if (!required.isEmpty()) {
       object.put("required", required);
     }
-    return object;
+    return base.map(it -> schema("allOf", List.of(reference(it), object))).orElse(object);
   }
 
   /** Whether the writer leaves out a null member. */
