@@ -194,8 +194,9 @@ public enum FindingCode {
       "The network's authority cannot be reached",
       "Members keep exchanging transactions until their certificates expire, but nobody can join,"
           + " renew a certificate or be removed.",
-      "start that node again; if it is lost for good, run 'sorcha-peer network take-over --key"
-          + " FILE' on one member, with the copy of ca.key",
+      "start that node again, or add its new address to BootstrapNodes if it has moved; if it is"
+          + " lost for good, run 'sorcha-peer network take-over --key FILE' on one member, with"
+          + " the copy of ca.key",
       List.of(
           "network.removed",
           "network.other",

@@ -76,6 +76,11 @@ public final class MembershipControl {
     return members.hubs();
   }
 
+  /** Whether the member list has this key, and not as a leaf's. It may have been removed since. */
+  public boolean isListed(PeerId key) {
+    return replication.admits(key);
+  }
+
   /** Whether the authority removed a peer. */
   public boolean isRemoved(PeerId peer) {
     return members.isRemoved(peer);

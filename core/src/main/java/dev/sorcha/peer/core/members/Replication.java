@@ -106,6 +106,14 @@ public final class Replication {
         .anyMatch(claim -> claim instanceof Claim.Admission || claim instanceof Claim.Removed);
   }
 
+  /** Whether a statement admits this key as a member that can be dialled. */
+  boolean admits(PeerId key) {
+    return set.all().stream()
+        .map(Statement::claim)
+        .anyMatch(claim ->
+            claim instanceof Claim.Admission it && it.key().equals(key) && it.leaf().isEmpty());
+  }
+
   Roster roster() {
     return Roster.of(set);
   }

@@ -26,6 +26,7 @@ public final class Redials {
   private final Reachable reachable;
 
   private Instant dueAt = Instant.MAX;
+  private boolean hasBegun;
   private int turn;
 
   private record Known(PeerInfo info, Instant lastSeen) {}
@@ -45,13 +46,20 @@ public final class Redials {
   public boolean isDue(int minLinks, Instant now) {
     if (interval.isZero() || reachable.count() >= minLinks) {
       dueAt = Instant.MAX;
+      hasBegun = false;
       return false;
     }
     boolean isDue = !now.isBefore(dueAt);
     if (isDue || dueAt.equals(Instant.MAX)) {
       dueAt = now.plus(interval);
     }
+    hasBegun |= isDue;
     return isDue;
+  }
+
+  /** Whether no peer is reachable, and that has lasted long enough for a round. */
+  public boolean isCutOff() {
+    return hasBegun && reachable.count() == 0;
   }
 
   /** A peer has closed a link on purpose. Its pause holds for these rounds too. */

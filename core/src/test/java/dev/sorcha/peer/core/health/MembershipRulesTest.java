@@ -61,7 +61,9 @@ final class MembershipRulesTest {
               .isEqualTo(
                   "the authority first 0000000000 %s; this node's certificate expires in 61 d",
                   words);
-          assertThat(finding.remedy()).contains("take-over").doesNotContain("peers rm");
+          assertThat(finding.remedy())
+              .contains("take-over", "BootstrapNodes")
+              .doesNotContain("peers rm");
         });
   }
 

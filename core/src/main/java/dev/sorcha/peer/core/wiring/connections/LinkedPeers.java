@@ -155,7 +155,8 @@ public final class LinkedPeers {
       case Links.DialEnd.Failed(var presented, var failure) -> {
         out.publish(new NodeEvent.DialFailed(address, failure));
         directory.onDialFailed(address, presented, failure, now, out);
-        unexpected.ifPresent(key -> dialling.onOtherKey(address, key, now, out));
+        unexpected.ifPresent(
+            key -> dialling.onOtherKey(address, key, membership.isListed(key), now, out));
       }
     }
   }

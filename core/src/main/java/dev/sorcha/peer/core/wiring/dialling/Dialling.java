@@ -34,6 +34,8 @@ public final class Dialling {
   private final Mesh mesh;
   private final HubChoice hubChoice;
   private final MembershipConfig membership;
+  private final PeerId self;
+  private final boolean isClosed;
 
   /** Whether a change since the last choice may make another dial worthwhile. */
   private boolean mayNeedDial;
@@ -50,6 +52,8 @@ public final class Dialling {
     this.unlinked = new Unlinked(links, directory);
     this.mesh = new Mesh(config.link(), config.self().id());
     this.membership = config.membership();
+    this.self = config.self().id();
+    this.isClosed = !config.pinsKeys();
   }
 
   public void onStarted(Instant now) {
@@ -122,12 +126,22 @@ public final class Dialling {
   }
 
   /**
-   * Another key has answered at a peer's address. A leaf may have missed its hub's change of key,
-   * and no hub dials it, so it dials again and accepts any member. A bootstrap address keeps the
-   * key that the operator gave.
+   * Another key has answered at a peer's address. In a closed network, members may have exchanged
+   * their addresses, or a leaf may have missed its hub's change of key. The node therefore dials
+   * again in place of the failed dial, and accepts any member. That dial expects no key, so it
+   * cannot lead to a third. A bootstrap address keeps the key that the operator gave.
+   *
+   * <p>The failed dial has not checked the key's certificate. A key that the member list lacks is
+   * tried only by a node that may have no other way to learn of it.
+   *
+   * @param isListed whether the member list has the key
    */
-  public void onOtherKey(PeerAddress address, PeerId key, Instant now, Effects out) {
-    if (membership.isLeaf()
+  public void onOtherKey(
+      PeerAddress address, PeerId key, boolean isListed, Instant now, Effects out) {
+    boolean mayBeMember =
+        membership.isLeaf() || (isClosed && (isListed || directory.redials().isCutOff()));
+    if (mayBeMember
+        && !key.equals(self)
         && wantsLinks()
         && !isExcluded(key, now)
         && directory.bootstrapsToDial(other -> !other.equals(address)).isEmpty()) {
