@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import { count, millis, path, plural } from '../format';
+import { count, millis, path, plural, shortId } from '../format';
 import { now, peers } from '../live';
 import { labelOf, ownName, PeerName, shortNameOf } from '../names';
 import { useNetworkStatus } from '../network-status';
@@ -46,6 +46,8 @@ function ring(row: Peer[], radius: number, turn: number): Place[] {
 function kind(peer: Peer): string {
   return peer.linked ? 'stream' : peer.path === 'unary' ? 'unary' : peer.path ? 'rest' : peer.state === 'failing' ? 'failing' : 'known';
 }
+
+const MAX_NAME_LENGTH = 12;
 
 const KINDS: [string, string][] = [
   ['stream', 'stream'],
@@ -109,7 +111,7 @@ function OwnLinks({ sharing }: { sharing: boolean }) {
               <line key={peer.id} class={`edge ${kind(peer)}`} x1={MIDDLE} y1={MIDDLE} x2={x} y2={y} />
             ))}
             {drawn.map(({ peer, x, y, r, named }) => (
-              <a key={peer.id} href={`/admin/peers/${peer.id}`} aria-label={`${labelOf(peer.id)}${peer.latencyMs === null ? '' : ` ${millis(peer.latencyMs)}`}, ${peer.state}${peer.path ? `, ${path(peer)}` : ''}`}>
+              <a key={peer.id} href={`/admin/peers/${peer.id}`} aria-label={`${shortNameOf(peer.id, MAX_NAME_LENGTH)}${peer.latencyMs === null ? '' : ` ${millis(peer.latencyMs)}`}, ID ${shortId(peer.id)}, ${peer.state}${peer.path ? `, ${path(peer)}` : ''}`}>
                 <title>{`${labelOf(peer.id)}  ${peer.address}\n${peer.path ? path(peer) : peer.state}  ${millis(peer.latencyMs)}`}</title>
                 <circle class={`spot ${kind(peer)}`} cx={x} cy={y} r={r} />
                 {r > 11 && (
@@ -119,7 +121,7 @@ function OwnLinks({ sharing }: { sharing: boolean }) {
                 )}
                 {named && (
                   <text class="spot-name" x={x} y={y + (y >= MIDDLE ? r + 16 : -r - 8)} text-anchor="middle">
-                    {shortNameOf(peer.id, 12)}
+                    {shortNameOf(peer.id, MAX_NAME_LENGTH)}
                     {peer.latencyMs !== null && <tspan class="spot-more">{` ${millis(peer.latencyMs)}`}</tspan>}
                   </text>
                 )}
