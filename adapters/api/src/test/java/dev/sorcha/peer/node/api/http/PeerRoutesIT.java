@@ -75,7 +75,7 @@ final class PeerRoutesIT {
                 + "\"firstSeen\":1000,\"lastSeen\":1234,\"reachedAt\":1200,\"latencyMs\":0.412,\"failures\":2,\"lastFailure\":\"no"
                 + " \\\"answer\\\"\",\"nextCheck\":null,\"ways\":[],"
                 + "\"presence\":\"answers\",\"since\":null,\"latencyAt\":null,\"score\":0,"
-                + "\"limits\":[],\"name\":\"\",\"nameCertified\":false,\"status\":\"online\",\"displayName\":\"\"}],\"next\":null,\"absent\":[]}");
+                + "\"limits\":[],\"name\":\"\",\"nameCertified\":false,\"status\":\"online\",\"displayName\":\"\",\"linked\":true}],\"next\":null,\"absent\":[]}");
   }
 
   @Test
