@@ -34,13 +34,13 @@ function place(time: number): string {
   return `${(100 * Math.max(0.01, Math.min(1, part))).toFixed(1)}%`;
 }
 
-/** Only pushed transactions are timed, so the lack of a time does not mean that nothing was sent. */
+/** Not every transaction is timed, so the lack of a time does not mean that nothing was sent. */
 function untimed(own: Submissions | null | undefined): string {
   if (!own || own.accepted === 0) {
     return 'Nothing was submitted since the node started.';
   }
   const last = own.lastArrived === null ? '' : ` The last acknowledgement came at ${when(own.lastArrived, nodeTime.peek())}.`;
-  return `The node has accepted ${amount(own.acceptedContents, own.accepted)} since its start.${last} There is no recent measurement: transactions that peers fetch, as hubs do from a leaf, are not timed.`;
+  return `The node has accepted ${amount(own.acceptedContents, own.accepted)} since its start.${last} There is no recent measurement: transactions are not timed if they are above 1 MiB, come from a leaf, or go to a peer that is older or has no stream.`;
 }
 
 /** Shows the time until peers have own submissions. */
