@@ -77,6 +77,7 @@ final class LogRead {
   private long unlisted;
   private long fetched;
   private long fetchedBytes;
+  private boolean hasRequestedBodies;
   private boolean lacksSome;
 
   /** The bytes that this node lacked of each page when it was checked. */
@@ -266,6 +267,7 @@ final class LogRead {
         progressAt = isQuietBefore(ids.size()) ? now : progressAt;
         fetchingBytes += bytes;
         local.expect(peer, bytes, now);
+        hasRequestedBodies = true;
         out.send(peer, new Frame.History.Get(page.after(), ids));
       }
       if (page.count(ReadPage.State.DEFERRED) > 0) {
@@ -298,6 +300,10 @@ final class LogRead {
       }
     }
     return false;
+  }
+
+  boolean hasRequestedBodies() {
+    return hasRequestedBodies;
   }
 
   void onUnavailable(Frame.History.Unavailable frame) {

@@ -375,14 +375,19 @@ public final class LogReader {
     sources.values().removeIf(it -> !it.isLinked() && it.shortfall().isEmpty());
   }
 
-  /** Saves bodies. Returns the first one that was not requested, which is a fault of the peer. */
+  /**
+   * Saves bodies. Returns the first one that was not requested, which is a fault of the peer. Those
+   * that come before a read's first request prove nothing: the peer may have taken this link for a
+   * crossing dial, and be answering an earlier process with this node's key.
+   */
   public Optional<TxId> onBodies(PeerId from, List<Transaction> bodies, Instant now, Effects out) {
     Optional<LogRead> read = readOf(from);
     for (Transaction body : bodies) {
       if (read.isPresent() && read.get().onBody(body, now, out)) {
         progress.onFetched(body.size());
         fetchedSinceTick++;
-      } else if (read.isPresent() && !abandoned.contains(from)) {
+      } else if (read.filter(LogRead::hasRequestedBodies).isPresent()
+          && !abandoned.contains(from)) {
         end(
             Objects.requireNonNull(sources.get(from)),
             "it sent other transactions than requested",

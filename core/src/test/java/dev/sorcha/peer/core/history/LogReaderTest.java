@@ -73,6 +73,17 @@ final class LogReaderTest implements LogReader.Local {
   }
 
   @Test
+  void bodyThatComesBeforeAnyRequestMayAnswerAnEarlierProcessAndIsNoFault() {
+    link(HUB);
+
+    assertThat(reader.onBodies(HUB, List.of(tx("for the last run")), now, out)).isEmpty();
+
+    page(HUB, List.of(has(BODY)), List.of());
+    reader.onBodies(HUB, List.of(BODY), now, out);
+    assertThat(saved).containsExactly(BODY);
+  }
+
+  @Test
   void bodyThatWasNotRequestedIsAFaultAndIsNotSaved() {
     link(HUB);
     page(HUB, List.of(has(BODY)), List.of());
