@@ -54,12 +54,15 @@ public final class Progress {
     }
   }
 
-  /** Returns a counter that takes the size of each piece and reports "restored 120 MB". */
+  /**
+   * Returns a counter that takes the size of each piece and reports "restored 120 MB so far". In a
+   * file or a pipe, the last such line stays, and must not read like the total.
+   */
   public LongConsumer ofBytes(String done) {
     long[] total = {0};
     return bytes -> {
       total[0] += bytes;
-      say(() -> done + " " + Formats.size(total[0]));
+      say(() -> done + " " + Formats.size(total[0]) + " so far");
     };
   }
 }

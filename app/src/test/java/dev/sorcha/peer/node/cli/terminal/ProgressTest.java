@@ -39,12 +39,12 @@ final class ProgressTest {
   @Test
   void terminalGetsOneLineThatIsRedrawnAndErasedBeforeTheResult() {
     assertThat(copy(2, true))
-        .isEqualTo(ERASE + "copied 2 MB" + ERASE + "copied 4 MB" + ERASE + "done\n");
+        .isEqualTo(ERASE + "copied 2 MB so far" + ERASE + "copied 4 MB so far" + ERASE + "done\n");
   }
 
   @Test
-  void fileGetsAPlainLineEveryFiveSeconds() {
-    assertThat(copy(7, false)).isEqualTo("sorcha-peer: copied 10 MB\ndone\n");
+  void fileGetsAPlainLineEveryFiveSecondsThatDoesNotReadLikeTheTotal() {
+    assertThat(copy(7, false)).isEqualTo("sorcha-peer: copied 10 MB so far\ndone\n");
   }
 
   @Test
