@@ -32,6 +32,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -124,6 +125,11 @@ final class LocalNetworkAdmin implements NetworkAdmin {
         .member()
         .map(member -> roster(member).invitations(clock.instant()))
         .orElse(List.of());
+  }
+
+  @Override
+  public Optional<Instant> recentRestore() {
+    return keeper.member().flatMap(LocalMember::recentRestore);
   }
 
   @Override

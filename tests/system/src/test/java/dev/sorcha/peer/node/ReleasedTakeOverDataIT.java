@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.node.facts.Gap;
@@ -45,7 +46,7 @@ final class ReleasedTakeOverDataIT extends ReleasedPrivateData {
             row -> row.path("until").isNull())
         .containsExactly(tuple("d3757568", "floods", true));
     assertMembers(node);
-    assertInvitations(node);
+    await().atMost(Nodes.SOON).untilAsserted(() -> assertInvitations(node));
   }
 
   private void assertMembers(PeerNode node) throws Exception {
@@ -70,6 +71,7 @@ final class ReleasedTakeOverDataIT extends ReleasedPrivateData {
   private void assertInvitations(PeerNode node) throws Exception {
     Roster roster =
         PrivateNetwork.of(root.resolve(node.name())).orElseThrow().statements().roster();
+    boolean isRestored = node.name().equals("restored");
     assertThat(roster.invitations())
         .extracting(
             one -> one.terms().name(),
@@ -81,7 +83,7 @@ final class ReleasedTakeOverDataIT extends ReleasedPrivateData {
             tuple("lab-2", 1, 1, false, false),
             tuple("lab-3", 1, 1, false, false),
             tuple("spare", 1, 0, true, false),
-            tuple("site", 3, 1, false, true));
+            tuple("site", 3, 1, isRestored, !isRestored));
     Invitation site = Invitation.parse(Invitation.read(data.resolve("invitation.txt")));
     assertThat(site.network()).isEqualTo("acme");
     assertThat(site.issuer()).isEqualTo(node.id());

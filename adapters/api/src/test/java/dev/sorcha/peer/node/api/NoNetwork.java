@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.api.service.NetworkAdmin;
 import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +28,11 @@ final class NoNetwork implements NetworkAdmin {
   @Override
   public List<InvitationStatus> invitations() {
     return List.of();
+  }
+
+  @Override
+  public Optional<Instant> recentRestore() {
+    return Optional.empty();
   }
 
   @Override

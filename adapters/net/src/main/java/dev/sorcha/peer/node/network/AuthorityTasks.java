@@ -30,16 +30,22 @@ final class AuthorityTasks {
   private final MemberState state;
   private final AuthorityKey key;
   private final Adoptions adoptions;
+  private final RestoreMark restore;
 
   /** The register of an earlier release, until it is migrated. */
   private volatile Optional<Register> register;
 
   AuthorityTasks(
-      MemberState state, AuthorityKey key, Adoptions adoptions, Optional<Register> register) {
+      MemberState state,
+      AuthorityKey key,
+      Adoptions adoptions,
+      Optional<Register> register,
+      RestoreMark restore) {
     this.state = state;
     this.key = key;
     this.adoptions = adoptions;
     this.register = register;
+    this.restore = restore;
   }
 
   /** Whether this node invites, admits and removes members. */
@@ -58,6 +64,7 @@ final class AuthorityTasks {
                 || !adoptions.unsigned().isEmpty()
                 || !state.roster().keysWithoutRemoval().isEmpty()
                 || !new InvitationRules(state.roster(), now).knownToRemoved().isEmpty()
+                || !restore.toWithdraw(new InvitationRules(state.roster(), now)).isEmpty()
                 || !new LeafRules(state.roster()).corrections(now).isEmpty()
                 || !lostKeys().isEmpty()
                 || !predecessors().isEmpty()));
@@ -71,6 +78,8 @@ final class AuthorityTasks {
     if (!issues()) {
       return;
     }
+    InvitationRules restored = new InvitationRules(state.roster(), signer.now());
+    signer.sign(restored.withdrawals(restore.toWithdraw(restored), InvitationRules.BY_RESTORE));
     for (Claim.Admission admission : adoptions.unsigned()) {
       adoptions.adopt(signer, admission);
     }

@@ -12,7 +12,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides which invitations may be made and used, and keeps the names of members unique. */
 record InvitationRules(Roster roster, Instant now) {
@@ -22,6 +24,15 @@ record InvitationRules(Roster roster, Instant now) {
 
   /** The limit for present members. */
   static final int MAX_MEMBERS = 10_000;
+
+  /** Names the cause in the withdrawals that follow from a restore. */
+  static final String BY_RESTORE = "restore";
+
+  /** Names the cause in the withdrawals that follow from a take-over. */
+  static final String BY_TAKE_OVER = "network take-over";
+
+  /** A name that an invitation with several uses could also give. */
+  private static final Pattern NUMBERED = Pattern.compile(".+-[0-9]+");
 
   /** The shortest prefix of a hash that names an invitation. */
   private static final int MIN_ID_LENGTH = 6;
@@ -34,6 +45,74 @@ record InvitationRules(Roster roster, Instant now) {
     return roster.invitations().stream()
         .filter(one -> one.isOpen(now) && condition.test(one.terms()))
         .toList();
+  }
+
+  /** Whether an invitation has uses left and is not withdrawn. It may have expired. */
+  static boolean isUnspent(Roster.Invitation invitation) {
+    return invitation.withdrawal().isEmpty() && usesLeft(invitation) > 0;
+  }
+
+  private static int usesLeft(Roster.Invitation invitation) {
+    return Math.max(0, invitation.terms().uses() - invitation.usedBy().size());
+  }
+
+  /**
+   * The invitations that an authority must withdraw if it may have missed admissions: the open
+   * ones, and the expired ones that may have given numbered names.
+   */
+  List<Roster.Invitation> unsettled() {
+    return roster.invitations().stream()
+        .filter(InvitationRules::isUnspent)
+        .filter(one ->
+            one.isOpen(now)
+                || one.terms().uses() > 1
+                || NUMBERED.matcher(one.terms().name()).matches())
+        .toList();
+  }
+
+  /** The invitations that may have admitted members whom the roster lacks. */
+  private Stream<Roster.Invitation> withUnknownUses() {
+    return roster.invitations().stream()
+        .filter(one -> usesLeft(one) > 0)
+        .filter(one -> isWithdrawnBy(one, BY_RESTORE) || isWithdrawnBy(one, BY_TAKE_OVER));
+  }
+
+  private static boolean isWithdrawnBy(Roster.Invitation invitation, String cause) {
+    return invitation.withdrawal().filter(it -> it.by().equals(cause)).isPresent();
+  }
+
+  /**
+   * The highest number that an unknown member can have after this prefix, or 0. Each unknown use
+   * counts for one number that no member or invitation has ever had, so the result does not rise
+   * when members return or new ones join.
+   */
+  private int lastUnknownNumber(String prefix) {
+    int unknown =
+        withUnknownUses()
+            .filter(one -> one.terms().uses() > 1 && one.terms().name().equals(prefix))
+            .mapToInt(InvitationRules::usesLeft)
+            .sum();
+    if (unknown == 0) {
+      return 0;
+    }
+    Set<String> known = new HashSet<>();
+    roster.members().forEach(member -> known.add(member.name()));
+    roster.invitations().stream()
+        .filter(one -> one.terms().uses() == 1)
+        .forEach(one -> known.add(one.terms().name()));
+    int number = 0;
+    while (unknown > 0) {
+      number++;
+      if (!known.contains(prefix + "-" + number)) {
+        unknown--;
+      }
+    }
+    return number;
+  }
+
+  /** The name with which to check a new invitation: that of its last member, if none is taken. */
+  String lastName(String name, int uses) {
+    return uses == 1 ? name : name + "-" + (lastUnknownNumber(name) + uses);
   }
 
   /** The withdrawals of these invitations. */
@@ -88,7 +167,7 @@ record InvitationRules(Roster roster, Instant now) {
     }
     Authority.requireName(name);
     if (uses > 1) {
-      Authority.requireName(name + "-" + uses);
+      Authority.requireName(lastName(name, uses));
     } else if (!roster.named(name).isEmpty()) {
       throw new RefusedException(
           "'"
@@ -108,7 +187,7 @@ record InvitationRules(Roster roster, Instant now) {
 
   /**
    * The name of the next node that joins with an invitation. One with several uses numbers its
-   * members, and skips the names that are taken or reserved.
+   * members, and skips the names that are taken or reserved, or that unknown members may have.
    */
   String nextName(Roster.Invitation invitation) throws RefusedException {
     requireOpen(invitation);
@@ -124,14 +203,15 @@ record InvitationRules(Roster roster, Instant now) {
       return name;
     }
     Set<String> reserved =
-        open(terms -> terms.uses() == 1).stream()
+        Stream.concat(open(_ -> true).stream(), withUnknownUses())
+            .filter(one -> one.terms().uses() == 1)
             .map(one -> one.terms().name())
             .collect(Collectors.toCollection(HashSet::new));
     if (invitation.terms().leaf().isPresent()) {
       // A removed member's name would bring its topics with it, including their stored messages.
       roster.members().forEach(member -> reserved.add(member.name()));
     }
-    int number = invitation.usedBy().size() + 1;
+    int number = Math.max(invitation.usedBy().size(), lastUnknownNumber(name)) + 1;
     while (reserved.contains(name + "-" + number) || !roster.named(name + "-" + number).isEmpty()) {
       number++;
     }
@@ -146,7 +226,11 @@ record InvitationRules(Roster roster, Instant now) {
               + " used this invitation: ask for a new one");
     }
     if (invitation.withdrawal().isPresent()) {
-      throw new RefusedException("this invitation was withdrawn: ask for a new one");
+      throw new RefusedException(
+          isWithdrawnBy(invitation, BY_RESTORE)
+              ? "this invitation was withdrawn because the authority was restored from a backup:"
+                    + " ask for a new one"
+              : "this invitation was withdrawn: ask for a new one");
     }
     if (now.plus(MAX_LEAD).isBefore(terms.created())) {
       // It would otherwise stay usable for as long as the clock was ahead.

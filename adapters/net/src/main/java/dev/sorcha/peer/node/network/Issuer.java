@@ -40,6 +40,7 @@ public final class Issuer {
   private final AuthorityKey key;
   private final Adoptions adoptions;
   private final AuthorityTasks upkeep;
+  private final RestoreMark restore;
   private final InstantSource clock;
   private final SecureRandom secrets;
 
@@ -86,12 +87,14 @@ public final class Issuer {
       AuthorityKey key,
       Adoptions adoptions,
       AuthorityTasks upkeep,
+      RestoreMark restore,
       InstantSource clock,
       SecureRandom secrets) {
     this.state = state;
     this.key = key;
     this.adoptions = adoptions;
     this.upkeep = upkeep;
+    this.restore = restore;
     this.clock = clock;
     this.secrets = secrets;
   }
@@ -158,7 +161,7 @@ public final class Issuer {
     if (!upkeep.issues()) {
       // They name the key of a node that no longer admits anybody.
       InvitationRules rules = new InvitationRules(state.roster(), signer.now());
-      signer.sign(rules.withdrawals(rules.open(_ -> true), "network take-over"));
+      signer.sign(rules.withdrawals(rules.unsettled(), InvitationRules.BY_TAKE_OVER));
     }
     upkeep.takeOver(signer, addresses);
     upkeep.run(signer);
@@ -199,9 +202,10 @@ public final class Issuer {
     InvitationRules rules = new InvitationRules(state.roster(), now);
     rules.requirePossible(name, uses);
     if (leaf.isPresent()) {
-      var _ = LeafRules.forName(leaf.get(), uses == 1 ? name : name + "-" + uses);
+      var _ = LeafRules.forName(leaf.get(), rules.lastName(name, uses));
     }
     String secret = newSecret();
+    restore.recordInvitation(Invitation.hashOf(secret), rules);
     List<Claim> claims =
         new ArrayList<>(rules.withdrawals(uses == 1 ? rules.reserving(name) : List.of(), by));
     claims.add(
@@ -272,6 +276,7 @@ public final class Issuer {
     rules.requireRoom();
     String secret = newSecret();
     String hash = Invitation.hashOf(secret);
+    restore.recordInvitation(hash, rules);
     Invitation invitation =
         new Invitation(state.about().name(), state.self(), secret, addresses, member.isLeaf());
     List<Claim> claims = new ArrayList<>(rules.withdrawals(rules.concerning(member), by));
@@ -332,6 +337,7 @@ public final class Issuer {
       throw unknownInvitation();
     }
     Signer signer = signer().forIssuing();
+    withdrawIfDistrusted(signer, hash);
     Roster roster = state.roster();
     PeerId peer = PeerIds.of(joining);
     Roster.Invitation invitation = roster.invitation(hash).orElseThrow(Issuer::unknownInvitation);
@@ -381,6 +387,19 @@ public final class Issuer {
             .toList();
     signer.sign(rules.withdrawals(spent, invitation.terms().by()));
     return issued(signer.certify(joining, admission));
+  }
+
+  /**
+   * A guest calls the node that made its invitation. This check therefore needs no date, and also
+   * holds if the clock was behind at the restore.
+   */
+  private void withdrawIfDistrusted(Signer signer, String secretHash) throws IOException {
+    Roster roster = state.roster();
+    List<Roster.Invitation> distrusted =
+        roster.invitation(secretHash).filter(restore::distrusts).stream().toList();
+    signer.sign(
+        new InvitationRules(roster, signer.now())
+            .withdrawals(distrusted, InvitationRules.BY_RESTORE));
   }
 
   private static RefusedException unknownInvitation() {

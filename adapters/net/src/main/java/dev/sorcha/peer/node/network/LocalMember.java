@@ -14,6 +14,7 @@ import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,7 @@ public final class LocalMember {
   private final Parts parts;
   private final MemberState state;
   private final Adoptions adoptions;
+  private final RestoreMark restore;
   private final AuthorityTasks upkeep;
   private final Issuer issuer;
   private final AuthorityWatch watch;
@@ -62,10 +64,12 @@ public final class LocalMember {
     this.parts = parts;
     this.state = new MemberState(parts.network(), parts.statements(), parts.listener());
     this.adoptions = new Adoptions(state);
+    this.restore = RestoreMark.read(parts.network(), state.roster(), parts.clock().instant());
     this.upkeep =
         new AuthorityTasks(
-            state, parts.key(), adoptions, Register.read(parts.network().registerFile()));
-    this.issuer = new Issuer(state, parts.key(), adoptions, upkeep, parts.clock(), parts.random());
+            state, parts.key(), adoptions, Register.read(parts.network().registerFile()), restore);
+    this.issuer =
+        new Issuer(state, parts.key(), adoptions, upkeep, restore, parts.clock(), parts.random());
     AuthoritySearch search =
         new AuthoritySearch(state, parts.contacts(), parts.network().contactsFile());
     this.watch = new AuthorityWatch(state, parts.contacts(), search);
@@ -106,6 +110,17 @@ public final class LocalMember {
         state.root().getNotAfter().toInstant(),
         state.certificate().getNotAfter().toInstant(),
         renewer.problem());
+  }
+
+  /**
+   * When this node was restored from a backup, if members that joined after that backup may still
+   * be unknown. Within the lifetime of a certificate, every working member has to renew.
+   */
+  public Optional<Instant> recentRestore() {
+    return restore
+        .restoredAt()
+        .filter(at ->
+            Duration.between(at, parts.clock().instant()).compareTo(state.about().lifetime()) < 0);
   }
 
   /** How far this clock was ahead of the authority's, if that made the last renewal fail. */

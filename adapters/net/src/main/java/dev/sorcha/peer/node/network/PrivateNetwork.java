@@ -30,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
  *   <tr><td>{@code member.crt}</td><td>certificate of this node</td></tr>
  *   <tr><td>{@code statements}, {@code removals}</td><td>the signed membership</td></tr>
  *   <tr><td>{@code contacts}</td><td>addresses of other members</td></tr>
+ *   <tr><td>{@code restore.mark}</td><td>see {@link RestoreMark}</td></tr>
  *   <tr><td>{@code ca.key}</td><td>the network's key, only on the authority's node</td></tr>
  * </table>
  */
@@ -191,6 +192,10 @@ public final class PrivateNetwork {
 
   Path contactsFile() {
     return folder.resolve("contacts");
+  }
+
+  Path restoreMarkFile() {
+    return folder.resolve("restore.mark");
   }
 
   Path registerFile() {

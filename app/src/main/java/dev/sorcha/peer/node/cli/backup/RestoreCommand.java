@@ -1,18 +1,25 @@
 package dev.sorcha.peer.node.cli.backup;
 
+import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.node.cli.client.CommandHints;
 import dev.sorcha.peer.node.cli.command.PathConverter;
 import dev.sorcha.peer.node.cli.command.Subcommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;
+import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.terminal.Progress;
 import dev.sorcha.peer.node.cli.terminal.StandardStreams;
+import dev.sorcha.peer.node.network.RestoredAuthority;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.backup.BackupManifest;
 import dev.sorcha.peer.node.store.backup.Restore;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -72,6 +79,7 @@ public final class RestoreCommand extends Subcommand {
               : Restore.into(backup, dataDir, queue, onCopied);
       console().print(BackupCommand.summary(output, "restored", dataDir, manifest));
       BackupCommand.requireStartable(dataDir, "the files are restored, but the node cannot start");
+      reportWithdrawals();
       console()
           .say(
               "start it with "
@@ -82,6 +90,39 @@ public final class RestoreCommand extends Subcommand {
     } catch (StoreException refused) {
       throw new CommandFailed(ExitCode.FAILED, String.valueOf(refused.getMessage()));
     }
+  }
+
+  private void reportWithdrawals() {
+    Optional<RestoredAuthority> authority;
+    try {
+      authority = RestoredAuthority.of(dataDir, Instant.now());
+    } catch (IOException unreadable) {
+      console()
+          .say(
+              "the invitations cannot be listed: "
+                  + Formats.sanitize(String.valueOf(unreadable.getMessage()), 500));
+      return;
+    }
+    if (authority.isEmpty()) {
+      return;
+    }
+    for (Roster.Invitation invitation : authority.get().withdrawn()) {
+      int uses = invitation.terms().uses();
+      console()
+          .say(
+              "the invitation for %s%s is withdrawn, because it may have been used since the backup; issue a new one if you need it"
+                  .formatted(
+                      Cells.text(invitation.terms().name()),
+                      uses == 1
+                          ? ""
+                          : " ("
+                              + Formats.count(uses - invitation.usedBy().size(), "use")
+                              + " left)"));
+    }
+    console()
+        .say(
+            "this node admits members: it accepts no invitation from before the restore, and does"
+                + " not know who has joined since the backup until other members tell it");
   }
 
   private String startCommand() {

@@ -122,6 +122,13 @@ final class NetworkInviteCommand extends AuthorityCommand {
                 ? "because the old machine may know it; issue a new one if you need it"
                 : "because the new one replaces it")
         .forEach(console()::say);
+    if (response.value().restoredAt() != null) {
+      console()
+          .say(
+              "this authority was restored from a backup, so names given after the backup may be"
+                  + " unknown to it; before you pass this invitation on, make sure that no machine"
+                  + " has its name, because both would get the same topics");
+    }
     List<String> notUpgraded = response.value().notUpgraded();
     if (!notUpgraded.isEmpty()) {
       console()

@@ -87,10 +87,11 @@ final class InvitationRoutes {
           ctx,
           200,
           new InvitationJson.Invited(
-              "invitation/v1", made.name(), made.role(), seconds, made.line(), 1, List.of()));
+              "invitation/v1", made.name(), made.role(), seconds, made.line(), 1, List.of(), null));
       return;
     }
     List<String> notUpgraded = isLeaf ? notUpgraded() : List.of();
+    Long restoredAt = InvitationJson.Invited.millis(admin.network().recentRestore());
     String line =
         orRefuse(() ->
             isLeaf
@@ -101,7 +102,8 @@ final class InvitationRoutes {
     HttpListener.json(
         ctx,
         200,
-        new InvitationJson.Invited("invitation/v1", name, role, seconds, line, uses, notUpgraded));
+        new InvitationJson.Invited(
+            "invitation/v1", name, role, seconds, line, uses, notUpgraded, restoredAt));
   }
 
   /** A member's version is known only from its summary. */

@@ -3,7 +3,9 @@ package dev.sorcha.peer.node.api.model;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON documents about invitations to a private network. */
@@ -55,6 +57,8 @@ public final class InvitationJson {
    * A new invitation.
    *
    * @param notUpgraded for leaves, the names of the members that are not known to support them
+   * @param restoredAt when the authority was restored from a backup, in Unix milliseconds, if it
+   *     may not know the names that it gave after that backup; otherwise null
    */
   public record Invited(
       String schema,
@@ -63,5 +67,12 @@ public final class InvitationJson {
       long seconds,
       String invitation,
       int uses,
-      List<String> notUpgraded) {}
+      List<String> notUpgraded,
+      @Nullable Long restoredAt) {
+
+    /** Converts a date of the wall clock for {@code restoredAt}. */
+    public static @Nullable Long millis(Optional<Instant> date) {
+      return date.map(Instant::toEpochMilli).orElse(null);
+    }
+  }
 }

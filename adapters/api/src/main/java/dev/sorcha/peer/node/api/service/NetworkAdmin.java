@@ -67,6 +67,9 @@ public interface NetworkAdmin {
   /** Returns the invitations of the last month. */
   List<InvitationStatus> invitations();
 
+  /** When this node was restored from a backup, as long as it may not know all members' names. */
+  Optional<Instant> recentRestore();
+
   /**
    * Makes an invitation.
    *
