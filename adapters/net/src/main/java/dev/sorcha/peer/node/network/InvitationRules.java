@@ -229,7 +229,7 @@ record InvitationRules(Roster roster, Instant now) {
       throw new RefusedException(
           isWithdrawnBy(invitation, BY_RESTORE)
               ? "this invitation was withdrawn because the authority was restored from a backup:"
-                    + " ask for a new one"
+                  + " ask for a new one"
               : "this invitation was withdrawn: ask for a new one");
     }
     if (now.plus(MAX_LEAD).isBefore(terms.created())) {
