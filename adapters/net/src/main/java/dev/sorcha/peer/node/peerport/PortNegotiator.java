@@ -239,7 +239,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     private void serveRest(ChannelHandlerContext context) {
       ChannelPipeline pipeline = context.pipeline();
-      while (pipeline.last() != context.handler()) {
+      while (!pipeline.last().equals(context.handler())) {
         pipeline.removeLast();
       }
       rest.accept(pipeline, ssl);
