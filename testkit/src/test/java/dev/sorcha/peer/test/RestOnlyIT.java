@@ -56,6 +56,11 @@ final class RestOnlyIT {
   }
 
   @Test
+  void postsATransactionThatIsTooShortToCompress() {
+    network.awaitEverywhere(joinShutIn().submit(RandomBytes.of(3, 1)));
+  }
+
+  @Test
   void restOnlyNodesCommunicateThroughAPublicNode() {
     TestNode first = joinShutIn();
     joinShutIn();

@@ -203,7 +203,7 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
         compress && takesGzip && Gzip.isWorthTrying(content.length)
             ? Gzip.compressed(content)
             : content;
-    boolean compressed = Gzip.saves(content.length, smaller.length) && content.length > 0;
+    boolean compressed = Gzip.saves(content.length, smaller.length);
     if (compressed) {
       traffic.countCompression(content.length, smaller.length);
       content = smaller;

@@ -46,7 +46,7 @@ public final class Gzip {
   }
 
   public static boolean saves(int before, int after) {
-    return after <= before - before / 10;
+    return after < before && after <= before - before / 10;
   }
 
   public static byte[] compressed(byte[] bytes) {

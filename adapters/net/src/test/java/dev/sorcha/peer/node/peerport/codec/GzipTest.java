@@ -133,6 +133,7 @@ final class GzipTest {
   void compressesOnlyIfItSavesATenth() {
     assertThat(Gzip.saves(1_000, 900)).isTrue();
     assertThat(Gzip.saves(1_000, 901)).isFalse();
+    assertThat(Gzip.saves(9, 9)).isFalse();
     assertThat(Gzip.isWorthTrying(1_023)).isFalse();
     assertThat(Gzip.isWorthTrying(1_024)).isTrue();
   }
