@@ -299,8 +299,13 @@ final class HaproxyIT {
     for (int size : new int[] {200, LARGE_BYTES}) {
       byte[] down = bytes(size);
       byte[] up = bytes(size);
+      long expected = api.lastSequence(hub) + 2;
       api.post(hub, "/transactions", down);
       api.post(branch, "/transactions", up);
+      // A request for bytes that a node lacks would make it fetch them beside the transfer.
+      for (Node node : List.of(hub, branch)) {
+        await().atMost(Program.TIMEOUT).until(() -> api.lastSequence(node) == expected);
+      }
       api.awaitBytes(branch, down);
       api.awaitBytes(hub, up);
     }
