@@ -37,7 +37,8 @@ final class TransportRules {
     return Optional.of(
         new Finding(
             FindingCode.PROTO_ONE_WAY,
-            "no peer has called this node back: " + describe(facts, routes),
+            "no transaction can pass, because no peer has called this node back: "
+                + describe(facts, routes),
             FindingCode.PROTO_ONE_WAY.remedy()
                 + (routes.getFirst().connection().refusesStreams()
                     ? ""

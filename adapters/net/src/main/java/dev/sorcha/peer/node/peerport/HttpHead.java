@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The first line and the headers of an HTTP/1.1 message. Unlike Netty's decoders, it leaves the
@@ -31,11 +32,20 @@ record HttpHead(String firstLine, List<String> headers, int sizeBytes) {
         new HttpHead(lines.getFirst(), lines.subList(1, lines.size()), end + END.length()));
   }
 
+  boolean has(String name) {
+    return values(name).findAny().isPresent();
+  }
+
   /** Whether the comma-separated values of a header include a token, in any case. */
   boolean hasToken(String name, String token) {
+    return values(name)
+        .flatMap(value -> Stream.of(value.split(",")))
+        .anyMatch(value -> value.strip().equalsIgnoreCase(token));
+  }
+
+  private Stream<String> values(String name) {
     return headers.stream()
         .filter(line -> line.regionMatches(true, 0, name + ":", 0, name.length() + 1))
-        .flatMap(line -> List.of(line.substring(name.length() + 1).split(",")).stream())
-        .anyMatch(value -> value.strip().equalsIgnoreCase(token));
+        .map(line -> line.substring(name.length() + 1));
   }
 }

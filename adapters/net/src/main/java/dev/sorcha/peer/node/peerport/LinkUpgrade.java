@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.Protocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -35,8 +36,11 @@ final class LinkUpgrade {
     return bytes(REQUEST_LINE + "\r\nHost: " + to.authority() + "\r\n" + named + HEADERS);
   }
 
+  /** A request with a body is served as an ordinary one, or the body would pass for HTTP/2. */
   static boolean isRequest(HttpHead head) {
     return head.firstLine().equals(REQUEST_LINE)
+        && head.has("Host")
+        && Stream.of("Content-Length", "Transfer-Encoding", "Expect").noneMatch(head::has)
         && head.hasToken("Connection", "Upgrade")
         && head.hasToken("Upgrade", PROTOCOL);
   }

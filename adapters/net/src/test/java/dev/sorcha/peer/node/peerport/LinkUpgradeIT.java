@@ -77,7 +77,9 @@ final class LinkUpgradeIT {
     "'', 200",
     "'Upgrade: sorcha-link/1|', 200",
     "'Connection: Upgrade|Upgrade: sorcha-link/2|', 200",
-    "'Connection: Upgrade|Upgrade: websocket|', 200"
+    "'Connection: Upgrade|Upgrade: websocket|', 200",
+    "'Connection: Upgrade|Upgrade: sorcha-link/1|Content-Length: 2||{}', 200",
+    "'Connection: Upgrade|Upgrade: sorcha-link/1|Expect: 100-continue|', 100"
   })
   void onlyARequestForThisProtocolIsUpgradedAlsoIfItComesByteByByte(String headers, int status)
       throws Exception {
