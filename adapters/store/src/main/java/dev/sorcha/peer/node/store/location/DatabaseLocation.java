@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  *   <li>If the last database is gone, or is outside a folder that was moved or copied, the node
  *       uses the configured one. A copy must not take the database of its original.
  *   <li>After a restore, and while the setting is unchanged, it continues with the last database.
+ *   <li>It does the same if the setting names a database that an earlier start has passed over,
+ *       such as the one from before a restore.
  *   <li>If a changed setting names an existing database, it uses that one.
  *   <li>If a setting leads from one place outside the folder to another, it begins a database
  *       there.
@@ -81,7 +83,7 @@ public final class DatabaseLocation {
       return configured;
     }
     String setting = settingOf(configured);
-    if (last.setting().map(setting::equals).orElse(true)) {
+    if (last.setting().map(setting::equals).orElse(true) || wasPassedOver(configured)) {
       return lastUsed();
     }
     boolean isOtherPlace = last.used().isAbsolute() && !setting.isEmpty();
@@ -95,7 +97,10 @@ public final class DatabaseLocation {
 
   /** Records a start. It must follow the opening of the database, and precede any submission. */
   public void record(Path used, Path configured) throws IOException {
-    LocationFile now = file(Optional.of(settingOf(configured)), used, others(used, configured));
+    List<Path> others = others(used, configured);
+    List<Path> passedOver =
+        others.stream().filter(it -> isSame(it, configured) || wasPassedOver(it)).toList();
+    LocationFile now = file(Optional.of(settingOf(configured)), used, others, passedOver);
     if (now.equals(file(Optional.of(""), inFolder))) {
       Files.deleteIfExists(dataDir.resolve(FileNames.LOCATION));
     } else if (!now.equals(last)) {
@@ -106,6 +111,10 @@ public final class DatabaseLocation {
   /** Whether a database, or at least its log, is at this place. */
   public static boolean exists(Path queueFile) {
     return Files.isRegularFile(queueFile) || holdsTransactions(queueFile);
+  }
+
+  private boolean wasPassedOver(Path queueFile) {
+    return last.passedOver().stream().anyMatch(it -> isSame(folder.resolve(it), queueFile));
   }
 
   private List<Path> others(Path used, Path configured) {
@@ -123,12 +132,17 @@ public final class DatabaseLocation {
   }
 
   private LocationFile file(Optional<String> setting, Path used) {
-    return file(setting, used, List.of());
+    return file(setting, used, List.of(), List.of());
   }
 
-  private LocationFile file(Optional<String> setting, Path used, List<Path> unused) {
+  private LocationFile file(
+      Optional<String> setting, Path used, List<Path> unused, List<Path> passedOver) {
     return new LocationFile(
-        folder, setting, portable(used), unused.stream().map(this::portable).toList());
+        folder,
+        setting,
+        portable(used),
+        unused.stream().map(this::portable).toList(),
+        passedOver.stream().map(this::portable).toList());
   }
 
   private Path portable(Path queueFile) {

@@ -25,13 +25,15 @@ import tools.jackson.databind.node.ObjectNode;
  *     absent between a restore and the first start
  * @param used the database of the last start or restore
  * @param unused other databases of this folder that had transactions
+ * @param passedOver those of them that a start did not use although the setting named them
  */
-record LocationFile(Path folder, Optional<String> setting, Path used, List<Path> unused) {
+record LocationFile(
+    Path folder, Optional<String> setting, Path used, List<Path> unused, List<Path> passedOver) {
 
   private static final Logger log = LoggerFactory.getLogger(LocationFile.class);
 
-  /** Room for a dozen paths of the greatest length. */
-  private static final int MAX_BYTES = 1 << 16;
+  /** Room for twenty paths of the greatest length. */
+  private static final int MAX_BYTES = 1 << 17;
 
   /** Returns nothing if the file is missing or unusable, because it must not prevent a start. */
   static Optional<LocationFile> read(Path dataDir) {
@@ -46,11 +48,16 @@ record LocationFile(Path folder, Optional<String> setting, Path used, List<Path>
               path(json.required("folder"), dataDir),
               json.optional("setting").map(JsonNode::stringValue),
               path(json.required("used"), dataDir),
-              json.required("unused").valueStream().map(it -> path(it, dataDir)).toList()));
+              paths(json.required("unused"), dataDir),
+              paths(json.path("passedOver"), dataDir)));
     } catch (IOException | JacksonException | InvalidPathException unusable) {
       log.warn("{} cannot be read, so the settings alone say where the database is", file);
       return Optional.empty();
     }
+  }
+
+  private static List<Path> paths(JsonNode texts, Path dataDir) {
+    return texts.valueStream().map(it -> path(it, dataDir)).toList();
   }
 
   private static Path path(JsonNode text, Path dataDir) {
@@ -65,6 +72,7 @@ record LocationFile(Path folder, Optional<String> setting, Path used, List<Path>
     setting.ifPresent(text -> json.put("setting", text));
     json.put("used", used.toString());
     unused.stream().map(Path::toString).forEach(json.putArray("unused")::add);
+    passedOver.stream().map(Path::toString).forEach(json.putArray("passedOver")::add);
     PrivateFile.write(dataDir.resolve(FileNames.LOCATION), json + "\n");
   }
 }

@@ -90,6 +90,43 @@ final class DatabaseLocationTest {
     assertThat(unused).containsExactly(elsewhere, outside);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"node/tx_queue.db", "disk/ledger.db"})
+  void databaseFromBeforeARestoreStaysUnusedWhenTheSettingReturns(String place) throws IOException {
+    Path restored = root.resolve(place);
+    fill(outside);
+    fill(restored);
+    // The first start after the restore.
+    DatabaseLocation.of(folder).record(restored, outside);
+    Path link = Files.createSymbolicLink(root.resolve("link"), root.resolve("data"));
+
+    for (Path configured :
+        List.of(outside, inside, outside, restored, outside, link.resolve(FileNames.QUEUE))) {
+      assertThat(start(configured)).as("with %s", configured).isEqualTo(restored);
+      assertThat(unused).containsExactly(outside);
+    }
+  }
+
+  @Test
+  void databaseThatWasPassedOverCanStillBeChosen() throws IOException {
+    fill(outside);
+    fill(inside);
+    DatabaseLocation.of(folder).record(inside, outside);
+    Files.delete(folder.resolve(FileNames.LOCATION));
+
+    assertThat(start(outside)).isEqualTo(outside);
+    assertThat(unused).containsExactly(inside);
+  }
+
+  @Test
+  void correctedSettingReturnsToTheEarlierDatabase() throws IOException {
+    start(outside);
+    start(elsewhere);
+
+    assertThat(start(outside)).isEqualTo(outside);
+    assertThat(unused).containsExactly(elsewhere);
+  }
+
   @Test
   void anotherOutsidePlaceIsObeyedAndTheEarlierOneStaysReported() throws IOException {
     start(outside);
