@@ -6,10 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.PeerNode;
+import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.store.disk.DiskFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,14 +92,66 @@ final class DatabaseLocationIT {
     awaitFinding("new", "storage.elsewhere", "storage.unused", OUTSIDE);
     assertThat(succeeds("new", "backup", file("tuesday.tar")).err()).contains(OUTSIDE);
 
-    PeerNode rescuer = start("rescue", OUTSIDE);
-    succeeds("rescue", "export", file("rescued"));
-    rescuer.close();
-    succeeds("new", "import", file("rescued"));
-    DiskFiles.deleteTree(root.resolve("data"));
+    rescue("");
 
     assertThat(restored.find(after.id())).contains(after);
+    assertThat(outbox("new")).containsExactly(before.id().hex(), after.id().hex());
     await().atMost(Duration.ofMinutes(1)).until(() -> !health("new").contains("storage.unused"));
+  }
+
+  @Test
+  void messageRescuedInAPrivateNetworkWaitsInTheOutboxAfterARestart() throws Exception {
+    succeeds("old", "network", "create", "acme");
+    PeerNode old = start("old", OUTSIDE);
+    succeeds("old", "backup", file("monday.tar"));
+    succeeds("old", "publish", "orders", "after the backup");
+    List<String> waiting = outbox("old");
+    old.close();
+    succeeds("new", "restore", file("monday.tar"));
+    PeerNode restored = start("new", OUTSIDE);
+
+    rescue("acme");
+    restored.close();
+    start("new", OUTSIDE);
+
+    assertThat(outbox("new")).hasSize(1).isEqualTo(waiting);
+  }
+
+  /** Follows the runbook's section "Unused database" for the node "new". */
+  private void rescue(String network) throws Exception {
+    PeerNode rescuer =
+        nodes.start(
+            "rescue",
+            changes -> {
+              changes.queueFile = root.resolve(OUTSIDE);
+              changes.security =
+                  new SecuritySettings(
+                      network,
+                      Optional.empty(),
+                      Optional.empty(),
+                      Optional.empty(),
+                      "",
+                      Optional.empty(),
+                      Optional.empty(),
+                      "");
+            });
+    succeeds("rescue", "export", file("rescued"));
+    succeeds("new", "import", "--offer-old", file("rescued"));
+    List<String> hashes = new ArrayList<>(outbox("rescue"));
+    hashes.addAll(succeeds("rescue", "dead", "--quiet").lines());
+    for (String hash : hashes) {
+      Files.write(root.resolve("transaction"), succeeds("rescue", "get", hash).outBytes());
+      succeeds("new", "submit", file("transaction"));
+    }
+    rescuer.close();
+    DiskFiles.deleteTree(root.resolve("data"));
+  }
+
+  private List<String> outbox(String node) {
+    return succeeds(node, "outbox", "--limit", "0", "-o", "csv").lines().stream()
+        .skip(1)
+        .map(line -> line.substring(0, line.indexOf(',')))
+        .toList();
   }
 
   @Test

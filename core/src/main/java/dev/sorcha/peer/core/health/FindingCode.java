@@ -62,8 +62,8 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Database of earlier starts is missing",
-      "The node began a new database. Transactions of earlier starts are missing, and sequences"
-          + " continue after the old ones.",
+      "The node began a new database or opened an old copy. Transactions of earlier starts are"
+          + " missing, and sequences continue after the old ones.",
       "check that the disk of the old database is mounted; to use the old database, stop the node,"
           + " put the file back and start the node",
       List.of()),
@@ -74,9 +74,9 @@ public enum FindingCode {
       "An unused database holds transactions",
       "The node neither delivers nor sends them, and its backups lack them. Some may never have"
           + " reached a peer.",
-      "run a second node with a new data folder, the same Network and that database as its"
-          + " PersistencePath; 'export' there and 'import' here; then delete that database and the"
-          + " files named after it",
+      "follow 'Unused database' in the runbook: open that database with a second node, 'import' its"
+          + " export here, and 'submit' here what is in its outbox and dead letters; delete the"
+          + " database only after this node has accepted all of those",
       List.of()),
   STORAGE_ELSEWHERE(
       "storage.elsewhere",
@@ -85,8 +85,9 @@ public enum FindingCode {
       "Database is not where the settings say",
       "After a restore or a change of PersistencePath, the node continues with the database that"
           + " it has. Nothing is lost.",
-      "stop the node and move the database with the files named after it, or set"
-          + " OfflineMode.PersistencePath to where it is",
+      "set OfflineMode.PersistencePath to where the database is; or first rescue and remove any"
+          + " database at the place in the settings (see 'Unused database' in the runbook), then"
+          + " stop the node and move its database there with the files named after it",
       List.of()),
   STORAGE_DAMAGED(
       "storage.damaged",

@@ -702,6 +702,23 @@ final class FindingsTest {
   }
 
   @Test
+  void remedyForAnUnusedDatabaseDeletesItOnlyAfterTheOutboxIsSubmitted() {
+    assertThat(FindingCode.STORAGE_UNUSED.remedy())
+        .containsSubsequence("'submit'", "outbox", "dead letters", "delete", "only after");
+  }
+
+  @Test
+  void remedyForADatabaseElsewhereClearsTheNewPlaceFirst() {
+    assertThat(FindingCode.STORAGE_ELSEWHERE.remedy())
+        .containsSubsequence("first rescue and remove", "then stop the node and move");
+  }
+
+  @Test
+  void lostDatabaseIsNotSaidToBeNewWhenItMayBeAnOldCopy() {
+    assertThat(FindingCode.STORAGE_LOST.meaning()).contains("old copy");
+  }
+
+  @Test
   void fanOutOfThreeIsOnlyANoteInASoundNetworkOfFive() {
     World world = new World();
     world.fanout = 3;

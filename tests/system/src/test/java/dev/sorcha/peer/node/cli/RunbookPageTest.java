@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -88,6 +89,52 @@ final class RunbookPageTest {
         Pages.firstCells(PAGE, "Exit codes").stream().filter(cell -> !cell.equals("code")).toList();
 
     assertThat(rows).containsExactlyInAnyOrderElementsOf(codes);
+  }
+
+  /** {@code DatabaseLocationIT} runs these steps. */
+  @Test
+  void rescueSubmitsTheOutboxAndDeadLettersOfAnUnusedDatabase() throws IOException {
+    assertThat(Pages.section(PAGE, "Unused database"))
+        .containsSubsequence(
+            "set -e",
+            "sorcha-peer export",
+            "sorcha-peer import",
+            "sorcha-peer outbox --data-dir ./rescue --limit 0",
+            "sorcha-peer dead",
+            "sorcha-peer get",
+            "sorcha-peer submit");
+  }
+
+  @Test
+  void rescueNodeAsksNeitherPublicServersNorTheRouter() throws IOException {
+    assertThat(Pages.section(PAGE, "Unused database"))
+        .contains(
+            "PeerService__NetworkAddress__StunServers='[]'",
+            "PeerService__NetworkAddress__HttpLookupServices='[]'",
+            "PeerService__NetworkAddress__PortMapping=false");
+  }
+
+  @Test
+  void commandThatMovesADatabaseMovesNothingOntoAnotherOne(@TempDir Path home) throws Exception {
+    String script =
+        Pages.section("docs/operate/backup.md", "A database outside the data folder")
+            .replaceFirst("(?s).*```sh\n(.*?)```.*", "$1");
+    assertThat(script).startsWith("mkdir");
+    ProcessBuilder move = new ProcessBuilder("sh", "-c", script).directory(home.toFile());
+    Path from = Files.createDirectory(home.resolve("peer-data"));
+    Path to = Files.createDirectory(home.resolve("data"));
+    Files.writeString(from.resolve("tx_queue.db"), "in use");
+    Files.createFile(from.resolve("tx_queue.db-wal"));
+    Path other = Files.writeString(to.resolve("tx_queue.db"), "unused");
+
+    move.start().waitFor();
+    assertThat(other).hasContent("unused");
+    assertThat(to.resolve("tx_queue.db-wal")).doesNotExist();
+
+    Files.delete(other);
+    assertThat(move.start().waitFor()).isZero();
+    assertThat(other).hasContent("in use");
+    assertThat(from).isEmptyDirectory();
   }
 
   static Set<String> messages() throws IOException {
