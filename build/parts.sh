@@ -130,13 +130,26 @@ part_coverage() {
   java build/CoverageReport.java "$modules"
 }
 
+random_tests_class_path() {
+  printf '%s:' "$PWD"/{tests/system,core,sim}/target/test-classes
+  cat tests/system/target/class-path
+}
+
+# Runs the lives of consecutive seeds, from a new one unless one is given.
+#   part_lives COUNT [SEED]
+part_lives() {
+  build_modules
+  java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$(random_tests_class_path)" \
+    dev.sorcha.peer.node.lifetime.LifeSearch "$reports/lives" "$1" "${2:-$((RANDOM * 30000 + RANDOM))}"
+}
+
 # Runs the random tests with new seeds, in one JVM for each processor.
 #   part_long MINUTES PREFIX [SEED]
 part_long() {
   local lanes=1 lane status=0 pids=() pid class_path seconds=$(($1 * 60))
   need openssl openssl
   build_modules
-  class_path=$(printf '%s:' "$PWD"/{tests/system,core,sim}/target/test-classes)$(cat tests/system/target/class-path)
+  class_path=$(random_tests_class_path)
   # Tests with launched nodes need some room, so even a large machine gets only four.
   [ -n "${3:-}" ] || lanes=$(getconf _NPROCESSORS_ONLN)
   [ "$lanes" -le 4 ] || lanes=4

@@ -28,7 +28,7 @@ public final class ExcusedShares {
   }
 
   /** Adds a report entry, if it comes from {@link #toEntries}. */
-  void addEntry(String key, String count) {
+  public void addEntry(String key, String count) {
     if (key.startsWith(OWED) || key.startsWith(EXCUSED)) {
       counts.merge(key, Long.parseLong(count), Long::sum);
     }

@@ -29,6 +29,7 @@ final class Audit {
   void run() {
     Set<TxId> deadLetters = new HashSet<>();
     for (NodeRun run : world.running()) {
+      run.checkInvariants();
       checkOutbox(run, deadLetters);
       checkBytes(run);
     }

@@ -72,17 +72,28 @@ final class Lifetime {
 
   private static Transcript run(
       long seed, Path root, Optional<Set<Fault>> chosen, PlantedBug bug, Messaging.Bug topicBug) {
-    return run(
+    return run(draw(seed, root, chosen, bug, topicBug), lifetime -> lifetime.live(seed));
+  }
+
+  /** Runs the same life as {@link #run}, but checks the core's invariants less often. */
+  static Transcript search(long seed, Path root, PlantedBug bug) {
+    World world = draw(seed, root, Optional.empty(), bug, Messaging.Bug.NONE);
+    world.samplesInvariants = true;
+    return run(world, lifetime -> lifetime.live(seed));
+  }
+
+  private static World draw(
+      long seed, Path root, Optional<Set<Fault>> chosen, PlantedBug bug, Messaging.Bug topicBug) {
+    World world =
         new World(
             seed,
             root,
             random -> Scenario.draw(random, chosen).withLeavesIf(seed % 4 == 0, random),
             bug,
-            Optional.of(topicBug)),
-        lifetime -> {
-          lifetime.world.priorities.draw(seed);
-          lifetime.live(seed);
-        });
+            Optional.of(topicBug));
+    world.priorities.draw(seed);
+    world.middlebox = Optional.of(new Middlebox(world, seed));
+    return world;
   }
 
   /** What operators do to a private network of four members. */
@@ -218,6 +229,7 @@ final class Lifetime {
       badDays.ifPresent(BadDays::tick);
       rightsChanges.ifPresent(RightsChanges::tick);
       nights.ifPresent(NightlyPowerCuts::tick);
+      world.middlebox.ifPresent(Middlebox::tick);
       // Faults often strike while the submissions are still on their way.
       Duration early =
           Duration.ofNanos(

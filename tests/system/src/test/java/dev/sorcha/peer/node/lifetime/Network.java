@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -68,6 +68,8 @@ final class Network {
     final NodeRun run;
     final NodeRun peer;
     final long openedAt;
+    final boolean isDialler;
+    final boolean isUpgraded;
     final Queue<Input> incoming = new ArrayDeque<>();
 
     /** Whether the last request for a page from this end named an agreed round. */
@@ -90,8 +92,13 @@ final class Network {
     /** Whether this end sends nothing more, but still receives. */
     boolean isHalfClosed;
 
-    End(LinkId id, LinkId other, NodeRun run, NodeRun peer) {
-      this.id = id;
+    /** Whether the connection has been reset, which this end has not noticed. */
+    boolean isCut;
+
+    End(Input.LinkUp up, LinkId other, NodeRun run, NodeRun peer) {
+      this.id = up.link();
+      this.isDialler = up.direction() == Direction.OUTBOUND;
+      this.isUpgraded = up.transport() == Protocol.REST;
       this.other = other;
       this.run = run;
       this.peer = peer;
@@ -99,7 +106,7 @@ final class Network {
     }
 
     boolean isStalled() {
-      return !run.node.hasRouteTo(peer.node);
+      return isCut || !run.node.hasRouteTo(peer.node);
     }
   }
 
@@ -165,6 +172,30 @@ final class Network {
             latency(), () -> IntStream.range(0, waiting).forEach(_ -> arrive(end)));
       }
     }
+  }
+
+  /**
+   * Resets the links of a node, and drops what is on its way. The dialler notices that at once, and
+   * the other end may do so only after a timeout.
+   */
+  void cutLinksOf(Node node, BooleanSupplier doesPeerNotice) {
+    for (End end : List.copyOf(ends.values())) {
+      if ((end.run.node == node || end.peer.node == node) && !end.isStalled()) {
+        end.isCut = true;
+        Runnable notice =
+            () -> {
+              if (ends.remove(end.id) != null) {
+                end.run.mailbox.put(new Input.LinkDown(end.id, "connection reset"));
+              }
+            };
+        boolean isNoticed = end.isDialler || doesPeerNotice.getAsBoolean();
+        world.simulation.after(isNoticed ? Duration.ZERO : STALL_TIMEOUT, notice);
+      }
+    }
+  }
+
+  private boolean rejectsHttp2(NodeRun one, NodeRun other) {
+    return world.middlebox.filter(it -> it.rejectsHttp2(one.node, other.node)).isPresent();
   }
 
   /** Resets the links of a process that has ended. */
@@ -332,8 +363,9 @@ final class Network {
     private void connect(
         PeerAddress address,
         Optional<PeerId> expected,
+        Protocol transport,
         Consumer<NodeRun> reached,
-        BiFunction<Failure, Optional<PeerId>, Input> failed) {
+        Function<Input.DialFailed, Input> failed) {
       run.after(
           latency(),
           () -> {
@@ -346,11 +378,24 @@ final class Network {
             Optional<PeerId> presented = peer.map(it -> it.node.id);
             BiConsumer<Failure.Kind, String> fail =
                 (kind, detail) ->
-                    run.mailbox.put(failed.apply(new Failure(kind, detail), presented));
+                    run.mailbox.put(
+                        failed.apply(
+                            new Input.DialFailed(
+                                address,
+                                transport,
+                                DialStage.CONNECT,
+                                presented,
+                                new Failure(kind, detail))));
             if (there.isEmpty()) {
               run.after(CONNECT_TIMEOUT, () -> fail.accept(Failure.Kind.TIMED_OUT, "no answer"));
             } else if (peer.isEmpty()) {
               fail.accept(Failure.Kind.NOT_LISTENING, "connection refused");
+            } else if (transport != Protocol.REST && rejectsHttp2(run, peer.get())) {
+              Failure cut = new Failure(Failure.Kind.UNREACHABLE, "closed during the handshake");
+              run.mailbox.put(
+                  failed.apply(
+                      new Input.DialFailed(
+                          address, transport, DialStage.HANDSHAKE, Optional.empty(), cut)));
             } else if (expected.isPresent() && !expected.equals(presented)) {
               fail.accept(Failure.Kind.IDENTITY, "another key");
             } else if (!shakeHands(run, peer.get())) {
@@ -368,6 +413,7 @@ final class Network {
       connect(
           address,
           dial.expected(),
+          rung,
           peer -> {
             if (dial.opensLink()) {
               open(peer, rung);
@@ -375,31 +421,31 @@ final class Network {
               run.mailbox.put(new Input.DialAnswered(address, rung, peer.node.id));
             }
           },
-          (failure, presented) ->
-              new Input.DialFailed(address, rung, DialStage.CONNECT, presented, failure));
+          failed -> failed);
     }
 
     private void open(NodeRun peer, Protocol transport) {
       LinkId near = new LinkId(++numbers);
       LinkId far = new LinkId(++numbers);
-      ends.put(near, new End(near, far, run, peer));
-      ends.put(far, new End(far, near, peer, run));
-      run.mailbox.put(
+      world.transcript.reachedIf(
+          ends.values().stream().anyMatch(end -> end.isCut && end.run == peer && end.peer == run),
+          Situation.REDIAL_BEFORE_THE_PEER_NOTICES_A_CUT);
+      PeerAddress at = peer.node.address;
+      var outbound =
           new Input.LinkUp(
-              near,
-              peer.node.id,
-              peer.node.address.host(),
-              Direction.OUTBOUND,
-              Optional.of(peer.node.address),
-              transport));
-      peer.mailbox.put(
+              near, peer.node.id, at.host(), Direction.OUTBOUND, Optional.of(at), transport);
+      var inbound =
           new Input.LinkUp(
               far,
               run.node.id,
               run.node.address.host(),
               Direction.INBOUND,
               Optional.empty(),
-              transport));
+              transport);
+      ends.put(near, new End(outbound, far, run, peer));
+      ends.put(far, new End(inbound, near, peer, run));
+      run.mailbox.put(outbound);
+      peer.mailbox.put(inbound);
     }
 
     @Override
@@ -414,7 +460,7 @@ final class Network {
 
     private void send(LinkId link, Frame intended, boolean hasPriority) {
       End end = ends.get(link);
-      if (end == null || end.isHalfClosed) {
+      if (end == null || end.isHalfClosed || end.isCut) {
         return;
       }
       if (intended instanceof Frame.History.Ask ask) {
@@ -448,6 +494,9 @@ final class Network {
               && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
               && linksOf(end.peer.node) > world.scenario.meshLimit(),
           Situation.CATCH_UP_ABOVE_THE_MESH_LIMIT);
+      world.transcript.reachedIf(
+          frame instanceof Frame.History.Bodies && end.isUpgraded,
+          Situation.CATCH_UP_OVER_AN_UPGRADED_LINK);
       PeerId peer = end.peer.node.id;
       tell(
           end.other,
@@ -489,6 +538,7 @@ final class Network {
       connect(
           at,
           Optional.of(to),
+          rung,
           peer -> {
             Caller caller = new Caller(run.node.id, run.node.address.host());
             CompletableFuture<Response> answer =
@@ -503,7 +553,7 @@ final class Network {
                             ? new Input.Answered(to, response)
                             : failed.apply(new Failure(Failure.Kind.TIMED_OUT, "no answer"))));
           },
-          (failure, _) -> failed.apply(failure));
+          dial -> failed.apply(dial.failure()));
     }
 
     private void noteAcknowledgement(NodeRun peer, Response response) {

@@ -47,6 +47,9 @@ import java.util.function.UnaryOperator;
 
 /** One process of a node, from its start to its end: the real core on the real store. */
 final class NodeRun implements SimulatedStore.Hardware {
+  /** In a search, the invariants are checked once in so many steps. */
+  private static final int SAMPLED_STEPS = 16;
+
   /** An application gives a request up after this time. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
@@ -164,9 +167,13 @@ final class NodeRun implements SimulatedStore.Hardware {
     }
   }
 
+  void checkInvariants() {
+    engine.checkInvariants();
+  }
+
   private void stepped(Input input, List<Effect> effects) {
-    if (++steps % world.scenario.stepsPerCheck() == 0) {
-      engine.checkInvariants();
+    if (++steps % (world.samplesInvariants ? SAMPLED_STEPS : world.scenario.stepsPerCheck()) == 0) {
+      checkInvariants();
     }
     world.ledger.stepped(node, input, effects);
     world.gapCauses.stepped(this, effects);

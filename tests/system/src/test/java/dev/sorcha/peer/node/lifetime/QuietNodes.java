@@ -22,6 +22,10 @@ final class QuietNodes implements BeforeEachCallback, AfterEachCallback {
   public void beforeEach(ExtensionContext context) {
     nodeLevel = NODE_LOG.getLevel();
     eventLevel = EVENT_LOG.getLevel();
+    silence();
+  }
+
+  static void silence() {
     NODE_LOG.setLevel(Level.toLevel(System.getProperty("log"), Level.OFF));
     EVENT_LOG.setLevel(NODE_LOG.getLevel());
   }

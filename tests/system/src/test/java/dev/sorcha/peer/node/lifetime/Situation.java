@@ -11,6 +11,10 @@ enum Situation {
   MESSAGE_BETWEEN_BRANCHES_OF_A_HUB,
   MESSAGE_OVER_A_METERED_LINE,
   MESSAGE_OVER_A_THIN_LINE,
+  /** A log is read over a link that began as a REST connection. */
+  CATCH_UP_OVER_AN_UPGRADED_LINK,
+  /** A node dials again while its peer still takes the link that was cut for open. */
+  REDIAL_BEFORE_THE_PEER_NOTICES_A_CUT,
   MESSAGE_TO_A_LEAF,
   MESSAGE_FROM_A_LEAF,
   LEAF_GETS_WHAT_PREDATES_ITS_GRANT,

@@ -45,6 +45,12 @@ final class World {
   final boolean hasTopics;
   final Messaging messaging;
 
+  /** Present in drawn lives. */
+  Optional<Middlebox> middlebox = Optional.empty();
+
+  /** Whether the core's invariants are checked only now and then, and at each audit. */
+  boolean samplesInvariants;
+
   private int nodesAdded;
 
   World(long seed, Path root, Function<RandomGenerator, Scenario> draw, PlantedBug bug) {
