@@ -17,11 +17,11 @@ final class Climb {
   final Optional<PeerId> expected;
 
   /** How the peer is reached meanwhile, if this dial only looks for something better. */
-  final Optional<Attempt> above;
+  final Optional<DialStep> above;
 
-  Attempt attempt;
+  DialStep attempt;
   Instant attemptBegun;
-  private final ArrayDeque<Attempt> remaining;
+  private final ArrayDeque<DialStep> remaining;
 
   /** The key that answered, on any transport. */
   Optional<PeerId> presented = Optional.empty();
@@ -37,7 +37,7 @@ final class Climb {
   /**
    * @param attempts at least one
    */
-  Climb(Optional<PeerId> expected, List<Attempt> attempts, Optional<Attempt> above, Instant now) {
+  Climb(Optional<PeerId> expected, List<DialStep> attempts, Optional<DialStep> above, Instant now) {
     this.expected = expected;
     this.remaining = new ArrayDeque<>(attempts);
     this.attempt = remaining.remove();
@@ -70,7 +70,7 @@ final class Climb {
   }
 
   /** Moves on to the next attempt that may help. Returns whether there is one. */
-  boolean advance(Predicate<Attempt> mayHelp, Instant now) {
+  boolean advance(Predicate<DialStep> mayHelp, Instant now) {
     remaining.removeIf(mayHelp.negate());
     if (remaining.isEmpty()) {
       return false;

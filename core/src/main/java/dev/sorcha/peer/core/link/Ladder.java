@@ -92,30 +92,30 @@ public final class Ladder {
     return new Climb(expected, attemptsFrom(first), Optional.empty(), now);
   }
 
-  private List<Attempt> attemptsFrom(Protocol first) {
+  private List<DialStep> attemptsFrom(Protocol first) {
     if (usesOnlyLinks) {
       // Both are always tried, because a hub of an earlier release cannot upgrade.
       return first == Protocol.REST
-          ? List.of(Attempt.UPGRADE, Attempt.STREAM)
-          : List.of(Attempt.STREAM, Attempt.UPGRADE);
+          ? List.of(DialStep.UPGRADE, DialStep.STREAM)
+          : List.of(DialStep.STREAM, DialStep.UPGRADE);
     }
-    return Stream.of(Attempt.values()).filter(it -> it.transport.compareTo(first) >= 0).toList();
+    return Stream.of(DialStep.values()).filter(it -> it.transport.compareTo(first) >= 0).toList();
   }
 
   /** Begins a dial that tries only plain REST. */
   static Climb beginAtLast(PeerId expected, Instant now) {
-    return new Climb(Optional.of(expected), List.of(Attempt.REST), Optional.empty(), now);
+    return new Climb(Optional.of(expected), List.of(DialStep.REST), Optional.empty(), now);
   }
 
   /** Begins a dial of the transports above the current one; empty if there are none. */
-  Optional<Climb> beginAbove(PeerId peer, Attempt current, Instant now) {
-    List<Attempt> better = betterThan(current);
+  Optional<Climb> beginAbove(PeerId peer, DialStep current, Instant now) {
+    List<DialStep> better = betterThan(current);
     return better.isEmpty()
         ? Optional.empty()
         : Optional.of(new Climb(Optional.of(peer), better, Optional.of(current), now));
   }
 
-  private List<Attempt> betterThan(Attempt current) {
+  private List<DialStep> betterThan(DialStep current) {
     return attemptsFrom(config.preferred()).stream()
         .takeWhile(it -> it != current)
         .filter(it -> it.isBetterThan(current))
@@ -124,21 +124,21 @@ public final class Ladder {
 
   /** The current attempt of a dial failed. Returns whether the dial has moved on to another. */
   boolean onFailed(Climb climb, DialStage stage, Failure failure, Instant now) {
-    Attempt failed = climb.attempt;
+    DialStep failed = climb.attempt;
     climb.failed(failure, now);
     boolean continues = climb.advance(next -> mayHelp(next, climb, stage, failure), now);
     // A declined upgrade is no failure of REST.
     if (climb.peer().isPresent() && !(continues && climb.attempt.transport == failed.transport)) {
       TransportResults results = of(climb.peer().get());
       results.tried(failed.transport, false);
-      if (failed == Attempt.STREAM) {
+      if (failed == DialStep.STREAM) {
         results.refusesStreams = failure.kind() == Failure.Kind.UNIMPLEMENTED;
       }
     }
     return continues;
   }
 
-  private boolean mayHelp(Attempt next, Climb climb, DialStage stage, Failure failure) {
+  private boolean mayHelp(DialStep next, Climb climb, DialStage stage, Failure failure) {
     boolean isFinal =
         switch (failure.kind()) {
           case IDENTITY, EXCLUDED, TLS, PROXY, BUSY -> true;
@@ -154,7 +154,7 @@ public final class Ladder {
               stage == DialStage.TALK && !(Climb.mayBeTransient(failure) && sendsHellos(climb));
           // Plain REST needs the same connection as the upgrade.
           case REST ->
-              climb.attempt != Attempt.UPGRADE
+              climb.attempt != DialStep.UPGRADE
                   || (stage == DialStage.TALK && failure.kind() != Failure.Kind.TIMED_OUT);
         };
   }
@@ -174,7 +174,7 @@ public final class Ladder {
     boolean changed = !results.kept.equals(Optional.of(transport)) || climb.above.isPresent();
     boolean unusual = transport != config.preferred() || climb.hasFailed();
     results.kept = Optional.of(transport);
-    results.refusesStreams &= climb.attempt != Attempt.STREAM;
+    results.refusesStreams &= climb.attempt != DialStep.STREAM;
     onHeard(peer, out);
     if (betterThan(climb.attempt).isEmpty()) {
       results.climbAt = Instant.MAX;

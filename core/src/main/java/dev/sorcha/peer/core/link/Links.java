@@ -148,18 +148,18 @@ public final class Links implements Router {
   }
 
   /** How this node reaches a peer instead of by an ordinary stream. */
-  private record Fallback(PeerAddress at, Attempt attempt) {}
+  private record Fallback(PeerAddress at, DialStep attempt) {}
 
   private Optional<Fallback> fallbackOf(PeerId peer) {
     if (unary.route(peer) instanceof Route.Unary(var at, var transport)) {
       return Optional.of(
-          new Fallback(at, transport == Protocol.REST ? Attempt.REST : Attempt.UNARY));
+          new Fallback(at, transport == Protocol.REST ? DialStep.REST : DialStep.UNARY));
     }
     return streams
         .primary(peer)
         .filter(link -> link.isUpgraded)
         .flatMap(link -> link.dialled)
-        .map(at -> new Fallback(at, Attempt.UPGRADE));
+        .map(at -> new Fallback(at, DialStep.UPGRADE));
   }
 
   /** The state of a dial after a failure on one transport. */

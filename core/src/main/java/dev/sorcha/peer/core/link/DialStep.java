@@ -3,7 +3,7 @@ package dev.sorcha.peer.core.link;
 import dev.sorcha.peer.core.model.Protocol;
 
 /** The steps of a dial, in the order in which they are tried. */
-enum Attempt {
+enum DialStep {
   STREAM(Protocol.GRPC_STREAM, "stream"),
   UNARY(Protocol.GRPC, "unary"),
   /** Asks the peer to turn a REST connection into an ordinary link. */
@@ -15,7 +15,7 @@ enum Attempt {
   /** The name for people. */
   final String word;
 
-  Attempt(Protocol transport, String word) {
+  DialStep(Protocol transport, String word) {
     this.transport = transport;
     this.word = word;
   }
@@ -25,7 +25,7 @@ enum Attempt {
   }
 
   /** Whether this is tried first, and does not give up a link for single calls. */
-  boolean isBetterThan(Attempt other) {
+  boolean isBetterThan(DialStep other) {
     return compareTo(other) < 0 && (opensLink() || !other.opensLink());
   }
 }
