@@ -28,8 +28,9 @@ final class ReplacedLinkTest {
   @Test
   void bodiesThatAreLostWithTheFirstLinkDoNotBlockTheSecond() {
     node.starts(StoredState.EMPTY);
-    PeerId reader = node.peerUp(1);
-    LinkId first = node.linkOf(reader);
+    PeerId reader = Samples.peer(1);
+    LinkId first = node.dialled(1);
+    node.saysHello(1);
     node.sends(reader, new Frame.History.Ask(0, Optional.empty()));
     for (int i = 0; i < HistoryConfig.DEFAULT.inLink(); i++) {
       assertThat(fetch(reader, tx("lost " + i))).containsExactly(first);

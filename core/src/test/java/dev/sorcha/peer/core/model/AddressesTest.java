@@ -147,6 +147,7 @@ final class AddressesTest {
     for (Protocol protocol : Protocol.values()) {
       assertThat(Protocol.ofWireName(protocol.wireName())).contains(protocol);
     }
-    assertThat(Protocol.ofWireName("grpc")).isEmpty();
+    assertThat(Protocol.ofWireName("grpc")).contains(Protocol.GRPC);
+    assertThat(Protocol.ofWireName("Quic")).isEmpty();
   }
 }
