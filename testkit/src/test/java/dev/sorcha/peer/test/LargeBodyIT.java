@@ -20,9 +20,10 @@ final class LargeBodyIT {
   private static TestNetwork on(Protocol rung, Set<Protocol> served) {
     return TestNetwork.of(1)
         .with((number, changes) -> {
-          // With streams, the first node would upgrade REST to a link.
-          changes.served = Set.of(rung);
-          if (number > 0) {
+          if (number == 0 && rung == Protocol.REST) {
+            // With streams, it would upgrade REST to a link.
+            changes.served = Set.of(rung);
+          } else if (number > 0) {
             changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung));
             changes.served = served;
           }

@@ -107,6 +107,8 @@ final class WordsIT {
     assertThat(page.locator("tbody .peer-link").first()).hasText("東京倉庫 (depot)");
     Locator certified = page.locator("tbody bdi.certified").last();
     assertThat(certified).hasText("(shop)");
+    // The row can lie at the lower edge of a phone's screen. Only its width is in question.
+    page.locator("tbody tr").last().evaluate("row => row.scrollIntoView({block: 'center'})");
     assertThat(certified).isInViewport(new LocatorAssertions.IsInViewportOptions().setRatio(1));
     MockedNode.look(page, "display-names");
   }
