@@ -18,11 +18,12 @@ import java.util.regex.Pattern;
  */
 public final class Blamed extends AppenderBase<ILoggingEvent> {
 
-  private static final Set<String> EVENTS = Set.of("peer-offended", "limit-reached", "peer-banned");
+  private static final String LIMITED = "limit-reached";
+  private static final Set<String> EVENTS = Set.of("peer-offended", LIMITED, "peer-banned");
   private static final Pattern LINE =
       Pattern.compile(" EventLog (\\S+) .*?\\b(?:peer|id)=\"?([0-9a-f]{64})");
 
-  /** Each blamed peer, with the first event. */
+  /** Each blamed peer, with its first offence or ban, or else with the limit event. */
   private static final Map<String, String> PEERS = new ConcurrentHashMap<>();
 
   /** The IDs of all started nodes. */
@@ -49,7 +50,7 @@ public final class Blamed extends AppenderBase<ILoggingEvent> {
     if (event.equals("node-started")) {
       NODES.add(id);
     } else if (EVENTS.contains(event)) {
-      PEERS.putIfAbsent(id, event);
+      PEERS.merge(id, event, (first, next) -> first.equals(LIMITED) ? next : first);
     }
   }
 
@@ -62,7 +63,12 @@ public final class Blamed extends AppenderBase<ILoggingEvent> {
     PEERS.remove(node.hex());
   }
 
-  /** Removes and returns the started nodes that were blamed, each with the first event. */
+  /** Forgets that this node has met a limit. An offence or a ban still fails the test class. */
+  public static void allowLimit(PeerId node) {
+    PEERS.remove(node.hex(), LIMITED);
+  }
+
+  /** Removes and returns the started nodes that were blamed, each with its event. */
   public static List<String> takeNodes() {
     Set<String> blamed = new TreeSet<>(PEERS.keySet());
     blamed.retainAll(NODES);
