@@ -154,8 +154,9 @@ final class NodeRun implements SimulatedStore.Hardware {
           indexer, Duration.ofMillis(5), () -> world.messaging.afterIndexing(this));
       world.simulation.add(publisher, Duration.ofMillis(1));
     } else {
-      // Pruning would wait for the publisher, which never starts.
+      // Pruning would wait for the publisher and expiry for the indexer, which never start.
       store.publications().report(Long.MAX_VALUE, 0);
+      store.holdForTopics(Long.MAX_VALUE);
     }
     world.simulation.add(loop, Duration.ofMillis(1));
     world.simulation.add(writer, Duration.ofMillis(5), this::observeLog);
