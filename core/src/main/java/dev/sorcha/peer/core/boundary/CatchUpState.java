@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -146,8 +147,30 @@ public record CatchUpState(
    * A loss, with the time at which it was recorded.
    *
    * @param isTooLarge whether this node left the transactions out because of its own size limit
+   * @param awaited the transactions that have yet to arrive, if the loss consists only of {@link
+   *     Unserved} ones; otherwise empty
    */
-  public record RecordedLoss(Loss loss, Instant at, boolean isTooLarge) {}
+  public record RecordedLoss(Loss loss, Instant at, boolean isTooLarge, List<TxId> awaited) {
+    public RecordedLoss {
+      awaited = List.copyOf(awaited);
+    }
+
+    /** A loss that no repair at its source can end. */
+    public RecordedLoss(Loss loss, Instant at, boolean isTooLarge) {
+      this(loss, at, isTooLarge, List.of());
+    }
+
+    public RecordedLoss withAwaited(List<TxId> remaining) {
+      return new RecordedLoss(loss, at, isTooLarge, remaining);
+    }
+
+    /** The loss without the transactions that have arrived since. */
+    public Loss outstanding() {
+      return awaited.isEmpty()
+          ? loss
+          : new Loss(loss.id(), loss.source(), loss.through(), awaited.size(), loss.position());
+    }
+  }
 
   /**
    * The position after which some member has not read this node's log; the maximum if all have

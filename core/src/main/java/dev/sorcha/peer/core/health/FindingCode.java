@@ -556,7 +556,7 @@ public enum FindingCode {
       "Transactions were missed",
       "Transactions were pruned or damaged at a peer before this node had read them, and no linked"
           + " peer has them. Applications learn of it with their next delivery. The finding ends"
-          + " when another member has supplied them, or after a week.",
+          + " when a repair or another member has supplied them, or after a week.",
       "start a member that still has them or import its export, and raise Retention.Size on the"
           + " peers. Then run 'sorcha-peer dismiss history.lost'",
       List.of("transactions.too-large")),

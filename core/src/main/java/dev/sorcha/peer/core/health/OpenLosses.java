@@ -28,11 +28,11 @@ public record OpenLosses(List<Loss> all) {
             // Oversized transactions have a finding of their own, with another remedy.
             .filter(it -> !it.isTooLarge())
             .filter(it -> it.at().plus(MAX_AGE).isAfter(facts.now()))
-            .map(CatchUpState.RecordedLoss::loss)
+            .filter(it -> !facts.gaps().dismissed().contains(it.loss()))
+            .map(CatchUpState.RecordedLoss::outstanding)
             // Among strangers, a log that does not reach back far enough is too common to report.
             // So is a possible loss at a leaf, which hears of its hubs' gaps in every topic.
             .filter(loss -> loss.count() > 0 || (facts.membership().isPresent() && !facts.isLeaf()))
-            .filter(loss -> !facts.gaps().dismissed().contains(loss))
             .toList());
   }
 

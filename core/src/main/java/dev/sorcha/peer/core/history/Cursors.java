@@ -11,9 +11,9 @@ import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,9 +66,10 @@ public final class Cursors {
    */
   private final TreeMap<Instant, Long> ownEnds = new TreeMap<>();
 
-  private final ArrayDeque<CatchUpState.RecordedLoss> losses = new ArrayDeque<>();
+  private final List<CatchUpState.RecordedLoss> losses = new ArrayList<>();
   private final KeptIds kept = new KeptIds(() -> isDirty = true);
-  private final UnservedBodies unserved = new UnservedBodies(() -> isDirty = true);
+  private final UnservedBodies unserved =
+      new UnservedBodies(() -> isDirty = true, this::onUnservedArrived);
   private final HubPositions hubs = new HubPositions(() -> isDirty = true);
   private Instant firstStartTime = Instant.EPOCH;
   private Instant completeSince = Instant.EPOCH;
@@ -514,8 +515,27 @@ public final class Cursors {
             isTooLarge));
     isDirty = true;
     if (losses.size() > Loss.MAX) {
-      losses.remove();
+      losses.removeFirst();
     }
+  }
+
+  /** A recorded loss consists of these transactions. If all are unserved, a repair can end it. */
+  void awaitRepair(Loss loss, List<TxId> ids) {
+    losses.replaceAll(it -> {
+      List<TxId> awaited = it.loss().id() == loss.id() ? ids : it.awaited();
+      return it.withAwaited(unserved.awaitsAll(awaited) ? awaited : List.of());
+    });
+  }
+
+  private void onUnservedArrived(TxId id) {
+    for (CatchUpState.RecordedLoss recorded : losses()) {
+      if (recorded.awaited().equals(List.of(id))) {
+        losses.remove(recorded);
+        kept.searches().onRepaired(recorded.loss());
+      }
+    }
+    losses.replaceAll(
+        it -> it.withAwaited(it.awaited().stream().filter(other -> !other.equals(id)).toList()));
   }
 
   /** This node has read a member's log, and that member has this cursor in the log of a source. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Decides which {@link Shortfall shortfalls} are losses. It waits until the logs of all other
@@ -112,12 +113,15 @@ final class LossDetector {
     lookingUp = Optional.empty();
     Shortfall shortfall = source.shortfall().orElseThrow();
     // A read that is still in progress may have added some.
-    int stillLacking = lacking.size() + shortfall.ids().size() - lookedUp;
+    List<TxId> stillLacking =
+        Stream.concat(lacking.stream(), shortfall.ids().stream().skip(lookedUp)).toList();
     boolean isReported = source.isMember() && cursors.isSearchedFor(shortfall.range());
-    List<Loss> losses =
-        shortfall.judge(isReported ? 0 : stillLacking, cursors, source::settle, random);
-    for (Loss loss : losses) {
+    List<Shortfall.Lost> losses =
+        shortfall.judge(isReported ? List.of() : stillLacking, cursors, source::settle, random);
+    for (Shortfall.Lost lost : losses) {
+      Loss loss = lost.loss();
       cursors.record(loss, now);
+      cursors.awaitRepair(loss, lost.ids());
       cursors.kept().searches().onLost(loss, shortfall.since());
       out.publish(
           new NodeEvent.TransactionsLost(

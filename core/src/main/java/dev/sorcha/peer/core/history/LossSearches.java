@@ -159,6 +159,11 @@ final class LossSearches {
     return true;
   }
 
+  /** Every transaction of a loss has arrived. */
+  void onRepaired(Loss loss) {
+    searches.forEach(search -> search.losses.remove(loss.id()));
+  }
+
   /** Whether a recorded loss may yet turn up. */
   boolean hasLoss() {
     return searches.stream().anyMatch(it -> !it.losses.isEmpty());

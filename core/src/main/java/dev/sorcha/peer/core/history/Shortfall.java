@@ -92,26 +92,43 @@ final class Shortfall {
   }
 
   /**
+   * A loss after all.
+   *
+   * @param ids all its transactions, or none if some of them are unknown
+   */
+  record Lost(Loss loss, List<TxId> ids) {}
+
+  /**
    * Returns what is lost after all.
    *
-   * @param lacking how many of the {@link #ids} the store still lacks
+   * @param lacking those of the {@link #ids} that the store still lacks
    * @param isNoGap judges a range by the cursors that this node has by now
    */
-  List<Loss> judge(
-      int lacking, Cursors cursors, Predicate<SkippedRange> isNoGap, RandomGenerator random) {
-    List<Loss> losses = new ArrayList<>();
-    passedOn.values().stream().filter(loss -> !cursors.covers(loss, since)).forEach(losses::add);
+  List<Lost> judge(
+      List<TxId> lacking,
+      Cursors cursors,
+      Predicate<SkippedRange> isNoGap,
+      RandomGenerator random) {
+    List<Lost> losses = new ArrayList<>();
+    passedOn.values().stream()
+        .filter(loss -> !cursors.covers(loss, since))
+        .forEach(loss -> losses.add(new Lost(loss, List.of())));
     boolean isPossible = false;
     for (SkippedRange range : ranges.values().stream().filter(isNoGap.negate()).toList()) {
       if (range.log().equals(peer)) {
         isPossible = true;
       } else {
-        losses.add(new Loss(random.nextLong(), range.log(), range.through(), 0, 0));
+        losses.add(
+            new Lost(new Loss(random.nextLong(), range.log(), range.through(), 0, 0), List.of()));
       }
     }
-    if (lacking > 0 || isPossible) {
-      long certain = lacking == ids.size() && lacking > 0 ? count : lacking;
-      losses.add(new Loss(random.nextLong(), peer, through, certain, 0));
+    if (!lacking.isEmpty() || isPossible) {
+      long certain = lacking.size() == ids.size() && !lacking.isEmpty() ? count : lacking.size();
+      boolean areAllKnown = !isPossible && count == ids.size();
+      losses.add(
+          new Lost(
+              new Loss(random.nextLong(), peer, through, certain, 0),
+              areAllKnown ? lacking : List.of()));
     }
     return losses;
   }

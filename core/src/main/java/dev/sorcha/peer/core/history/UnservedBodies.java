@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The bodies that a log has listed and then not served, usually because they were damaged. A repair
@@ -33,9 +34,11 @@ public final class UnservedBodies {
   private final Set<TxId> awaited = new LinkedHashSet<>();
 
   private final Runnable onChanged;
+  private final Consumer<TxId> onArrived;
 
-  UnservedBodies(Runnable onChanged) {
+  UnservedBodies(Runnable onChanged, Consumer<TxId> onArrived) {
     this.onChanged = onChanged;
+    this.onArrived = onArrived;
   }
 
   List<Unserved> all() {
@@ -69,8 +72,13 @@ public final class UnservedBodies {
   /** A transaction is on this node's disk. */
   public void onStored(TxId id) {
     if (awaited.remove(id)) {
+      onArrived.accept(id);
       onChanged.run();
     }
+  }
+
+  boolean awaitsAll(List<TxId> ids) {
+    return awaited.containsAll(ids);
   }
 
   private void onPagesRemoved() {
@@ -102,6 +110,10 @@ public final class UnservedBodies {
   /** A page was asked for again, and this node still lacks these bodies. */
   void onRetried(Unserved page, List<Announcement> lacking) {
     if (lacking.size() < page.bodies().size() && pages.remove(page)) {
+      // A crash may have come between the commit of a body and the next save of these pages.
+      Set<Announcement> arrived = new LinkedHashSet<>(page.bodies());
+      lacking.forEach(arrived::remove);
+      arrived.forEach(it -> onStored(it.id()));
       onPagesRemoved();
       if (!lacking.isEmpty()) {
         add(page.withBodies(lacking));

@@ -8,12 +8,15 @@ import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class UnservedBodiesTest {
-  private final UnservedBodies table = new UnservedBodies(() -> {});
+  private final List<TxId> arrived = new ArrayList<>();
+  private final UnservedBodies table = new UnservedBodies(() -> {}, arrived::add);
 
   @Test
   void dropsWhatTheStoreMayHaveStoredAndForgottenSince() {
@@ -33,6 +36,7 @@ final class UnservedBodiesTest {
     table.onRetried(page(2, 1), page(2, 0).bodies());
 
     assertThat(table.all()).containsExactly(page(1, 1));
+    assertThat(arrived).containsExactly(new TxId(1, 1, 0, 0), new TxId(2, 0, 0, 0));
   }
 
   @Test

@@ -112,6 +112,9 @@ final class CatchUpJson {
     json.put("position", recorded.loss().position());
     json.put("at", recorded.at().toEpochMilli());
     json.put("tooLarge", recorded.isTooLarge());
+    if (!recorded.awaited().isEmpty()) {
+      json.put("awaited", recorded.awaited().stream().map(TxId::hex).toList());
+    }
     return json;
   }
 
@@ -135,7 +138,7 @@ final class CatchUpJson {
           .ifPresent(loss ->
               losses.add(
                   new CatchUpState.RecordedLoss(
-                      loss, time(row, "at"), row.path("tooLarge").asBoolean(false))));
+                      loss, time(row, "at"), row.path("tooLarge").asBoolean(false), awaited(row))));
     }
     return new CatchUpState(
         cursors(json.path("cursors")),
@@ -153,6 +156,14 @@ final class CatchUpJson {
         idHolds(json.path("idHolds")),
         json.path("unserved").valueStream().flatMap(row -> unserved(row).stream()).toList(),
         LeafJson.readReadings(json.path("hubs")));
+  }
+
+  private static List<TxId> awaited(JsonNode loss) {
+    try {
+      return loss.path("awaited").valueStream().map(id -> TxId.parse(id.asString(""))).toList();
+    } catch (IllegalArgumentException damaged) {
+      return List.of();
+    }
   }
 
   private static Optional<CatchUpState.Unserved> unserved(JsonNode row) {

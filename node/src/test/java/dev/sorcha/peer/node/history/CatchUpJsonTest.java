@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.HubReading;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
@@ -32,7 +33,12 @@ final class CatchUpJsonTest {
             Map.of(HUB, 50L),
             Map.of(HUB, 60L),
             Map.of(HUB, 70L),
-            List.of(),
+            List.of(
+                new CatchUpState.RecordedLoss(
+                    new Loss(31, HUB, CURSOR.position(), 2, 32),
+                    at(33),
+                    false,
+                    List.of(new TxId(1, 2, 3, 4)))),
             at(1),
             at(2),
             at(3),

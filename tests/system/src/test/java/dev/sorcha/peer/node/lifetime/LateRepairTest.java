@@ -25,6 +25,7 @@ final class LateRepairTest {
           script.stop(reader);
           Tracked damaged = script.submit(origin, 140).get(5);
           readWhileDamaged(script, origin, hub, reader, damaged);
+          assertThat(lostAt(reader)).containsExactly(1L);
           script.stop(reader);
           script.restart(origin);
           script.pass(Duration.ofMinutes(1));
@@ -33,6 +34,48 @@ final class LateRepairTest {
 
           script.awaitAll(reader, List.of(damaged));
           script.lifetime.world.nodes.forEach(script::expectNoRepeat);
+          assertThat(lostAt(reader)).isEmpty();
+        });
+  }
+
+  @Test
+  void lossShrinksWithEachRepairAndEndsWithTheLast() {
+    Script.check(
+        Scenario.small(true, 1),
+        script -> {
+          Node hub = script.start();
+          Node origin = script.start();
+          Node reader = script.start();
+          script.stop(reader);
+          List<Tracked> sales = script.submit(origin, 10);
+          readWhileDamaged(script, origin, hub, reader, sales.get(2), sales.get(5));
+          assertThat(lostAt(reader)).containsExactly(2L);
+
+          script.importOld(hub, origin, List.of(sales.get(2)));
+          script.awaitAll(reader, List.of(sales.get(2)));
+          assertThat(lostAt(reader)).containsExactly(1L);
+
+          script.restart(origin);
+          script.awaitAll(reader, sales);
+          assertThat(lostAt(reader)).isEmpty();
+        });
+  }
+
+  @Test
+  void repairLeavesALossThatAlsoHasPrunedTransactions() {
+    Script.check(
+        Scenario.small(true, 1),
+        script -> {
+          Node hub = script.start();
+          Node origin = script.startWithRetention(4);
+          Node reader = script.start();
+          script.stop(reader);
+          Tracked damaged = script.submit(origin, 140).get(100);
+          readWhileDamaged(script, origin, hub, reader, damaged);
+          script.restart(origin);
+          script.awaitAll(reader, List.of(damaged));
+
+          assertThat(lostAt(reader)).isNotEmpty();
         });
   }
 
@@ -59,6 +102,7 @@ final class LateRepairTest {
               var application = script.lifetime.world.messaging.readersOf(leaf).getFirst();
               assertThat(application.deliveries.values())
                   .containsExactly("0", "2 after 1 missing", "1 late");
+              assertThat(lostAt(leaf)).isEmpty();
             });
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
@@ -99,15 +143,22 @@ final class LateRepairTest {
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
 
+  /** The number of transactions in each loss behind {@code history.lost}. */
+  private static List<Long> lostAt(Node node) {
+    return node.running().orElseThrow().catchingUp().losses().stream()
+        .map(it -> it.outstanding().count())
+        .toList();
+  }
+
   private static void readWhileDamaged(
-      Script script, Node origin, Node hub, Node reader, Tracked damaged) {
+      Script script, Node origin, Node hub, Node reader, Tracked... damaged) {
     script.pass(Script.EVICTION);
     script.stop(origin);
     script.stop(hub);
-    script.damage(hub, damaged);
+    List.of(damaged).forEach(it -> script.damage(hub, it));
     script.restart(hub);
     script.restart(reader);
     script.pass(Duration.ofMinutes(1));
-    assertThat(reader.history.hasStanding(damaged)).isFalse();
+    assertThat(damaged).noneMatch(reader.history::hasStanding);
   }
 }
