@@ -45,6 +45,28 @@ public final class PrivateFile {
       channel.force(true);
     }
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    forceNames(folder);
+  }
+
+  /** Creates a folder and its missing parents, so that a power cut cannot take the files in it. */
+  public static Path createFolder(Path folder) throws IOException {
+    Path parent = folder.toAbsolutePath().getParent();
+    if (parent != null && !Files.isDirectory(folder)) {
+      createFolder(parent);
+      Files.createDirectories(folder);
+      forceNames(parent);
+    }
+    return folder;
+  }
+
+  /** Deletes a file if it exists, so that a power cut cannot bring it back. */
+  public static void delete(Path file) throws IOException {
+    if (Files.deleteIfExists(file)) {
+      forceNames(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+    }
+  }
+
+  private static void forceNames(Path folder) throws IOException {
     try (FileChannel names = FileChannel.open(folder)) {
       names.force(true);
     }

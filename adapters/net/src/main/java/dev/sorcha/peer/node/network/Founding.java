@@ -3,13 +3,13 @@ package dev.sorcha.peer.node.network;
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.files.PrivateFile;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.authority.Authority;
 import dev.sorcha.peer.node.network.authority.RootCertificates;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
@@ -51,7 +51,7 @@ public final class Founding {
       throw new IOException("this node belongs to a private network already");
     }
     Authority.requireName(firstName);
-    Path folder = Files.createDirectories(dataDir.resolve("network"));
+    Path folder = PrivateFile.createFolder(dataDir.resolve("network"));
     Instant now = clock.instant();
     Authority authority =
         Authority.create(name, folder.resolve("ca.key"), folder.resolve("ca.crt"), passphrase, now);
@@ -109,7 +109,7 @@ public final class Founding {
       throws IOException {
     X509Certificate own = authority.issue(key, name, false, about.lifetime(), now);
     PeerId id = PeerIds.of(key);
-    Path folder = Files.createDirectories(dataDir.resolve("network"));
+    Path folder = PrivateFile.createFolder(dataDir.resolve("network"));
     StatementStore statements = StatementStore.open(about.name(), authority.certificate(), folder);
     authority.sign(
         statements,

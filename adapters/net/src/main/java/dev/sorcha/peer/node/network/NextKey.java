@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class NextKey {
 
   /** Saves a next key, which replaces any earlier draft. */
   static void draft(Path dataDir, KeyPair key) throws IOException {
-    Path next = Files.createDirectories(folder(dataDir));
+    Path next = PrivateFile.createFolder(folder(dataDir));
     KeyFiles.writeKey(next.resolve("node.key"), key.getPrivate(), new char[0]);
   }
 
@@ -65,12 +64,11 @@ public final class NextKey {
     String retired = Files.readString(next.resolve("removal"), StandardCharsets.UTF_8);
     store.add(store.verified(retired).stream().toList());
     // The start issues the certificate in node.crt again for the new key.
-    Files.deleteIfExists(dataDir.resolve("node.crt"));
+    PrivateFile.delete(dataDir.resolve("node.crt"));
     copy(next.resolve("node.key"), dataDir.resolve("node.key"));
     copy(next.resolve("member.crt"), dataDir.resolve("network/member.crt"));
-    Files.delete(next.resolve(MARK));
-    for (String name : List.of("node.key", "member.crt", "removal")) {
-      Files.deleteIfExists(next.resolve(name));
+    for (String name : List.of(MARK, "node.key", "member.crt", "removal")) {
+      PrivateFile.delete(next.resolve(name));
     }
   }
 
@@ -79,9 +77,6 @@ public final class NextKey {
   }
 
   private static void copy(Path from, Path to) throws IOException {
-    Path draft = to.resolveSibling(to.getFileName() + ".new");
-    Files.copy(
-        from, draft, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
-    Files.move(draft, to, StandardCopyOption.ATOMIC_MOVE);
+    PrivateFile.write(to, Files.readAllBytes(from));
   }
 }

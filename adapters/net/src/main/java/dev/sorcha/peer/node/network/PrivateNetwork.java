@@ -111,7 +111,7 @@ public final class PrivateNetwork {
       List<String> signed)
       throws IOException {
     Path folder = dataDir.resolve("network");
-    Files.createDirectories(folder);
+    PrivateFile.createFolder(folder);
     KeyFiles.writeCertificates(folder.resolve("ca.crt"), List.of(authority));
     KeyFiles.writeCertificates(folder.resolve("member.crt"), own);
     PrivateNetwork network = new PrivateNetwork(folder, about);

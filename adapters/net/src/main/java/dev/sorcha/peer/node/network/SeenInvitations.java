@@ -57,7 +57,7 @@ public final class SeenInvitations {
     List<String> all = new ArrayList<>(hashes);
     all.remove(hash);
     all.add(hash);
-    Files.createDirectories(dataDir.resolve("network"));
+    PrivateFile.createFolder(dataDir.resolve("network"));
     PrivateFile.write(
         file(dataDir),
         String.join("\n", all.subList(Math.max(0, all.size() - MAX_ENTRIES), all.size())) + "\n");

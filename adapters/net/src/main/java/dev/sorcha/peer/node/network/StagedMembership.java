@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.network;
 
+import dev.sorcha.peer.node.files.PrivateFile;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -37,14 +38,14 @@ public final class StagedMembership {
    * the authority may have admitted it although its response was lost.
    */
   public NodeIdentity newKey() throws IOException {
-    Files.createDirectories(stage);
+    PrivateFile.createFolder(stage);
     return NodeIdentity.loadOrCreate(stage);
   }
 
   /** Returns the folder into which the membership is written, without remains of a failed write. */
   public Path prepare() throws IOException {
     delete(stage.resolve(NETWORK));
-    return Files.createDirectories(stage);
+    return PrivateFile.createFolder(stage);
   }
 
   /** Forgets the new key and anything else that was staged. */
@@ -64,13 +65,9 @@ public final class StagedMembership {
     }
     Path current = dataDir.resolve(NETWORK);
     if (Files.exists(stage.resolve(KEY))) {
-      Files.createDirectories(current);
-      Files.copy(
-          dataDir.resolve(KEY),
-          current.resolve(KEY),
-          StandardCopyOption.REPLACE_EXISTING,
-          StandardCopyOption.COPY_ATTRIBUTES);
-      Files.deleteIfExists(dataDir.resolve(CERTIFICATE));
+      PrivateFile.createFolder(current);
+      PrivateFile.write(current.resolve(KEY), Files.readAllBytes(dataDir.resolve(KEY)));
+      PrivateFile.delete(dataDir.resolve(CERTIFICATE));
       move(stage.resolve(KEY), dataDir.resolve(KEY));
       move(stage.resolve(CERTIFICATE), dataDir.resolve(CERTIFICATE));
     }
