@@ -1,15 +1,18 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.node.store.disk.FaultyDisk;
+import dev.sorcha.peer.node.store.disk.PageCache;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A node's data folder. It knows which part of the log is flushed, and can fail or fill up. */
+/** A node's data folder. It knows what is flushed, and can fail or fill up. */
 final class Disk {
   final Path folder;
 
@@ -17,6 +20,9 @@ final class Disk {
 
   boolean isLow;
   boolean isFailing;
+
+  /** Whether a power cut spares no unflushed change apart from a part of the log's end. */
+  boolean losesAllUnflushed;
 
   /** The newest segment at the last fsync, and its size then. */
   private @Nullable Path flushedSegment;
@@ -53,15 +59,21 @@ final class Disk {
     if (isFailing) {
       throw new IOException("Input/output error (simulated)");
     }
+    segment.force(false);
     List<Path> all = segments();
     // A repair also flushes older segments.
     if (!all.isEmpty() && Files.size(all.getLast()) == segment.size()) {
-      flushAll();
+      flushTail();
     }
   }
 
   /** Counts everything that has been written as flushed. */
   void flushAll() {
+    blocks.cache.flushAll();
+    flushTail();
+  }
+
+  private void flushTail() {
     List<Path> all = segments();
     flushedSegment = all.isEmpty() ? null : all.getLast();
     flushedBytes = flushedSegment == null ? 0 : flushedSegment.toFile().length();
@@ -79,12 +91,22 @@ final class Disk {
         : Folders.read(all.getLast()).substring((int) flushed);
   }
 
-  /** Removes this many bytes from the end of the log. */
-  void loseTail(int bytes) {
-    if (bytes > 0) {
+  /**
+   * Removes this many bytes from the end of the log, and a drawn part of all other changes that
+   * were not flushed. Returns those others.
+   */
+  List<PageCache.Loss> cutPower(int tailBytes, RandomGenerator random) {
+    if (!segments().isEmpty()) {
       Path newest = segments().getLast();
       String content = Folders.read(newest);
-      Folders.write(newest, content.substring(0, content.length() - bytes));
+      Folders.write(newest, content.substring(0, content.length() - tailBytes));
+      blocks.cache.flush(newest);
+    }
+    try {
+      return blocks.cache.cutPower(
+          count -> losesAllUnflushed || random.nextBoolean() ? 0 : random.nextInt(count + 1));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

@@ -4,7 +4,7 @@ package dev.sorcha.peer.node.lifetime;
 enum Fault {
   RESTART,
   KILL,
-  /** A kill that also takes a part of the log that was not flushed. */
+  /** A kill that also takes a part of the writes, commits and names that were not flushed. */
   POWER_CUT,
   /** A power cut at the beginning of the next fsync of the log. */
   POWER_CUT_IN_FSYNC,

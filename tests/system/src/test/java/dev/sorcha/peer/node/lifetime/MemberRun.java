@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.tls.TrustRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,9 +48,10 @@ final class MemberRun implements MemberListener {
   MemberRun(Members members, Member machine) throws IOException {
     this.members = members;
     this.machine = machine;
-    NextKey.apply(machine.dataDir());
-    id = NodeIdentity.loadOrCreate(machine.dataDir()).id();
-    network = PrivateNetwork.of(machine.dataDir()).orElseThrow();
+    Path dataDir = machine.host.disk.mounted();
+    NextKey.apply(dataDir);
+    id = NodeIdentity.loadOrCreate(dataDir).id();
+    network = PrivateNetwork.of(dataDir).orElseThrow();
     certificate = network.own().getFirst();
 
     statements = network.statements();
@@ -67,7 +69,7 @@ final class MemberRun implements MemberListener {
     member =
         LocalMember.open(
             new LocalMember.Parts(
-                machine.dataDir(),
+                dataDir,
                 network,
                 statements,
                 new AuthorityKey(network, Optional.empty(), ""),

@@ -217,7 +217,7 @@ final class Messaging {
     run.node.keys.add(signer.id());
     var context =
         new TopicContext(
-            run.node.disk.folder,
+            run.node.disk.mounted(),
             run.store,
             signer,
             "",

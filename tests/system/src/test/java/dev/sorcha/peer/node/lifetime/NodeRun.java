@@ -25,6 +25,8 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
+import dev.sorcha.peer.node.store.disk.PageCache;
+import dev.sorcha.peer.node.store.disk.SqliteFlushes;
 import dev.sorcha.peer.node.store.engine.SimulatedStore;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.CoreNeighbours;
@@ -38,12 +40,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 
 /** One process of a node, from its start to its end: the real core on the real store. */
 final class NodeRun implements SimulatedStore.Hardware {
@@ -69,6 +73,7 @@ final class NodeRun implements SimulatedStore.Hardware {
 
   private final World world;
   private final DataDirectory directory;
+  private final SqliteFlushes sqliteFlushes;
   private final LogObserver observer;
   private final SteppedWorker loop = new SteppedWorker();
   private final SteppedWorker writer = new SteppedWorker();
@@ -79,8 +84,8 @@ final class NodeRun implements SimulatedStore.Hardware {
   private boolean isAlive = true;
   private boolean losesPowerInFsync;
 
-  /** The bytes at the end of the log that a power cut has taken. */
-  private String lostTail = "";
+  /** Takes what a power cut has taken from the files, once they are closed. */
+  private Runnable loseUnflushed = () -> {};
 
   /** Ends an application's call because the process has died. */
   static final class DiedException extends RuntimeException {}
@@ -93,6 +98,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     NodeSettings settings =
         scenario
             .settings(node, world.bootstrapOf(node))
+            .with(it -> it.dataDir = node.disk.mounted())
             .with(it ->
                 it.topics =
                     new TopicSettings(
@@ -101,6 +107,7 @@ final class NodeRun implements SimulatedStore.Hardware {
                         world.priorities.onStarting(node)));
     StoreConfig limits = scenario.scale(SteppedNode.storeConfig(settings), node);
     directory = DataDirectory.open(node.disk.folder);
+    sqliteFlushes = new SqliteFlushes(node.disk.folder, node.disk.blocks.cache);
     try {
       store =
           SimulatedStore.open(
@@ -131,6 +138,7 @@ final class NodeRun implements SimulatedStore.Hardware {
       backend = new Backend(mailbox, store, new SimulatedWaiter());
       submitter = new Submitter(node.id, backend, ApiCallObserver.NOBODY, () -> {});
     } catch (StoreException e) {
+      sqliteFlushes.close();
       directory.close();
       throw e;
     }
@@ -302,9 +310,23 @@ final class NodeRun implements SimulatedStore.Hardware {
       node.history.wasKilled = true;
       world.gapCauses.onCrashed(node);
       Folders.copy(node.disk.folder, snapshot());
+      node.disk.blocks.cache.setPaused(true);
       String unflushed = losesPower ? node.disk.unflushed() : "";
-      lostTail = unflushed.substring(world.random.nextInt(unflushed.length() / 2 + 1));
-      world.ledger.lostTail(node, unflushed, lostTail.length());
+      int lostBytes = unflushed.length() - world.random.nextInt(unflushed.length() / 2 + 1);
+      world.ledger.lostTail(node, unflushed, lostBytes);
+      if (losesPower) {
+        RandomGenerator random = world.random.split();
+        loseUnflushed = () -> noteLosses(node.disk.cutPower(lostBytes, random));
+      }
+    }
+  }
+
+  private void noteLosses(List<PageCache.Loss> losses) {
+    for (PageCache.Loss loss : new LinkedHashSet<>(losses)) {
+      world.transcript.note(
+          "%s loses a %s in %s", node, loss.kind(), node.disk.folder.relativize(loss.path()));
+      world.transcript.reachedIf(
+          loss.kind() == PageCache.Kind.COMMIT, Situation.POWER_CUT_TAKES_A_COMMIT);
     }
   }
 
@@ -342,6 +364,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     for (int i = 0; i < 3; i++) {
       var _ = indexer.step();
     }
+    sqliteFlushes.close();
     directory.close();
     node.run = null;
     if (Files.exists(snapshot())) {
@@ -349,7 +372,8 @@ final class NodeRun implements SimulatedStore.Hardware {
       if (!snapshot().toFile().renameTo(node.disk.folder.toFile())) {
         throw new IllegalStateException("cannot rename " + snapshot());
       }
-      node.disk.loseTail(lostTail.length());
+      node.disk.blocks.cache.setPaused(false);
+      loseUnflushed.run();
     }
   }
 

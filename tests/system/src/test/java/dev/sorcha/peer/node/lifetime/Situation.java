@@ -40,6 +40,7 @@ enum Situation {
   OFFLINE_BACKLOG_WITH_A_WAIT_FOR_COPIES,
   /** After a power cut, the node started with a wrong clock that was corrected while it ran. */
   DELIVERY_AFTER_A_NIGHT_AND_A_CORRECTED_CLOCK,
+  POWER_CUT_TAKES_A_COMMIT,
   HINT_FROM_THE_INDEX,
   HINT_FROM_THE_OUTBOX,
   FULL_OUTBOX,

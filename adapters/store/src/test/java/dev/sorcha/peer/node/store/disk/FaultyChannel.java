@@ -15,11 +15,13 @@ final class FaultyChannel extends FileChannel {
   private final FileChannel file;
   private final FaultyDisk disk;
   private final Object key;
+  private final PageCache.Inode inode;
 
-  FaultyChannel(FileChannel file, FaultyDisk disk, Object key) {
+  FaultyChannel(FileChannel file, FaultyDisk disk, Object key, PageCache.Inode inode) {
     this.file = file;
     this.disk = disk;
     this.key = key;
+    this.inode = inode;
   }
 
   private void beforeRead(long at, long length) throws IOException {
@@ -41,6 +43,7 @@ final class FaultyChannel extends FileChannel {
         throw new IOException("Input/output error (simulated)");
       }
     }
+    disk.cache.beforeWrite(inode, file.size(), from, to);
   }
 
   @Override
@@ -94,6 +97,7 @@ final class FaultyChannel extends FileChannel {
 
   @Override
   public long transferFrom(ReadableByteChannel source, long at, long count) throws IOException {
+    disk.cache.beforeWrite(inode, file.size(), at, at + count);
     return file.transferFrom(source, at, count);
   }
 
@@ -116,6 +120,7 @@ final class FaultyChannel extends FileChannel {
   @Override
   public void force(boolean metadata) throws IOException {
     file.force(metadata);
+    disk.cache.onFlush(inode);
   }
 
   @Override

@@ -30,11 +30,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A view of the real file system in which blocks can go bad, as they do on btrfs. Reading such a
  * block fails, and so does writing a part of it. The fault follows the file through renames and
- * links. SQLite does not use this view, and reads zeros.
+ * links. SQLite does not use this view, and reads zeros. The view also records what is not flushed.
  */
 public final class FaultyDisk extends FileSystem {
 
   private static final FileSystem REAL = FileSystems.getDefault();
+
+  public final PageCache cache = new PageCache();
 
   private final FileSystemProvider provider = new FaultyProvider(this);
   private final Map<Object, Set<Long>> badBlocks = new ConcurrentHashMap<>();

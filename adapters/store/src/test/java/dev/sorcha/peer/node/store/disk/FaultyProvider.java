@@ -12,9 +12,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
@@ -40,8 +42,18 @@ final class FaultyProvider extends FileSystemProvider {
   public FileChannel newFileChannel(
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
-    FileChannel file = REAL.newFileChannel(real(path), options, attributes);
-    return new FaultyChannel(file, disk, FaultyDisk.keyOf(path));
+    Path real = real(path);
+    boolean isNew =
+        options.contains(StandardOpenOption.CREATE_NEW)
+            || (options.contains(StandardOpenOption.CREATE) && Files.notExists(real));
+    if (!isNew && options.contains(StandardOpenOption.TRUNCATE_EXISTING)) {
+      disk.cache.beforeWrite(disk.cache.inodeOf(real), Files.size(real), 0, Long.MAX_VALUE);
+    }
+    FileChannel file = REAL.newFileChannel(real, options, attributes);
+    if (isNew) {
+      disk.cache.onCreated(real);
+    }
+    return new FaultyChannel(file, disk, FaultyDisk.keyOf(path), disk.cache.inodeOf(real));
   }
 
   @Override
@@ -92,26 +104,32 @@ final class FaultyProvider extends FileSystemProvider {
   @Override
   public void createDirectory(Path folder, FileAttribute<?>... attributes) throws IOException {
     REAL.createDirectory(real(folder), attributes);
+    disk.cache.onCreated(real(folder));
   }
 
   @Override
   public void createLink(Path link, Path existing) throws IOException {
     REAL.createLink(real(link), real(existing));
+    disk.cache.onCreated(real(link));
   }
 
   @Override
   public void delete(Path path) throws IOException {
-    REAL.delete(real(path));
+    disk.cache.delete(real(path), () -> REAL.delete(real(path)));
   }
 
   @Override
   public void copy(Path from, Path to, CopyOption... options) throws IOException {
     REAL.copy(real(from), real(to), options);
+    disk.cache.onCreated(real(to));
+    if (Files.isRegularFile(real(to))) {
+      disk.cache.beforeWrite(disk.cache.inodeOf(real(to)), 0, 0, 0);
+    }
   }
 
   @Override
   public void move(Path from, Path to, CopyOption... options) throws IOException {
-    REAL.move(real(from), real(to), options);
+    disk.cache.rename(real(from), real(to), () -> REAL.move(real(from), real(to), options));
   }
 
   @Override
