@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.history;
 
+import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.model.Check;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -13,6 +14,8 @@ import java.time.Duration;
  *     archive node offers transactions by reconciliation; default 7 days
  * @param readers limit for peers that fetch bodies from this node at the same time; default 16.
  *     Each holds half a megabyte, or one larger body
+ * @param maxPages pages of a log that a reader has asked for or is working on; default {@link
+ *     LogQuery#MAX_PAGES}, the most that a neighbour serves
  * @param inLink frames handed to the link of a reader and not sent; default 4: 256 KiB, which other
  *     messages overtake
  * @param silence time without progress after which a reader gives another log its turn, and the
@@ -30,6 +33,7 @@ public record HistoryConfig(
     boolean wantsFullHistory,
     Duration recent,
     int readers,
+    int maxPages,
     int inLink,
     Duration silence,
     Duration stallTimeout,
@@ -45,6 +49,7 @@ public record HistoryConfig(
           false,
           Duration.ofDays(7),
           16,
+          LogQuery.MAX_PAGES,
           4,
           Duration.ofSeconds(30),
           Duration.ofMinutes(10),
@@ -55,6 +60,7 @@ public record HistoryConfig(
   public HistoryConfig {
     Check.positive("recent", recent);
     Check.atLeast("readers", readers, 1);
+    Check.atLeast("maxPages", maxPages, 1);
     Check.atLeast("inLink", inLink, 1);
     Check.positive("silence", silence);
     Check.positive("stallTimeout", stallTimeout);

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 /**
  * One pass over a neighbour's log, from a position to its end. Pages complete in order.
  *
- * <p>Invariants: the pages here and those requested are at most {@link LogQuery#MAX_PAGES}. Bodies
- * are requested in the order of the log, and only while fewer than {@value #MAX_FETCHING_BYTES}
- * bytes are on their way to the disk.
+ * <p>Invariants: the pages here and those requested are at most {@link HistoryConfig#maxPages}.
+ * Bodies are requested in the order of the log, and only while fewer than {@value
+ * #MAX_FETCHING_BYTES} bytes are on their way to the disk.
  */
 final class LogRead {
 
@@ -126,7 +126,7 @@ final class LogRead {
   }
 
   private int maxPages() {
-    return kind == LogSource.Kind.LOG ? LogQuery.MAX_PAGES : EARLIER_RELEASE_PAGES;
+    return kind == LogSource.Kind.LOG ? config.maxPages() : EARLIER_RELEASE_PAGES;
   }
 
   void ask(LogQuery query, Instant now, Effects out) {

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store;
 
+import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.model.Check;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -18,6 +19,8 @@ import java.time.Duration;
  *     to bodies that arrived while a partition was suspected
  * @param heldIds newest IDs that a starting node reads into its set of known ones; default its
  *     capacity
+ * @param pagesPerRequest the most pages of the log that a neighbour asks for at once; default
+ *     {@link LogQuery#MAX_PAGES}
  * @param maxWaiting changes with a body that wait for the store thread; further ones fail. Changes
  *     without a body may take as many slots again. Default 16,384: outbox and requests together
  *     have no more in progress; a guess
@@ -38,6 +41,7 @@ public record StoreConfig(
     RetentionLimits peers,
     RetentionLimits own,
     int heldIds,
+    int pagesPerRequest,
     int maxWaiting,
     long maxWaitingBytes,
     int maxWaitingReads,
@@ -59,6 +63,7 @@ public record StoreConfig(
           new RetentionLimits(Duration.ofHours(1), Long.MAX_VALUE, Long.MAX_VALUE),
           new RetentionLimits(Duration.ofDays(7), Long.MAX_VALUE, Long.MAX_VALUE),
           GossipConfig.DEFAULT.seenCapacity(),
+          LogQuery.MAX_PAGES,
           16_384,
           64L << 20,
           4_096,
@@ -72,6 +77,7 @@ public record StoreConfig(
     Check.atLeast("maxBytes", maxBytes, 2);
     Check.atLeast("maxRows", maxRows, 1);
     Check.atLeast("heldIds", heldIds, 0);
+    Check.atLeast("pagesPerRequest", pagesPerRequest, 1);
     Check.atLeast("maxWaiting", maxWaiting, 1);
     Check.atLeast("maxWaitingBytes", maxWaitingBytes, 1);
     Check.atLeast("maxWaitingReads", maxWaitingReads, 1);

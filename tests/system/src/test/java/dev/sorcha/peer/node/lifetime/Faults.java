@@ -183,7 +183,10 @@ final class Faults {
     node.missesUntil = Long.MAX_VALUE;
     int count =
         world.ledger.all.size() + (int) (world.scenario.ids() * world.random.nextDouble(0.3, 1.5));
-    long time = world.simulation.nanos() + world.scenario.cacheTtl().plusSeconds(1).toNanos();
+    // Nobody waits for the default ages, so the count alone makes such an absence long.
+    Duration retention =
+        world.scenario.has(Mode.DEFAULT_AGES) ? Duration.ZERO : world.scenario.cacheTtl();
+    long time = world.simulation.nanos() + retention.plusSeconds(1).toNanos();
     recoveries.add(
         new Recovery(
             true,

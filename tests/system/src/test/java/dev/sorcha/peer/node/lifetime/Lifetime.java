@@ -88,7 +88,7 @@ final class Lifetime {
         new World(
             seed,
             root,
-            random -> Scenario.draw(random, chosen).withLeavesIf(seed % 4 == 0, random),
+            random -> Scenario.draw(random, seed % 3 == 0, chosen),
             bug,
             Optional.of(topicBug));
     world.priorities.draw(seed);

@@ -39,9 +39,9 @@ final class MemberRun implements MemberListener {
   /** Whether a change of key is ready, which takes effect at the next start. */
   boolean mustRestart;
 
-  private final Members members;
-  private final TrustRules rules;
+  final TrustRules rules;
 
+  private final Members members;
   private final PeerId id;
   private X509Certificate certificate;
 

@@ -12,7 +12,13 @@ enum Mode {
   LARGE_BODIES,
   /** Members have real certificates. They join, change their keys and are removed. */
   MEMBERSHIP_CHANGES,
-  /** The third and fifth nodes of a private network are leaves. Every fourth seed asks for it. */
+  /** Every frame goes through the real codec. */
+  ENCODED_FRAMES,
+  /** Nodes remember so many IDs that a page can list 1,000 records. They prune only by age. */
+  FULL_PAGES,
+  /** Retention has its default ages, and so rare saves wait as long as in production. */
+  DEFAULT_AGES,
+  /** The third and fifth nodes of a private network are leaves. Every third seed has them. */
   LEAVES,
   /** All nodes but the first are leaves, until {@link BadDays} adds a hub in the second round. */
   SOLE_HUB

@@ -43,6 +43,7 @@ final class Network {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
   private static final int MEMBERS_FRAME_BYTES = 500;
+  private static final int LONG_PAGE_RECORDS = 200;
 
   private final World world;
   private final Map<LinkId, End> ends = new LinkedHashMap<>();
@@ -71,6 +72,9 @@ final class Network {
     final boolean isDialler;
     final boolean isUpgraded;
     final Queue<Input> incoming = new ArrayDeque<>();
+
+    /** Present in {@link Mode#ENCODED_FRAMES}. */
+    Optional<EncodedLink> codec = Optional.empty();
 
     /** Whether the last request for a page from this end named an agreed round. */
     boolean isRoundAgreed;
@@ -330,7 +334,7 @@ final class Network {
           tell(other.id, new Input.LinkDown(other.id, "closed"));
         }
       }
-      end.run.receive(input);
+      end.run.receive(end.codec.map(it -> it.decode(input)).orElse(input));
       // The first long body is requested, and its receipts measure the line.
       if (isBulk(input) && !isThin(end.run.node, end.peer.node) && ends.containsKey(end.other)) {
         end.peer.mailbox.put(new Input.LineMeasured(end.run.node.id, true));
@@ -442,8 +446,13 @@ final class Network {
               Direction.INBOUND,
               Optional.empty(),
               transport);
-      ends.put(near, new End(outbound, far, run, peer));
-      ends.put(far, new End(inbound, near, peer, run));
+      for (End end :
+          List.of(new End(outbound, far, run, peer), new End(inbound, near, peer, run))) {
+        if (world.scenario.has(Mode.ENCODED_FRAMES)) {
+          end.codec = Optional.of(new EncodedLink(world, end.run, end.peer.node.id));
+        }
+        ends.put(end.id, end);
+      }
       run.mailbox.put(outbound);
       peer.mailbox.put(inbound);
     }
@@ -495,14 +504,21 @@ final class Network {
               && linksOf(end.peer.node) > world.scenario.meshLimit(),
           Situation.CATCH_UP_ABOVE_THE_MESH_LIMIT);
       world.transcript.reachedIf(
+          frame instanceof Frame.History.Page page
+              && page.old().size() + page.recent().size() >= LONG_PAGE_RECORDS,
+          Situation.PAGE_WITH_HUNDREDS_OF_RECORDS);
+      world.transcript.reachedIf(
+          frame instanceof Frame.History.Bodies && end.codec.isPresent(),
+          Situation.CATCH_UP_THROUGH_THE_CODEC);
+      world.transcript.reachedIf(
           frame instanceof Frame.History.Bodies && end.isUpgraded,
           Situation.CATCH_UP_OVER_AN_UPGRADED_LINK);
       PeerId peer = end.peer.node.id;
-      tell(
-          end.other,
-          new Input.FrameArrived(end.other, frame, true),
-          hasPriority,
-          () -> onLeft(frame, peer));
+      var sent = new Input.FrameArrived(end.other, frame, true);
+      if (other != null && end.codec.isPresent()) {
+        end.codec.get().encode(sent, hasPriority, other.codec.orElseThrow());
+      }
+      tell(end.other, sent, hasPriority, () -> onLeft(frame, peer));
     }
 
     private void onLeft(Frame frame, PeerId peer) {

@@ -30,9 +30,9 @@ final class RightsChanges {
     this.random = new SplittableRandom(~seed);
   }
 
-  /** This holds for a third of the seeds that ask for leaves. */
+  /** This holds for a third of the seeds that have leaves. */
   static boolean areDrawnBy(long seed) {
-    return Math.floorMod(seed, 12) == 8;
+    return Math.floorMod(seed, 9) == 3;
   }
 
   /** One step of a drawn life. */

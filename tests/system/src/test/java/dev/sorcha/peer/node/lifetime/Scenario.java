@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
@@ -39,6 +40,11 @@ record Scenario(
     Set<Fault> faults) {
 
   private static final int REAL_IDS = 1_000_000;
+
+  /** With this memory, the twelve pages of a request have 1,000 records each. */
+  private static final int IDS_FOR_FULL_PAGES = 120_000;
+
+  private static final Duration WEEK = Duration.ofDays(7);
   private static final long BYTES_WITH_LARGE_BODIES = 16 << 20;
 
   static final int MAX_NODES = 5;
@@ -48,7 +54,7 @@ record Scenario(
   static final Duration READER_WAIT = Duration.ofSeconds(10);
 
   /** Draws a scenario; {@code chosen} replaces the kinds of faults that are drawn. */
-  static Scenario draw(RandomGenerator random, Optional<Set<Fault>> chosen) {
+  static Scenario draw(RandomGenerator random, boolean hasLeaves, Optional<Set<Fault>> chosen) {
     Set<Fault> faults = EnumSet.noneOf(Fault.class);
     for (Fault fault : Fault.values()) {
       if (random.nextBoolean()) {
@@ -56,9 +62,7 @@ record Scenario(
       }
     }
     int ids = random.nextInt(160, 320);
-
-    Duration cacheTtl = Duration.ofSeconds(random.nextInt(60, 120));
-    boolean isPrivate = random.nextInt(3) > 0;
+    boolean isPrivate = hasLeaves || random.nextBoolean();
     int hubs = isPrivate ? random.nextInt(3) : 0;
     if (isPrivate && random.nextBoolean()) {
       faults.removeIf(Fault::destroysEvidence);
@@ -67,27 +71,41 @@ record Scenario(
     for (Mode mode : Mode.values()) {
       boolean isOn =
           switch (mode) {
-            case ABOVE_MESH_LIMIT -> random.nextBoolean();
+            case ABOVE_MESH_LIMIT, ENCODED_FRAMES -> random.nextBoolean();
             case METERED_LINE, THIN_LINE -> random.nextInt(3) == 0;
             case LARGE_BODIES ->
                 random.nextInt(faults.contains(Fault.LARGE_FILE_DAMAGED) ? 2 : 6) == 0;
             case MEMBERSHIP_CHANGES -> isPrivate && random.nextBoolean();
-            case LEAVES, SOLE_HUB -> false;
+            case FULL_PAGES -> random.nextInt(6) == 0;
+            case DEFAULT_AGES -> !modes.contains(Mode.FULL_PAGES) && random.nextInt(3) == 0;
+            case LEAVES -> hasLeaves;
+            case SOLE_HUB -> hasLeaves && random.nextBoolean();
           };
       if (isOn) {
         modes.add(mode);
       }
     }
+    if (modes.contains(Mode.SOLE_HUB)) {
+      // Only a real member list tells a hub that it is the only one.
+      modes.add(Mode.MEMBERSHIP_CHANGES);
+    }
+    Duration cacheTtl = Duration.ofSeconds(random.nextInt(60, 120));
+    Duration ownAge = cacheTtl.multipliedBy(random.nextInt(2, 6));
+    if (modes.contains(Mode.DEFAULT_AGES)) {
+      cacheTtl = isPrivate ? WEEK : StoreConfig.DEFAULT.peers().age();
+      ownAge = WEEK;
+    }
+    boolean mayBeAPair = hubs == 0 && !hasLeaves && !modes.contains(Mode.METERED_LINE);
     return new Scenario(
-        random.nextInt(hubs == 0 && !modes.contains(Mode.METERED_LINE) ? 2 : 3, MAX_NODES),
+        random.nextInt(mayBeAPair ? 2 : 3, MAX_NODES),
         random.nextInt(3),
         isPrivate,
         hubs,
         ids,
         random.nextInt(2_000, 16_000),
         cacheTtl,
-        cacheTtl.multipliedBy(random.nextInt(2, 6)),
-        modes.contains(Mode.LARGE_BODIES)
+        ownAge,
+        modes.contains(Mode.LARGE_BODIES) || modes.contains(Mode.FULL_PAGES)
             ? BYTES_WITH_LARGE_BODIES
             : (long) ids * random.nextInt(MAX_BODY_BYTES / 2, 2 * MAX_BODY_BYTES),
         random.nextInt(3),
@@ -118,8 +136,7 @@ record Scenario(
 
   /** A private network with one hub, in which no limit is scaled down. */
   static Scenario withDefaultSettings() {
-    Duration week = Duration.ofDays(7);
-    return new Scenario(0, 0, true, 1, REAL_IDS, 0, week, week, 1L << 30, 0, Set.of(), Set.of());
+    return new Scenario(0, 0, true, 1, REAL_IDS, 0, WEEK, WEEK, 1L << 30, 0, Set.of(), Set.of());
   }
 
   /** The same scenario with one more mode. */
@@ -140,17 +157,6 @@ record Scenario(
         meshLimit,
         more,
         faults);
-  }
-
-  /** The same scenario with leaves, if it is private and has room for one beside two members. */
-  Scenario withLeavesIf(boolean isWanted, RandomGenerator random) {
-    if (!isWanted || !isPrivate || nodes <= 2) {
-      return this;
-    }
-    // Only a real member list tells a hub that it is the only one.
-    return random.nextBoolean()
-        ? with(Mode.LEAVES)
-        : with(Mode.LEAVES).with(Mode.SOLE_HUB).with(Mode.MEMBERSHIP_CHANGES);
   }
 
   boolean has(Mode mode) {
@@ -241,7 +247,19 @@ record Scenario(
 
   /** The number of IDs that a node remembers. It keeps half as many bodies of each kind. */
   int idsOf(Node node) {
-    return ids * node.retentionFactor;
+    return rememberedIds() * node.retentionFactor;
+  }
+
+  private int rememberedIds() {
+    return has(Mode.FULL_PAGES) ? IDS_FOR_FULL_PAGES : ids;
+  }
+
+  /**
+   * The pages of a request share a tenth of a node's memory. With one to three of them, each still
+   * lists 5 to 33 records.
+   */
+  private int pagesPerRequest() {
+    return has(Mode.FULL_PAGES) ? LogQuery.MAX_PAGES : 1 + (ids + 1) % 3;
   }
 
   /**
@@ -261,7 +279,7 @@ record Scenario(
   }
 
   private int idsInMemory() {
-    return (int) ((long) ids * GossipConfig.DEFAULT.seenCapacity() / REAL_IDS);
+    return (int) ((long) rememberedIds() * GossipConfig.DEFAULT.seenCapacity() / REAL_IDS);
   }
 
   /** Scales down the limits of the core that have no setting. */
@@ -272,6 +290,7 @@ record Scenario(
     return config.withHistory(
         config
             .history()
+            .withMaxPages(pagesPerRequest())
             .withSilence(Duration.ofSeconds(5))
             .withStallTimeout(Duration.ofSeconds(10))
             .withRetryDelay(Duration.ofSeconds(2))
@@ -286,6 +305,7 @@ record Scenario(
     StoreConfig scaled =
         config
             .withHeldIds(idsInMemory())
+            .withPagesPerRequest(pagesPerRequest())
             .withMaxSegmentBytes(segmentBytes)
             .withRecentBytes(500)
             .withRepair(new RepairConfig(100_000, Duration.ofSeconds(25), READER_WAIT));

@@ -8,6 +8,8 @@ enum Situation {
   DELIVERY_IN_AN_OPEN_NETWORK,
   /** A member that is linked to more peers than its mesh limit is sent what it has missed. */
   CATCH_UP_ABOVE_THE_MESH_LIMIT,
+  CATCH_UP_THROUGH_THE_CODEC,
+  PAGE_WITH_HUNDREDS_OF_RECORDS,
   MESSAGE_BETWEEN_BRANCHES_OF_A_HUB,
   MESSAGE_OVER_A_METERED_LINE,
   MESSAGE_OVER_A_THIN_LINE,

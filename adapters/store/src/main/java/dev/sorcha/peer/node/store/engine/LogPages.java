@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
-import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.history.LogListing;
 import dev.sorcha.peer.core.history.LogView;
 import dev.sorcha.peer.core.model.PeerId;
@@ -87,7 +86,7 @@ public final class LogPages {
     this.lastCommitted = lastCommitted;
     this.wallClock = wallClock;
     this.maxIds = config.maxRows();
-    this.maxPageRecords = Math.max(1, 2 * config.heldIds() / 10 / LogQuery.MAX_PAGES);
+    this.maxPageRecords = Math.max(1, 2 * config.heldIds() / 10 / config.pagesPerRequest());
   }
 
   /** Lists a page for a peer. Never blocks. */
