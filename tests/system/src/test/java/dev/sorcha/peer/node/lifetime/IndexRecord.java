@@ -35,6 +35,8 @@ final class IndexRecord {
   /** A check of the invariants reads whole tables, and a broken one stays broken. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
+  private static final Duration SAMPLED_CHECK_INTERVAL = Duration.ofSeconds(80);
+
   /** The positions of an envelope's messages, or the position of a notice. */
   static final class Slot {
     final long first;
@@ -243,7 +245,10 @@ final class IndexRecord {
     }
     isRebuilding = run.topics.status().isRebuilding();
     unsaved.removeIf(it -> run.topics.index().resultNow().isSaved(it.last));
-    checkInvariants(run);
+    Duration interval = world.samplesInvariants ? SAMPLED_CHECK_INTERVAL : CHECK_INTERVAL;
+    if (world.simulation.since(checkedAt).compareTo(interval) >= 0) {
+      checkInvariants(run);
+    }
     StoreStatus store = run.store.status();
     canSave = node.isHealthy() && !store.failed();
     if (!canSave || store.awaitingRepair() > 0) {
@@ -255,8 +260,8 @@ final class IndexRecord {
     }
   }
 
-  private void checkInvariants(NodeRun run) {
-    if (mayBeDamaged || world.simulation.since(checkedAt).compareTo(CHECK_INTERVAL) < 0) {
+  void checkInvariants(NodeRun run) {
+    if (mayBeDamaged) {
       return;
     }
     checkedAt = now();

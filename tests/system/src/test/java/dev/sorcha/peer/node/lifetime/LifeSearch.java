@@ -9,10 +9,13 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -40,10 +43,8 @@ public final class LifeSearch {
   private final PrintStream out;
   private final ExcusedShares shares = new ExcusedShares();
   private final Map<String, List<Long>> failuresByRule = new TreeMap<>();
-  private final Map<Situation, Integer> reached = new EnumMap<>(Situation.class);
-  private int lives;
+  private final List<LifeWorker.Result> lives = new ArrayList<>();
   private int failed;
-  private long cpuMillis;
 
   LifeSearch(Path histories, PrintStream out) {
     this.histories = histories;
@@ -112,10 +113,8 @@ public final class LifeSearch {
   }
 
   synchronized void add(LifeWorker.Result life) {
-    lives++;
-    cpuMillis += life.cpuMillis();
+    lives.add(life);
     life.excuses().forEach(shares::addEntry);
-    life.reached().forEach(situation -> reached.merge(situation, 1, Integer::sum));
     for (String rule : life.broken()) {
       failuresByRule.computeIfAbsent(rule, _ -> new ArrayList<>()).add(life.seed());
     }
@@ -126,25 +125,43 @@ public final class LifeSearch {
               + "         repeat: ./verify --long --only LifetimeTest --seed %1$d%n",
           life.seed(), life.broken(), LifeWorker.historyOf(histories, life.seed()));
     }
-    if (lives % REPORT_INTERVAL == 0) {
-      out.printf("%d lives so far, %d failed%n", lives, failed);
+    if (lives.size() % REPORT_INTERVAL == 0) {
+      out.printf("%d lives so far, %d failed%n", lives.size(), failed);
     }
   }
 
   /** Prints the totals, and returns whether all lives have passed. */
   synchronized boolean report() {
     for (Situation situation : Situation.values()) {
-      out.printf("%7d lives reached %s%n", reached.getOrDefault(situation, 0), situation);
+      long count = lives.stream().filter(it -> it.reached().contains(situation)).count();
+      out.printf("%7d lives reached %s%n", count, situation);
     }
+    out.printf("These seeds together reach all of that: %s%n", cover());
     shares.lines().forEach(out::println);
     failuresByRule.forEach(
         (rule, seeds) -> out.printf("%7d lives broke %s: %s%n", seeds.size(), rule, seeds));
     out.printf(
         Locale.ROOT,
         "%d lives, %d failed, %.1f s of CPU time for each%n",
-        lives,
+        lives.size(),
         failed,
-        cpuMillis / 1e3 / lives);
+        lives.stream().mapToLong(LifeWorker.Result::cpuMillis).sum() / 1e3 / lives.size());
     return failed == 0;
+  }
+
+  /** Chooses the seeds that add the most situations for their CPU time, one after the other. */
+  private List<Long> cover() {
+    Set<Situation> missing = EnumSet.noneOf(Situation.class);
+    lives.forEach(it -> missing.addAll(it.reached()));
+    Comparator<LifeWorker.Result> byGain =
+        Comparator.comparingDouble(
+            it -> it.reached().stream().filter(missing::contains).count() / (it.cpuMillis() + 1.0));
+    List<Long> seeds = new ArrayList<>();
+    while (!missing.isEmpty()) {
+      LifeWorker.Result best = Collections.max(lives, byGain);
+      best.reached().forEach(missing::remove);
+      seeds.add(best.seed());
+    }
+    return seeds;
   }
 }

@@ -37,6 +37,7 @@ final class LifeSearchTest {
             "1 lives broke B: [1]",
             "2 lives reached FULL_OUTBOX",
             "0 lives reached LOSS_REPORTED",
+            "These seeds together reach all of that: [1]",
             "5.00% of 200 owed deliveries of messages were excused",
             "3 lives, 2 failed, 2.0 s of CPU time for each");
   }

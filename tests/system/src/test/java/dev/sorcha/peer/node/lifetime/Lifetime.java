@@ -75,7 +75,7 @@ final class Lifetime {
     return run(draw(seed, root, chosen, bug, topicBug), lifetime -> lifetime.live(seed));
   }
 
-  /** Runs the same life as {@link #run}, but checks the core's invariants less often. */
+  /** Runs the same life as {@link #run}, but checks invariants less often. */
   static Transcript search(long seed, Path root, PlantedBug bug) {
     World world = draw(seed, root, Optional.empty(), bug, Messaging.Bug.NONE);
     world.samplesInvariants = true;

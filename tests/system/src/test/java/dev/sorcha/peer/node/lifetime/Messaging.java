@@ -508,6 +508,7 @@ final class Messaging {
       }
     }
     readers.forEach(it -> it.record.audit());
+    world.running().forEach(run -> indexOf(run.node).checkInvariants(run));
   }
 
   private void readForAWhile() {

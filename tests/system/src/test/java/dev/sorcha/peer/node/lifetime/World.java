@@ -48,7 +48,7 @@ final class World {
   /** Present in drawn lives. */
   Optional<Middlebox> middlebox = Optional.empty();
 
-  /** Whether the core's invariants are checked only now and then, and at each audit. */
+  /** Whether the invariants of core and index are checked only now and then, and at each audit. */
   boolean samplesInvariants;
 
   private int nodesAdded;
