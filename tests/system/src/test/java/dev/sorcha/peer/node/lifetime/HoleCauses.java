@@ -122,11 +122,16 @@ final class HoleCauses {
 
   /**
    * A rebuild finds a subscriber's place by deciding as the lost index had, although the envelope
-   * has arrived since. That decision had a cause, and the subscriber has acknowledged its result.
+   * has arrived since. That decision had a cause, and the subscriber has got past its result.
    */
   private boolean repeatsAnAcknowledgedDecision(SignedEnvelope lacking, SignedEnvelope next) {
+    boolean isSkipped =
+        world.messaging.readersOf(node).stream().anyMatch(it -> it.skipsInItsBookmark(next.series));
     return givenUp.containsKey(lacking)
-        && index.slotOf(next).filter(it -> !it.isStanding() && it.acknowledgedIn >= 0).isPresent();
+        && index
+            .slotOf(next)
+            .filter(it -> !it.isStanding() && (it.acknowledgedIn >= 0 || isSkipped))
+            .isPresent();
   }
 
   private Optional<MessageExcuse> causeOfHole(

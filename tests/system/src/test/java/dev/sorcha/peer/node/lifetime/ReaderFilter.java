@@ -22,8 +22,12 @@ record ReaderFilter(String patterns, List<String> topics, Optional<Node> origin)
   }
 
   boolean selects(Messaging.Series series) {
-    return (patterns.equals("*") || topics.contains(series.topic()))
+    return hasTopicOf(series)
         && origin.stream().allMatch(it -> it.firstId().equals(series.origin().firstId()));
+  }
+
+  boolean hasTopicOf(Messaging.Series series) {
+    return patterns.equals("*") || topics.contains(series.topic());
   }
 
   /** The filter as a request names it. */

@@ -60,6 +60,11 @@ final class TopicApplication {
     this.record = new ReaderRecord(world, node, filter, toString());
   }
 
+  /** A subscriber's bookmark passes the other origins in its topics without an acknowledgement. */
+  boolean skipsInItsBookmark(Messaging.Series series) {
+    return isNamed && filter.hasTopicOf(series) && !filter.selects(series);
+  }
+
   /** Reads until it gets no further. A single read ends at the first gap, or with its page. */
   void readToTheEnd() {
     long before;
