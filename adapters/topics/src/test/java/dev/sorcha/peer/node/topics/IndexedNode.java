@@ -29,6 +29,7 @@ import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.indexing.IndexLimits;
+import dev.sorcha.peer.node.topics.leaves.LeafReaders;
 import dev.sorcha.peer.node.topics.order.NumberRange;
 import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.node.topics.order.Placement;
@@ -49,6 +50,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /**
  * A real log and index in simulated time, whose neighbours the test plays. Envelopes have one
@@ -205,12 +207,17 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   void pruneThrough(long sequence) {
     keep(("plain " + sealed++).getBytes(UTF_8));
     work();
+    pruneLogThrough(sequence);
+    pass(1);
+  }
+
+  /** Prunes the log without giving the indexer a turn. */
+  void pruneLogThrough(long sequence) {
     retain((int) (store.lastSequence() - sequence));
     await()
         .pollInterval(Duration.ofMillis(5))
         .until(() -> store.flush().join() && store.pruningMarks().peers() >= sequence);
     retain(Integer.MAX_VALUE);
-    pass(1);
   }
 
   /** Runs the indexer until it has nothing to do. */
@@ -293,6 +300,17 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   void start() {
     topics = open();
     work();
+  }
+
+  /** Starts, and lets the indexer work only until it has delivered a message. */
+  void startUntilFirstEntry(Consumer<LeafReaders> wiring) throws StoreException {
+    topics = open();
+    wiring.accept(topics.leaves());
+    long assigned = store.subscribers().assignedPositions();
+    while (!topics.index().isDone() || index().last() <= assigned + 1) {
+      var _ = awaitStore();
+      var _ = indexer.step();
+    }
   }
 
   void restart() {

@@ -16,14 +16,18 @@ import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.disk.FileNames;
+import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.indexing.IndexLimits;
+import dev.sorcha.peer.node.topics.leaves.LeafProgress;
 import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.support.TestKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -259,6 +263,44 @@ final class LeafAnswersTest {
     node.members.put(STRANGER.id(), new Origin(STRANGER.id(), "new", Origin.Standing.MEMBER, true));
     node.pass(5);
     assertThat(read().details().losses()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, news, 0", "1, news, 0", "1, stock, 1"})
+  void pruningThatOvertakesARebuildIsALossOnlyIfItTakesWhatTheLeafHasNotRead(
+      int prunedBefore, String lastTopic, int losses) throws Exception {
+    node.store("old", "1:1 1:2 1:3 1:4 1:5 1:6 1:7 1:8 1:9");
+    for (int number = 1; number < 281; number++) {
+      node.store("sales", "1:" + number);
+    }
+    node.store(lastTopic, "1:1");
+    node.pruneThrough(prunedBefore);
+    node.topics.leaves().setCursors(Map.of(SHOP, 0L));
+    Map<PeerId, LeafProgress> saved = new HashMap<>();
+    node.topics
+        .leaves()
+        .evidence()
+        .connect(
+            Map.of(),
+            it -> {
+              saved.putAll(it);
+              return true;
+            });
+    node.pass(2);
+    node.stop();
+    Database.delete(node.folder.resolve(FileNames.TOPICS));
+
+    node.startUntilFirstEntry(leaves -> {
+      leaves.connect(_ -> rights, woken::add);
+      leaves.setCursors(Map.of(SHOP, 0L));
+      leaves.evidence().connect(saved, _ -> true);
+    });
+    node.store.publications().report(290, 0);
+    node.pruneLogThrough(290);
+    node.pass(5);
+
+    assertThat(node.index().notices()).hasSize(prunedBefore == 0 ? 1 : 2);
+    assertThat(read().details().losses()).hasSize(losses);
   }
 
   @Test

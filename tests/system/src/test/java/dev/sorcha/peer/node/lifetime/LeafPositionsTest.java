@@ -163,6 +163,33 @@ final class LeafPositionsTest {
     });
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void whatIsPrunedWhileTheLeafFetchesItIsAGapOnlyIfItFollowsTheGrant(int losses) {
+    live(
+        CHAIN.with(Mode.THIN_LINE),
+        1,
+        (script, hub, shop) -> {
+          for (int i = 0; i < 8; i++) {
+            script.publish(hub, "orders", 10_000);
+          }
+          script.stop(shop);
+          receive(script, shop, "stock,orders");
+          for (int i = 0; i < losses; i++) {
+            script.publish(hub, "orders", 10_000);
+          }
+          List<Tracked> orders = script.envelopes();
+          script.restart(shop);
+          script.awaitAll(shop, orders.subList(0, 1));
+          script.submit(hub, BEYOND_RETENTION, Duration.ofMillis(5));
+          script.pass(Script.EXCHANGE);
+
+          assertThat(shop.history.hasStanding(orders.get(7))).isFalse();
+          assertThat(shop.running().orElseThrow().catchingUp().losses()).hasSize(losses);
+          assertThat(shop.running().orElseThrow().catchingUp().unserved()).isEmpty();
+        });
+  }
+
   @Test
   void whatWasPrunedAfterTheGrantIsAGap() {
     live((script, hub, shop) -> {

@@ -22,11 +22,14 @@ final class GapNotices {
   private final TransactionStore store;
   private Optional<Gap.Cause> due = Optional.empty();
 
-  /** Is told the position of the due notice, as long as that stands for a rebuild alone. */
+  /** Is told the position of each notice of a new index, as long as all stand for pruning alone. */
   private Optional<RebuildListener> rebuildListener = Optional.empty();
 
-  /** The last pruned sequence that the notice of a rebuild stands for. */
-  private long prunedBeforeRebuild;
+  /** The last pruned sequence that those notices stand for. */
+  private long prunedThrough;
+
+  /** Whether the due notice is the one with which a new index begins. */
+  private boolean beginsRebuild;
 
   private long scannedThrough;
 
@@ -65,9 +68,9 @@ final class GapNotices {
   void onGap(Gap gap) {
     noteDamage(gap);
     boolean isNew = gap.through() > scannedThrough || gap.after() == scannedThrough;
-    if (isDueForRebuild() && gap.cause() == Gap.Cause.PRUNED) {
-      // A node that has just started often prunes before the scan begins.
-      prunedBeforeRebuild = Math.max(prunedBeforeRebuild, gap.through());
+    if (isNew && rebuildListener.isPresent() && gap.cause() == Gap.Cause.PRUNED) {
+      due = Optional.of(Gap.Cause.PRUNED);
+      prunedThrough = Math.max(prunedThrough, gap.through());
     } else if ((isNew && !wasNoticedAtEnd(gap)) || (seeksEnvelopes && gap.cause().isCertain())) {
       add(gap.cause());
     }
@@ -95,10 +98,14 @@ final class GapNotices {
     }
   }
 
-  /** A new index cannot tell what the log has pruned. This must precede any other cause. */
-  void addRebuild(RebuildListener onWrittenAlone) {
-    add(Gap.Cause.PRUNED);
-    prunedBeforeRebuild = scannedThrough;
+  /**
+   * A new index cannot tell what the log has pruned, or prunes before the scan gets there. This
+   * must precede any other cause.
+   */
+  void beginRebuild(RebuildListener onWrittenAlone) {
+    prunedThrough = scannedThrough;
+    beginsRebuild = prunedThrough > 0;
+    due = Optional.of(Gap.Cause.PRUNED).filter(_ -> beginsRebuild);
     rebuildListener = Optional.of(onWrittenAlone);
   }
 
@@ -109,7 +116,7 @@ final class GapNotices {
 
   /** Whether the due notice stands only for what was pruned before a rebuild. */
   boolean isDueForRebuild() {
-    return isDue() && rebuildListener.isPresent();
+    return beginsRebuild && rebuildListener.isPresent();
   }
 
   boolean isDue() {
@@ -120,7 +127,8 @@ final class GapNotices {
     if (due.isPresent()) {
       entries.addNotice(due.get(), wallClock.millis());
       due = Optional.empty();
-      rebuildListener.ifPresent(it -> it.onRebuilt(entries.last(), prunedBeforeRebuild));
+      beginsRebuild = false;
+      rebuildListener.ifPresent(it -> it.onRebuilt(entries.last(), prunedThrough));
     }
   }
 

@@ -143,8 +143,8 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     notices = new GapNotices(store, progress);
     if (start.mayLackMessages() && start.isNewHistory()) {
       notices.add(Gap.Cause.PRUNED);
-    } else if (start.mayLackMessages()) {
-      notices.addRebuild(shared.leaves().evidence()::onRebuilt);
+    } else if (start.replacesLostIndex() && !start.isNewHistory()) {
+      notices.beginRebuild(shared.leaves().evidence()::onRebuilt);
     }
     if (shared.index().newestEnvelope().isPresent()) {
       shared.check().onSeen();

@@ -93,8 +93,12 @@ record IndexStart(IndexProgress progress, boolean isSaved, long assigned, boolea
         .anyMatch(gap -> gap.through() > after);
   }
 
+  boolean replacesLostIndex() {
+    return !isSaved && assigned > 0;
+  }
+
   /** Readers of a lost index may have had unread messages among those that are pruned by now. */
   boolean mayLackMessages() {
-    return !isSaved && assigned > 0 && progress.gapsThrough() > 0;
+    return replacesLostIndex() && progress.gapsThrough() > 0;
   }
 }

@@ -19,11 +19,13 @@ import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Answers what the core asks about leaves, in one run of the index and on its thread. */
 public final class LeafAnswers {
@@ -79,11 +81,26 @@ public final class LeafAnswers {
         List<Announcement> found = permitted(lookUp, rights.get());
         // The leaf would take a body whose topic was withdrawn since its listing for a loss.
         yield (lookUp.page().isPresent() || found.isEmpty())
-                && readers.wasListedMoreThan(lookUp.leaf(), rights.get())
+                && (readers.wasListedMoreThan(lookUp.leaf(), rights.get())
+                    || mustListAgain(
+                        lookUp.leaf(), lookUp.ids(), found.stream().map(Announcement::id).toList()))
             ? lookUp.refusal()
             : new Input.LookedUpForLeaf(lookUp, Optional.of(found));
       }
     };
+  }
+
+  /**
+   * Whether pruning may have taken a listed envelope from before the leaf's grant. The leaf would
+   * report it as lost, whereas a new page leaves it out, and still names any real loss.
+   */
+  private boolean mustListAgain(PeerId leaf, List<TxId> requested, Collection<TxId> found)
+      throws StoreException {
+    List<TxId> absent =
+        requested.stream().filter(Predicate.not(Set.copyOf(found)::contains)).toList();
+    return !absent.isEmpty()
+        && !context.store().withBodies(absent).containsAll(absent)
+        && readers.takeListedBeforeGrant(leaf);
   }
 
   /** A leaf may have the members' envelopes in its topics, and its own. */
@@ -120,7 +137,10 @@ public final class LeafAnswers {
     return request.ids().stream().distinct().filter(found::containsKey).map(found::get).toList();
   }
 
-  /** Adds the permitted envelopes that only the index still has to those from the log. */
+  /**
+   * Adds the permitted envelopes that only the index still has to those from the log. A result
+   * without IDs ends the leaf's read.
+   */
   public Input.LogBodiesLoaded withCopies(Input.LogBodiesLoaded loaded) throws StoreException {
     Map<TxId, Transaction> found = new HashMap<>();
     loaded.bodies().forEach(body -> found.put(body.id(), body));
@@ -129,6 +149,9 @@ public final class LeafAnswers {
       if (entry.isPresent()) {
         index.copyOf(entry.get()).ifPresent(copy -> found.put(id, copy));
       }
+    }
+    if (mustListAgain(loaded.reader(), loaded.ids(), found.keySet())) {
+      return new Input.LogBodiesLoaded(loaded.reader(), List.of(), List.of());
     }
     return new Input.LogBodiesLoaded(
         loaded.reader(),

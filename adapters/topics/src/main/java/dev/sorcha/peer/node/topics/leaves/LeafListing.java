@@ -222,7 +222,7 @@ final class LeafListing {
       LeafInterest.Verdict verdict = interest.judge(item, isNew ? 0 : oldest);
       if (verdict == LeafInterest.Verdict.SKIP
           || (item instanceof LeafRows.Stored && justPruned.contains(next))
-          || (item instanceof LeafRows.Unknown && next == waived)) {
+          || (item instanceof LeafRows.Unknown && next <= waived)) {
         continue;
       }
       if (item instanceof LeafRows.Unknown gap) {
@@ -232,6 +232,9 @@ final class LeafListing {
         omitted = List.of(new PageDetails.Omission(age, Optional.empty(), 0));
       } else if (item instanceof LeafRows.Stored stored) {
         entries.add(stored.what());
+        if (interest.predatesGrant(stored)) {
+          readers.onListedBeforeGrant(request.leaf());
+        }
         index.onHandedOut(next);
         bytes += stored.what().sizeBytes();
       } else if (item instanceof LeafRows.Pruned last) {

@@ -7,8 +7,8 @@ import java.util.List;
  * A leaf's acknowledged progress in terms of the log, which outlasts the index: whoever has read
  * these patterns up to the position has been told of everything in them up to the sequence.
  *
- * @param waivedNotice the position of a later rebuild's notice that does not concern such a reader;
- *     0 for none
+ * @param waivedNotice the position up to which the notices of a later rebuild do not concern such a
+ *     reader; 0 for none
  */
 public record LeafProgress(List<String> patterns, long position, long sequence, long waivedNotice) {
 
@@ -16,9 +16,10 @@ public record LeafProgress(List<String> patterns, long position, long sequence, 
     patterns = List.copyOf(patterns);
   }
 
-  /** The index was rebuilt from a log that is pruned up to a sequence. */
+  /** The notices of a new index up to this one stand for pruning up to a sequence. */
   LeafProgress afterRebuild(long notice, long prunedThrough) {
-    return new LeafProgress(patterns, position, sequence, sequence >= prunedThrough ? notice : 0);
+    return new LeafProgress(
+        patterns, position, sequence, sequence >= prunedThrough ? notice : waivedNotice);
   }
 
   /** Whether this holds for a request. A restored leaf asks from an earlier cursor. */

@@ -37,6 +37,9 @@ public final class LeafReaders {
   /** The patterns of each leaf's latest page; at most one row for each key in the member list. */
   private final Map<PeerId, List<String>> listed = new LinkedHashMap<>();
 
+  /** Those of these leaves that were listed envelopes from before their topic's grant. */
+  private final Set<PeerId> listedBeforeGrant = new LinkedHashSet<>();
+
   private final RebuildEvidence evidence = new RebuildEvidence();
   private final UnrecoveredStreams unrecovered = new UnrecoveredStreams();
   private long checkedThrough;
@@ -102,6 +105,15 @@ public final class LeafReaders {
     if (isAtEnd) {
       waiting.add(leaf);
     }
+  }
+
+  void onListedBeforeGrant(PeerId leaf) {
+    listedBeforeGrant.add(leaf);
+  }
+
+  /** Whether a leaf was listed an envelope from before its grant since the last call. */
+  boolean takeListedBeforeGrant(PeerId leaf) {
+    return listedBeforeGrant.remove(leaf);
   }
 
   /** Whether a leaf's latest page may have had topics beyond these rights. */

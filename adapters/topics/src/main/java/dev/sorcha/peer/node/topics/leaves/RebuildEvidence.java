@@ -50,7 +50,7 @@ public final class RebuildEvidence {
     return before == null || progress.outdates(before, prunedThrough);
   }
 
-  /** A new index has a notice that stands only for what the log had pruned up to a sequence. */
+  /** The notices of a new index up to this one stand only for pruning up to a sequence. */
   public void onRebuilt(long notice, long prunedThrough) {
     current.replaceAll((_, it) -> it.afterRebuild(notice, prunedThrough));
     save();
@@ -65,7 +65,7 @@ public final class RebuildEvidence {
   }
 
   /**
-   * The position of the notice that a leaf with this cursor in a lost index may skip; 0 for none.
+   * The position up to which a leaf with this cursor in a lost index may skip notices; 0 for none.
    */
   long waivedNotice(PeerId leaf, List<String> patterns, long cursor) {
     LeafProgress progress = current.get(leaf);
