@@ -6,7 +6,7 @@ enum Fault {
   KILL,
   /** A kill that also takes a part of the writes, commits and names that were not flushed. */
   POWER_CUT,
-  /** A power cut at the beginning of the next fsync of the log. */
+  /** A power cut at the beginning of the next fsync of the log, or of the one after a rename. */
   POWER_CUT_IN_FSYNC,
   PARTITION,
   /** A node is off for longer than the TTL, and often until the others have forgotten its IDs. */

@@ -57,7 +57,13 @@ final class Faults {
     }
     switch (fault) {
       case RESTART, KILL, POWER_CUT -> restart(run, fault, () -> {});
-      case POWER_CUT_IN_FSYNC -> run.losePowerInNextFsync();
+      case POWER_CUT_IN_FSYNC -> {
+        if (world.random.nextBoolean()) {
+          run.losePowerInNextFsync();
+        } else {
+          run.losePowerAfterNextRename();
+        }
+      }
       case PARTITION -> partition(node);
       case LONG_ABSENCE -> stayAway(run);
       case LOW_DISK -> impair(node, this::setLowDisk);

@@ -294,7 +294,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     mailbox.put(new Input.Stopping());
     world.simulation.run(Duration.ofMillis(50));
     if (isAlive) {
-      losesPowerInFsync = false;
+      keepPower();
       world.simulation.remove(loop);
       engine.saveProgress();
       closeStore();
@@ -327,6 +327,8 @@ final class NodeRun implements SimulatedStore.Hardware {
           "%s loses a %s in %s", node, loss.kind(), node.disk.folder.relativize(loss.path()));
       world.transcript.reachedIf(
           loss.kind() == PageCache.Kind.COMMIT, Situation.POWER_CUT_TAKES_A_COMMIT);
+      world.transcript.reachedIf(
+          loss.kind() == PageCache.Kind.RENAME, Situation.POWER_CUT_TAKES_A_RENAME);
     }
   }
 
@@ -334,8 +336,19 @@ final class NodeRun implements SimulatedStore.Hardware {
     losesPowerInFsync = true;
   }
 
+  /** Spares the files of a membership, because the judge takes an operator's calls as complete. */
+  void losePowerAfterNextRename() {
+    node.disk.blocks.cache.beforeRenameIsFlushed(file -> {
+      if (isAlive && !file.startsWith(node.disk.folder.resolve("network"))) {
+        world.transcript.note("%s loses power after a rename", node);
+        kill(true);
+      }
+    });
+  }
+
   void keepPower() {
     losesPowerInFsync = false;
+    node.disk.blocks.cache.beforeRenameIsFlushed(_ -> {});
   }
 
   /** The nanoseconds for which the node has run in its whole life. */

@@ -43,6 +43,7 @@ enum Situation {
   /** After a power cut, the node started with a wrong clock that was corrected while it ran. */
   DELIVERY_AFTER_A_NIGHT_AND_A_CORRECTED_CLOCK,
   POWER_CUT_TAKES_A_COMMIT,
+  POWER_CUT_TAKES_A_RENAME,
   HINT_FROM_THE_INDEX,
   HINT_FROM_THE_OUTBOX,
   FULL_OUTBOX,

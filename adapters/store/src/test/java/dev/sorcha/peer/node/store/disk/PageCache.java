@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,12 @@ public final class PageCache {
   private final Map<Path, Inode> inodes = new HashMap<>();
   private @Nullable Kind neverFlushed;
   private boolean isPaused;
+  private Consumer<Path> beforeRenameIsFlushed = _ -> {};
+
+  /** Reports the new name of a file at the beginning of the fsync that follows its rename. */
+  public synchronized void beforeRenameIsFlushed(Consumer<Path> listener) {
+    beforeRenameIsFlushed = listener;
+  }
 
   /** Plants a bug: an fsync is left out if the last change before it is of this kind. */
   public synchronized void skipFlushAfter(Kind change) {
@@ -166,6 +173,9 @@ public final class PageCache {
 
   synchronized void onFlush(Inode inode) {
     List<Change> changes = inode.changes;
+    if (!changes.isEmpty() && changes.getLast().kind() == Kind.RENAME) {
+      beforeRenameIsFlushed.accept(changes.getLast().path());
+    }
     if (!isPaused && !changes.isEmpty() && changes.getLast().kind() != neverFlushed) {
       changes.clear();
     }
