@@ -24,6 +24,9 @@ final class GapCauses {
   /** Without a recent cursor in a log, a node compares only this share of its memory with it. */
   private static final double COMPARED = 0.5;
 
+  /** A node keeps this share of its memory for what it forgets during a read. */
+  private static final double RESERVE = 0.1;
+
   /** The time between a node's warning and its reader's report. */
   private static final Duration REPORT_DELAY = Duration.ofSeconds(6);
 
@@ -255,7 +258,20 @@ final class GapCauses {
             it != node
                 && !it.isLeaf
                 && it.history.joinedAt > copy.storedAt
-                && (!it.history.hasStanding(copy.tracked) || hasJustGot(it, copy.tracked)));
+                && (!it.history.hasStanding(copy.tracked)
+                    || hasJustGot(it, copy.tracked)
+                    || hasFilledItsMemoryBeforeReading(it, copy.node)));
+  }
+
+  /** A newcomer whose memory one log has filled cannot compare the earlier part of a second. */
+  private boolean hasFilledItsMemoryBeforeReading(Node newcomer, Node log) {
+    long earlier =
+        world.holdings.copies(newcomer).stream()
+            .filter(it -> it.tracked.acceptedAt < newcomer.history.joinedAt)
+            .count();
+    return newcomer != log
+        && !newcomer.isArchive
+        && earlier >= world.scenario.idsOf(newcomer) * (1 - RESERVE);
   }
 
   /** Whether a node still lacked a transaction when it sent what another now reports. */
