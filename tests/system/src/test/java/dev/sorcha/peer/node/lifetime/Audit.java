@@ -27,15 +27,14 @@ final class Audit {
   }
 
   void run() {
-    Set<TxId> deadLetters = new HashSet<>();
     for (NodeRun run : world.running()) {
       run.checkInvariants();
-      checkOutbox(run, deadLetters);
+      checkOutbox(run);
       checkBytes(run);
     }
-    world.recoveryCheck.audit(deadLetters);
+    world.recoveryCheck.audit();
     for (NodeRun run : world.running()) {
-      Map<Tracked, Cause> lacking = checkLog(run.node, deadLetters);
+      Map<Tracked, Cause> lacking = checkLog(run.node);
       checkStatus(run, lacking);
       applications.stream()
           .filter(it -> it.node == run.node)
@@ -43,7 +42,7 @@ final class Audit {
     }
   }
 
-  private void checkOutbox(NodeRun run, Set<TxId> deadLetters) {
+  private void checkOutbox(NodeRun run) {
     Node node = run.node;
     List<Report.WaitingRow> waiting = run.outbox(1_000);
     if (!waiting.isEmpty() && !world.ledger.isSoleHub(node)) {
@@ -55,8 +54,9 @@ final class Audit {
           waiting.getFirst());
     }
     Set<TxId> kept = new HashSet<>();
-    run.deadLetters(1_000).forEach(it -> kept.add(it.id()));
-    deadLetters.addAll(kept);
+    run.deadLetters(1_000).stream()
+        .filter(it -> world.ledger.tracked(it.id()).wasDeadLetter)
+        .forEach(it -> kept.add(it.id()));
     waiting.forEach(it -> kept.add(it.id()));
     for (Tracked tracked : world.ledger.all) {
       if (!kept.contains(tracked.id())
@@ -112,7 +112,7 @@ final class Audit {
   }
 
   /** Returns what a node lacks of the history that it asks for, with the cause of each. */
-  private Map<Tracked, Cause> checkLog(Node node, Set<TxId> deadLetters) {
+  private Map<Tracked, Cause> checkLog(Node node) {
     Map<Tracked, Cause> lacking = new LinkedHashMap<>();
     long wantedFrom =
         node.isArchive || node.wantsHistory
@@ -130,19 +130,18 @@ final class Audit {
       if (tracked.acceptedAt >= wantedFrom
           && node.isOwed(tracked)
           && !node.history.hasStanding(tracked)) {
-        Optional<Cause> cause =
-            deadLetters.contains(tracked.id())
-                ? Optional.of(Cause.DEAD_LETTER)
-                : world.lossCauses.of(node, tracked);
-        cause.ifPresentOrElse(
-            it -> lacking.put(tracked, it),
-            () ->
-                transcript.violated(
-                    Promise.AVAILABLE_IS_FETCHED,
-                    "%s lacks %s; %s",
-                    node,
-                    tracked,
-                    world.lossCauses.describe(node, tracked)));
+        world
+            .lossCauses
+            .of(node, tracked)
+            .ifPresentOrElse(
+                it -> lacking.put(tracked, it),
+                () ->
+                    transcript.violated(
+                        Promise.AVAILABLE_IS_FETCHED,
+                        "%s lacks %s; %s",
+                        node,
+                        tracked,
+                        world.lossCauses.describe(node, tracked)));
       }
     }
     return lacking;

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class GapCauses {
   /** Without a recent cursor in a log, a node compares only this share of its memory with it. */
-  private static final double COMPARED = 0.5;
+  static final double COMPARED = 0.5;
 
   /** A node keeps this share of its memory for what it forgets during a read. */
   private static final double RESERVE = 0.1;
@@ -46,10 +47,12 @@ final class GapCauses {
   private final Map<Map.Entry<Node, Node>, Long> warnedByYoungerHubs = new HashMap<>();
 
   private final CallsAfterRemoval callsAfterRemoval;
+  private final UnservedAnnouncements unserved;
 
   GapCauses(World world) {
     this.world = world;
     this.callsAfterRemoval = new CallsAfterRemoval(world);
+    this.unserved = new UnservedAnnouncements(world);
   }
 
   void onStartedWithoutIndex(NodeRun run) {
@@ -65,7 +68,8 @@ final class GapCauses {
                 && world.simulation.since(it.getValue()).compareTo(SAVE_DELAY) < 0);
   }
 
-  void stepped(NodeRun run, List<Effect> effects) {
+  void stepped(NodeRun run, Input input, List<Effect> effects) {
+    unserved.stepped(run, input, effects);
     callsAfterRemoval.stepped(run, effects);
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.TransactionsLost lost)) {
@@ -286,6 +290,7 @@ final class GapCauses {
     // A new index lists the gaps of its log again.
     long toldUntil = indexLostAt.getOrDefault(hub, -1L) > knownUntil ? -1 : knownUntil;
     if (tellsOfARestoreAfter(hub, toldUntil)
+        || unserved.hasReportedAfter(hub, toldUntil)
         || justified.stream().anyMatch(it -> it.node() == hub && it.at() > toldUntil)) {
       return Optional.of("the hub has a gap");
     }
@@ -389,6 +394,7 @@ final class GapCauses {
                           it.node() == node
                               && gap.after() <= it.sequence()
                               && it.sequence() <= gap.through())
+                  || unserved.explains(node, gap.after(), gap.through())
                   || callsAfterRemoval.explains(node, gap);
           // All nodes of a life have the same size limit.
           case TOO_LARGE -> false;

@@ -34,7 +34,7 @@ final class LeafChecks {
 
   void onIndexed(Node hub, SignedEnvelope envelope) {
     for (Node leaf : world.nodes) {
-      if (leaf.isLeaf && lacks(leaf, hub, envelope)) {
+      if (leaf.isLeaf && lacksAtAnyAge(leaf, hub, envelope)) {
         world.simulation.after(SPREAD_TIME, () -> checkSpread(leaf, hub, envelope));
       }
     }
@@ -54,7 +54,10 @@ final class LeafChecks {
     // On a thin line, everything waits behind a long envelope.
     boolean isLineTaken =
         world.scenario.hasThinLine(leaf) && world.network.wasBusyWithin(SPREAD_TIME);
-    if (lacks(leaf, hub, envelope) && areCalm(leaf, hub, calm) && !isLineTaken) {
+    // No date decides whether a leaf that keeps up with its hub gets a new message.
+    boolean isNew = world.simulation.since(envelope.signedAt).compareTo(CALM_TIME) < 0;
+    boolean isLacking = isNew ? lacksAtAnyAge(leaf, hub, envelope) : lacks(leaf, hub, envelope);
+    if (isLacking && areCalm(leaf, hub, calm) && !isLineTaken) {
       world.transcript.violated(
           Promise.SPREADS_AT_ONCE,
           "%s lacks %s, which %s delivered %s ago",
@@ -126,10 +129,14 @@ final class LeafChecks {
 
   /** Whether a leaf has never had an envelope that it wants, and that the hub has always kept. */
   private boolean lacks(Node leaf, Node hub, SignedEnvelope envelope) {
+    return lacksAtAnyAge(leaf, hub, envelope)
+        && !world.messaging.indexOf(leaf).holes.isTooOldToAskFor(envelope);
+  }
+
+  private boolean lacksAtAnyAge(Node leaf, Node hub, SignedEnvelope envelope) {
     return RightsHistory.permits(leaf.rights.now(), envelope.tracked)
         && world.holdings.copies(leaf, envelope.tracked).isEmpty()
         && world.messaging.indexOf(hub).holes.lossHere(envelope).isEmpty()
-        && !world.messaging.indexOf(leaf).holes.isTooOldToAskFor(envelope)
         && world.leaves.follows(leaf, hub, envelope.tracked);
   }
 }

@@ -35,7 +35,7 @@ final class Ledger {
   private static final Duration SPREAD_TIME = Duration.ofSeconds(5);
 
   /** A node may acknowledge bytes for this long after it has stored or checked them. */
-  private static final Duration ACKNOWLEDGEMENT_DELAY = Duration.ofSeconds(2);
+  static final Duration ACKNOWLEDGEMENT_DELAY = Duration.ofSeconds(2);
 
   private static final Set<Report.Refusal> UNKNOWN_OUTCOMES =
       EnumSet.of(Report.Refusal.STORAGE_ERROR, Report.Refusal.SHUTTING_DOWN);
@@ -68,7 +68,7 @@ final class Ledger {
     this.nodes = nodes;
     this.network = network;
     this.holdings = holdings;
-    this.repeats = new RepeatCauses(scenario, holdings, all);
+    this.repeats = new RepeatCauses(scenario, holdings, nodes);
   }
 
   Tracked track(Transaction transaction) {
@@ -249,6 +249,7 @@ final class Ledger {
   /** A submitter that has waited for copies gets its answer. */
   void copiesReported(Node node, Tracked tracked, Report.Copies copies) {
     if ((copies.reached() && copies.peers().isEmpty())
+        || nodes.stream().anyMatch(it -> it.isLeaf && copies.peers().contains(it.id))
         || !tracked.acknowledgementsTo(node).keySet().containsAll(copies.peers())) {
       transcript.violated(
           Promise.CUSTODY_IS_REAL,
@@ -285,11 +286,11 @@ final class Ledger {
             .filter(node::holds)
             .forEach(id -> node.history.savedAt.put(id, simulation.nanos()));
       } else if (effect instanceof Effect.Save(Change.Keep keep)) {
-        node.history.saving.add(keep.transaction().id());
+        repeats.onReceived(node, tracked(keep.transaction().id()), keep.from(), simulation.nanos());
+      } else if (effect instanceof Effect.Save(Change.Large.Keep keep)) {
+        repeats.onReceived(node, tracked(keep.id()), keep.from(), simulation.nanos());
       } else if (effect instanceof Effect.Save(Change.Release release)) {
         released(node, tracked(release.id()));
-      } else if (effect instanceof Effect.Publish(NodeEvent.DeadLettered(var letter))) {
-        tracked(letter.id()).wasDeadLetter = true;
       } else if (effect instanceof Effect.Publish(NodeEvent.Offended offence)) {
         transcript.violated(Promise.NODES_WORK, "%s blames an honest peer: %s", node, offence);
       }
@@ -310,7 +311,6 @@ final class Ledger {
       }
     }
     if (answer instanceof Input.Kept kept) {
-      node.history.saving.remove(kept.id());
       node.history.savedAt.put(kept.id(), simulation.nanos());
     }
   }
@@ -324,17 +324,10 @@ final class Ledger {
 
   private void released(Node node, Tracked tracked) {
     tracked.lastPendingAt = all.size();
-    Long acceptedAt = tracked.pending.remove(node);
+    tracked.pending.remove(node);
     transcript.reachedIf(
         isSoleHub(node) && tracked.acknowledgementsTo(node).isEmpty(),
         Situation.SOLE_HUB_MAKES_ROOM_IN_ITS_OUTBOX);
-    if (acceptedAt != null
-        && !isSoleHub(node)
-        && tracked.acknowledgementsTo(node).values().stream()
-            .noneMatch(at -> at >= acceptedAt - ACKNOWLEDGEMENT_DELAY.toNanos())) {
-      transcript.violated(
-          Promise.OUTBOX_KEEPS, "%s releases %s without an acknowledgement", node, tracked);
-    }
   }
 
   /** Catches up with deliveries that a crash has kept the last process from reporting. */
@@ -344,7 +337,6 @@ final class Ledger {
       all.stream().filter(it -> it.submissions > 1).forEach(it -> it.pending.remove(run.node));
     }
     run.node.history.isDatabaseDamaged = false;
-    run.node.history.saving.clear();
     for (Delivery each : run.store.deliveriesAfter(run.node.history.lastSequence(), 1_000)) {
       delivered(run.node, each);
     }

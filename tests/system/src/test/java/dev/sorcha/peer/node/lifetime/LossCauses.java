@@ -31,6 +31,10 @@ final class LossCauses {
 
   /** Why a node of a settled network lacks a transaction; empty if it must have it. */
   Optional<Cause> of(Node node, Tracked tracked) {
+    if (world.holdings.copies(tracked).stream().allMatch(LossCauses::isDeadLetterOfALeaf)
+        && !tracked.deadLetterAt.isEmpty()) {
+      return Optional.of(Cause.DEAD_LETTER);
+    }
     List<Optional<Cause>> obstacles = chances(node, tracked).map(it -> obstacle(node, it)).toList();
     if (!obstacles.isEmpty()) {
       return obstacles.contains(Optional.<Cause>empty()) ? Optional.empty() : obstacles.getFirst();
@@ -46,9 +50,15 @@ final class LossCauses {
             : Cause.DESTROYED_BEFORE_FETCHING);
   }
 
+  /** A member's dead letter stays in its log, where its neighbours find it. A leaf's does not. */
+  private static boolean isDeadLetterOfALeaf(Copy copy) {
+    return copy.node.isLeaf && copy.tracked.deadLetterAt.contains(copy.node);
+  }
+
   /** A leaf passes on only its own messages. */
   private boolean maySupply(Copy copy, Node to) {
     return copy.node != to
+        && !isDeadLetterOfALeaf(copy)
         && !(to.isLeaf && hasReturned(copy))
         && (!copy.node.isLeaf || copy.node.history.givenAt.containsKey(copy.tracked.id()));
   }
@@ -123,7 +133,9 @@ final class LossCauses {
     if (isRestoredBehindTheCursor(node, copy)) {
       return Optional.of(Cause.RESTORED_BEHIND_THE_CURSOR);
     }
-    if (isMisdated(node, copy)) {
+    // Between members, a clock that changes after their first full exchange comes too late.
+    boolean areMembers = !node.isLeaf && !copy.node.isLeaf;
+    if (isMisdated(node, copy, areMembers ? chance.from() + Contacts.EXCHANGE_NANOS : now())) {
       return Optional.of(Cause.MISDATED);
     }
     return Optional.empty();
@@ -161,7 +173,10 @@ final class LossCauses {
 
   /** Whether a node has filled a share of its memory since a transaction first reached any log. */
   boolean hasStoredSince(Node node, Tracked tracked, long until, double share) {
-    long from = world.holdings.copies(tracked).getFirst().storedAt;
+    return hasStoredBetween(node, world.holdings.copies(tracked).getFirst().storedAt, until, share);
+  }
+
+  private boolean hasStoredBetween(Node node, long from, long until, double share) {
     return !node.isArchive
         && world.holdings.copies(node).stream()
                 .filter(it -> from <= it.storedAt && it.storedAt <= until)
@@ -182,13 +197,54 @@ final class LossCauses {
         && world.holdings.copies(copy.node, copy.tracked).getFirst().forgottenAt != Holdings.NEVER;
   }
 
-  /** Whether a copy looks older to a node than it is, usually because a clock has changed. */
+  /** Whether a copy looks too old to a node, usually because a clock has changed. */
   boolean isMisdated(Node node, Copy copy) {
-    return node.clock.wasSetBack()
-        || hasLostItsDate(node, copy)
-        || world.holdings.copies(copy.tracked).stream()
-            .anyMatch(
-                it -> it.storedAt <= copy.storedAt && it.node.clock.wasAdvancedSince(it.storedAt));
+    return isMisdated(node, copy, now());
+  }
+
+  /**
+   * A transaction looks older by as much as the clocks of its holders have gained since they stored
+   * it, and as the node's own clock has lost. That matters only if the transaction then seems to
+   * predate the node's first start, or the IDs that the node can compare.
+   */
+  private boolean isMisdated(Node node, Copy copy, long until) {
+    if (hasLostItsDate(node, copy)) {
+      return true;
+    }
+    List<Copy> copies = world.holdings.copies(copy.tracked);
+    if (copies.stream().noneMatch(it -> it.node.clock.wasEverWrong())
+        && !node.clock.wasEverWrong()) {
+      return false;
+    }
+    long spreadAt = copies.getFirst().storedAt;
+    long gained =
+        copies.stream()
+            .filter(it -> it.storedAt <= copy.storedAt)
+            .mapToLong(it -> it.node.clock.gainBetween(it.storedAt, until).toNanos())
+            .sum();
+    long lost = node.clock.lossBetween(oldestDateInUse(node, spreadAt), until).toNanos();
+    boolean seemsToPredateTheNode =
+        !node.isArchive
+            && !node.wantsHistory
+            && spreadAt - gained < node.beginOf(copy.tracked)
+            && (gained > 0 || node.clock.lossBetween(0, until).isPositive());
+    boolean seemsOlderThanMemory =
+        gained + lost > 0
+            && hasStoredBetween(node, 0, until, RECOGNISED)
+            && hasStoredBetween(node, spreadAt - gained - lost, until, GapCauses.COMPARED);
+    return seemsToPredateTheNode || seemsOlderThanMemory;
+  }
+
+  /** When a node stored the oldest record that it remembered at some time. */
+  private long oldestDateInUse(Node node, long nanos) {
+    return world.holdings.copies(node).stream()
+        .filter(it -> it.forgottenAt > nanos)
+        .mapToLong(it -> it.storedAt)
+        .reduce(nanos, Math::min);
+  }
+
+  private long now() {
+    return world.simulation.nanos();
   }
 
   /** What the record says about a transaction that a node lacks. */

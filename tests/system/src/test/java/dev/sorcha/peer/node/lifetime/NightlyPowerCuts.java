@@ -86,7 +86,7 @@ final class NightlyPowerCuts {
         };
     faults.cutPower(site.running().orElseThrow());
     world.transcript.note("%s will boot with a clock that is wrong by %s", site, error);
-    site.clock.setBootError(error);
+    site.clock.setBootError(world.simulation.nanos(), error);
     phase = Phase.NIGHT;
   }
 
@@ -94,7 +94,7 @@ final class NightlyPowerCuts {
   void correctClock() {
     if (phase != Phase.DAY) {
       world.transcript.note("the clock of %s is corrected", site);
-      site.clock.setBootError(Duration.ZERO);
+      site.clock.setBootError(world.simulation.nanos(), Duration.ZERO);
       site.member.filter(Member::isRunning).ifPresent(it -> it.node().member.onClockStepped());
       corrected = site.run;
       correctedAfter = site.history.lastSequence();

@@ -2,11 +2,9 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.model.TxId;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +19,8 @@ final class NodeHistory {
   /** When each transaction was last stored, or was present when the core asked for it. */
   final Map<TxId, Long> savedAt = new HashMap<>();
 
-  /** The transactions from peers that are on their way to the disk. */
-  final Set<TxId> saving = new HashSet<>();
+  /** The old transactions that a peer has passed on to this node as recent ones, and why. */
+  final Map<Tracked, Cause> takenForRecent = new HashMap<>();
 
   /** When a fault last destroyed or damaged this node's copy of each transaction. */
   final Map<TxId, Long> destroyedAt = new HashMap<>();

@@ -131,7 +131,7 @@ final class NodeRun implements SimulatedStore.Hardware {
       UnaryOperator<NodeConfig> scaled =
           config ->
               scenario
-                  .scale(config)
+                  .scale(world.bug.change(config))
                   .withPinsKeys(node.member.isEmpty())
                   .withRoles(node.isLeaf ? Roles.LEAF : config.roles());
       engine = new SteppedNode(node.id, settings, scaled, store, mailbox, around);
@@ -184,8 +184,9 @@ final class NodeRun implements SimulatedStore.Hardware {
     if (++steps % (world.samplesInvariants ? SAMPLED_STEPS : world.scenario.stepsPerCheck()) == 0) {
       checkInvariants();
     }
+    world.outboxCheck.stepped(this, input, effects);
     world.ledger.stepped(node, input, effects);
-    world.gapCauses.stepped(this, effects);
+    world.gapCauses.stepped(this, input, effects);
     world.cursorCheck.stepped(node, effects);
   }
 

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.PageDetails;
+import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.RetentionLimits;
 import dev.sorcha.peer.node.store.StoreConfig;
@@ -14,7 +15,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A break of one rule of catching up (ADR 0057), made by changing what nodes send or keep. */
+/**
+ * A break of one rule of catching up or of the outbox, made by changing what nodes send or keep.
+ */
 enum PlantedBug {
   NONE,
   /** A cursor is a plain position, which a rollback of the server gives another meaning. */
@@ -40,7 +43,20 @@ enum PlantedBug {
   /** Each page claims to leave records out. */
   PAGES_INVENT_OMISSIONS,
   /** A node keeps half of the bodies that it should, and truthfully reports the gaps. */
-  PRUNES_TOO_EARLY;
+  PRUNES_TOO_EARLY,
+  /** An outbox releases a transaction after the first acknowledgement. */
+  ONE_COPY_IS_CUSTODY,
+  /** An outbox makes a dead letter after four failed attempts. */
+  GIVES_UP_TOO_EARLY;
+
+  /** Returns the settings that a core gets in place of the configured ones. */
+  NodeConfig change(NodeConfig config) {
+    return switch (this) {
+      case ONE_COPY_IS_CUSTODY -> config.withOutbox(config.outbox().withCustodyPeers(1));
+      case GIVES_UP_TOO_EARLY -> config.withOutbox(config.outbox().withAttempts(4));
+      default -> config;
+    };
+  }
 
   /** Returns the limits that a store gets in place of the configured ones. */
   StoreConfig change(StoreConfig limits) {

@@ -6,7 +6,7 @@ enum Promise {
   ACCEPTED_IS_STORED,
   /** D2: nothing remains of a refused submission. */
   REFUSED_IS_GONE,
-  /** D4: an accepted transaction stays in the outbox until a peer has acknowledged it. */
+  /** D4: an accepted transaction stays in the outbox until it has custody or five attempts fail. */
   OUTBOX_KEEPS,
   /** D4: a submitter hears of custody only with the peers that have acknowledged a copy. */
   CUSTODY_IS_REAL,

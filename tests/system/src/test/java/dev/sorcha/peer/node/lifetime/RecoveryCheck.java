@@ -1,9 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.core.model.TxId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Checks that a hub has every message that a linked leaf has published and still stores. The two
@@ -21,13 +19,13 @@ final class RecoveryCheck {
   }
 
   /** Must be called once the life has settled. */
-  void audit(Set<TxId> deadLetters) {
+  void audit() {
     for (SignedEnvelope envelope : world.messaging.signed()) {
       Node leaf = envelope.origin();
       Tracked tracked = envelope.tracked;
       if (leaf.isLeaf
           && world.holdings.holds(leaf, tracked)
-          && !deadLetters.contains(tracked.id())) {
+          && !tracked.deadLetterAt.contains(leaf)) {
         world.hubs().stream()
             .filter(hub -> world.network.areLinked(leaf, hub, Scenario.READER_WAIT))
             .filter(hub -> !hub.history.hasStanding(tracked) && !predates(envelope, hub))

@@ -1,29 +1,36 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Decides whether a node may deliver a transaction again. It may if a fault has destroyed the
  * record. After the node has forgotten the ID, it also may if somebody insists on the transaction,
- * if its own clock or the sender's was wrong, or after a late relay. The guarantees list these
- * cases.
+ * or if a node that is far behind or has a wrong clock has passed it on as a recent one. The
+ * guarantees list these cases.
  */
 final class RepeatCauses {
-  private static final Duration RELAY_TIME = Duration.ofSeconds(2);
+  /** The time between a node's offer of a transaction and its arrival at the peer. */
+  private static final Duration RELAY_TIME = Duration.ofSeconds(10);
+
+  /** Nodes that keep up store a transaction within this time of each other. */
+  private static final Duration SPREAD_TIME = Duration.ofSeconds(1);
+
+  /** Nodes offer this share of the IDs that they remember: hundreds of thousands of a million. */
+  private static final double FAR_BEHIND = 0.4;
 
   private final Scenario scenario;
   private final Holdings holdings;
-  private final List<Tracked> all;
+  private final List<Node> nodes;
 
-  RepeatCauses(Scenario scenario, Holdings holdings, List<Tracked> all) {
+  RepeatCauses(Scenario scenario, Holdings holdings, List<Node> nodes) {
     this.scenario = scenario;
     this.holdings = holdings;
-    this.all = all;
+    this.nodes = nodes;
   }
 
   /** Why a node may repeat a delivery; empty if it may not. */
@@ -34,21 +41,49 @@ final class RepeatCauses {
     if (!isForgotten(node, earlier)) {
       return Optional.empty();
     }
-    if (isInsistedOn(node, earlier)
-        || sender
-            .filter(it ->
-                isSince(it.history.reimportedAt, earlier)
-                    || hasStoredAgainOnRequest(it, earlier.tracked))
-            .isPresent()) {
+    if (isInsistedOn(node, earlier)) {
       return Optional.of(Cause.REPEATED_ON_REQUEST);
     }
-    if (sender.filter(it -> wasFarBehind(it, node, earlier, now)).isPresent()) {
+    return sender.flatMap(it ->
+        whyPassedOn(it, node, earlier, now)
+            .or(() ->
+                Optional.of(Cause.REPEATED_BY_A_WRONG_CLOCK)
+                    .filter(_ -> seemsRecent(it, node, earlier, now))));
+  }
+
+  /**
+   * A node has got a transaction from a peer. If that peer had cause to pass an old one on as
+   * recent, the node cannot know better, and does the same.
+   */
+  void onReceived(Node node, Tracked tracked, PeerId from, long now) {
+    Optional<Node> sender = nodes.stream().filter(it -> it.id.equals(from)).findFirst();
+    for (Node witness : nodes) {
+      NodeHistory.Entry first = witness.history.latest.get(tracked.id());
+      if (sender.isPresent()
+          && first != null
+          && isFar(witness.history.bySequence.size() - first.position)) {
+        whyPassedOn(sender.get(), witness, first, now)
+            .or(() ->
+                Optional.of(Cause.REPEATED_BY_A_WRONG_CLOCK)
+                    .filter(_ -> isFar(hiddenByClock(sender.get(), witness, first, now))))
+            .ifPresent(cause -> node.history.takenForRecent.put(tracked, cause));
+      }
+    }
+  }
+
+  /** Why a sender takes a transaction for recent that another node delivered long ago. */
+  private Optional<Cause> whyPassedOn(
+      Node sender, Node other, NodeHistory.Entry earlier, long now) {
+    if (isSince(sender.history.reimportedAt, earlier) || hasStoredOnRequest(sender, earlier)) {
+      return Optional.of(Cause.REPEATED_ON_REQUEST);
+    }
+    if (isFarBehind(sender, other, earlier, now)) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
     }
-    return Stream.concat(Stream.of(node), sender.stream())
-        .filter(it -> it.clock.wasEverWrong())
-        .findFirst()
-        .map(_ -> Cause.REPEATED_BY_A_WRONG_CLOCK);
+    return Optional.ofNullable(sender.history.takenForRecent.get(earlier.tracked))
+        .or(() ->
+            Optional.ofNullable(sender.history.repeats.get(earlier.tracked))
+                .filter(it -> it != Cause.REPEATED_AFTER_DESTRUCTION));
   }
 
   private static boolean isSince(Map<TxId, Long> times, NodeHistory.Entry earlier) {
@@ -61,11 +96,16 @@ final class RepeatCauses {
             .anyMatch(it -> it.position == earlier.sequence && it.forgottenAt != Holdings.NEVER);
   }
 
-  /** Pruned bytes that are given to a node again take a second, later place in its log. */
-  private boolean hasStoredAgainOnRequest(Node sender, Tracked tracked) {
-    long givenAt = sender.history.givenAt.getOrDefault(tracked.id(), -1L);
-    return holdings.copies(sender, tracked).stream()
-        .anyMatch(it -> it.isPruned() && it.endedAt <= givenAt);
+  /**
+   * Whether the sender was given the transaction late. Bytes that it had pruned then take a second,
+   * later place in its log.
+   */
+  private boolean hasStoredOnRequest(Node sender, NodeHistory.Entry earlier) {
+    long givenAt = sender.history.givenAt.getOrDefault(earlier.tracked.id(), -1L);
+    List<Holdings.Copy> copies = holdings.copies(sender, earlier.tracked);
+    return copies.stream().anyMatch(it -> it.isPruned() && it.endedAt <= givenAt)
+        || (givenAt > earlier.storedAt
+            && copies.stream().allMatch(it -> it.storedAt >= givenAt || it.isDestroyed()));
   }
 
   private boolean isInsistedOn(Node node, NodeHistory.Entry earlier) {
@@ -75,32 +115,64 @@ final class RepeatCauses {
         || isSince(node.history.givenAt, earlier);
   }
 
+  /** Whether the sender, when it made its offer, lacked much of what followed at another node. */
+  private boolean isFarBehind(Node sender, Node other, NodeHistory.Entry earlier, long now) {
+    long offeredAt = now - RELAY_TIME.toNanos();
+    return isFar(
+        other.history.bySequence.tailMap(earlier.sequence).values().stream()
+            .filter(it -> lacked(sender, it, offeredAt))
+            .count());
+  }
+
+  /** Whether a node still lacked what another had delivered, at some time since a moment. */
+  private static boolean lacked(Node node, NodeHistory.Entry elsewhere, long since) {
+    NodeHistory.Entry own = node.history.latest.get(elsewhere.tracked.id());
+    return own == null
+        || !node.history.hasStanding(elsewhere.tracked)
+        || own.storedAt > Math.max(since, elsewhere.storedAt + SPREAD_TIME.toNanos());
+  }
+
+  private boolean isFar(long transactions) {
+    return transactions > FAR_BEHIND * scenario.ids();
+  }
+
+  /** Whether the two clocks are wrong by enough to date a transaction into the node's memory. */
+  private boolean seemsRecent(Node sender, Node node, NodeHistory.Entry earlier, long now) {
+    long own = node.clock.changeSince(earlier.storedAt).toNanos();
+    long error = own + errorOf(sender, node, earlier, now);
+    long storedAt =
+        holdings.copies(sender, earlier.tracked).stream()
+            .mapToLong(it -> it.storedAt)
+            .reduce(earlier.storedAt, Math::max);
+    int memory = scenario.idsOf(node);
+    // A node sets no limit while its whole memory seems to lie in the future.
+    return error > 0
+        && (storedBetween(node, storedAt + error, now) < memory
+            || storedBetween(node, now - own, now) > memory / 2);
+  }
+
+  /** The number of another node's deliveries that the sender's clock makes a transaction skip. */
+  private long hiddenByClock(Node sender, Node other, NodeHistory.Entry earlier, long now) {
+    long error = errorOf(sender, other, earlier, now);
+    return error == 0 ? 0 : storedBetween(other, earlier.storedAt, earlier.storedAt + error);
+  }
+
   /**
-   * Whether the sender has stored the transaction much later than it spread, or lacks much of what
-   * has made the receiver forget it. A backlog that the sender already had does not count.
+   * How much younger the sender's clock can make a transaction look. A clock that is ahead of the
+   * reader's, or was once set back, also makes the sender take its downtime for a jump.
    */
-  private boolean wasFarBehind(Node sender, Node receiver, NodeHistory.Entry earlier, long now) {
-    int farBehind = scenario.ids() * 2 / 5;
-    // A node relays a transaction before its own commit, which may show that it was known.
-    boolean isRelaying =
-        sender.history.saving.contains(earlier.tracked.id())
-            || sender.history.savedAt.getOrDefault(earlier.tracked.id(), -1L)
-                > now - RELAY_TIME.toNanos();
-    if (isRelaying && all.size() - earlier.tracked.number > farBehind) {
-      return true;
-    }
-    NodeHistory.Entry sent = sender.history.latest.get(earlier.tracked.id());
-    if (sent == null) {
-      return false;
-    }
-    if (isRelaying && sender.history.bySequence.size() - sent.position > farBehind) {
-      // The sender has fetched a long backlog since it first stored the transaction.
-      return true;
-    }
-    long lacking =
-        receiver.history.bySequence.tailMap(earlier.sequence).values().stream()
-            .filter(it -> !sender.history.hasStanding(it.tracked))
-            .count();
-    return Math.max(sent.ledgerSize - sent.tracked.number, lacking) > farBehind;
+  private static long errorOf(Node sender, Node reader, NodeHistory.Entry earlier, long now) {
+    long uptime = sender.running().map(NodeRun::uptime).orElse(sender.earlierUptime);
+    long downtime = now - sender.history.joinedAt - uptime;
+    Duration suspected =
+        sender.clock.error().minus(reader.clock.error()).abs().plus(sender.clock.changeSince(0));
+    return sender.clock.changeSince(earlier.storedAt).toNanos()
+        + Math.min(downtime, suspected.toNanos());
+  }
+
+  private static long storedBetween(Node node, long from, long until) {
+    return node.history.bySequence.values().stream()
+        .filter(it -> from < it.storedAt && it.storedAt <= until)
+        .count();
   }
 }

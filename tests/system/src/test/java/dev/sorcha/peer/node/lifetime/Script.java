@@ -130,12 +130,12 @@ final class Script {
   /** Restarts a node with a clock that is this far ahead until {@link #correctClock}. */
   void bootWithClock(Node node, Duration error) {
     node.running().ifPresent(_ -> stop(node));
-    node.clock.setBootError(error);
+    node.clock.setBootError(world.simulation.nanos(), error);
     restart(node);
   }
 
   void correctClock(Node node) {
-    node.clock.setBootError(Duration.ZERO);
+    node.clock.setBootError(world.simulation.nanos(), Duration.ZERO);
     pass(Duration.ofSeconds(5));
   }
 

@@ -4,9 +4,11 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A transaction that an application has submitted, and what the ledger knows about it. */
 final class Tracked {
@@ -20,6 +22,9 @@ final class Tracked {
   boolean isRefused;
 
   boolean wasDeadLetter;
+
+  /** The nodes that have given it up with good cause, and have not released it since. */
+  final Set<Node> deadLetterAt = new HashSet<>();
 
   int submissions;
 

@@ -6,27 +6,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** How far a machine's clock is ahead of the true time, and was at each moment of its life. */
 final class WallClock {
 
   private final NavigableMap<Long, Duration> errors = new TreeMap<>(Map.of(-1L, Duration.ZERO));
 
-  private Duration bootError = Duration.ZERO;
-  private boolean hasBootedWrong;
+  private final NavigableMap<Long, Duration> bootErrors = new TreeMap<>(errors);
 
   /** Sets a further error, which lasts until the running machine has synchronised its clock. */
-  void setBootError(Duration error) {
-    bootError = error;
-    hasBootedWrong |= !error.isZero();
+  void setBootError(long nanos, Duration error) {
+    bootErrors.put(nanos, error);
   }
 
   boolean hasBootedWrong() {
-    return hasBootedWrong;
+    return bootErrors.values().stream().anyMatch(it -> !it.isZero());
   }
 
   Duration bootError() {
-    return bootError;
+    return bootErrors.lastEntry().getValue();
   }
 
   /** Sets the clock while the node is stopped. */
@@ -35,11 +34,11 @@ final class WallClock {
   }
 
   Duration error() {
-    return errors.lastEntry().getValue().plus(bootError);
+    return errors.lastEntry().getValue().plus(bootError());
   }
 
   boolean wasEverWrong() {
-    return hasBootedWrong || errors.values().stream().anyMatch(it -> !it.isZero());
+    return hasBootedWrong() || errors.values().stream().anyMatch(it -> !it.isZero());
   }
 
   /** How much of the time that the clock had lost at a moment it has made up since. */
@@ -51,12 +50,38 @@ final class WallClock {
     return lost.compareTo(gained) < 0 ? lost : gained;
   }
 
-  boolean wasSetBack() {
-    return !List.copyOf(errors.values()).equals(errors.values().stream().sorted().toList());
+  /** The most by which restarts between two moments have put the clock ahead of the first. */
+  Duration gainBetween(long from, long until) {
+    List<Duration> all = between(errors, from, until);
+    return Collections.max(all).minus(all.getFirst());
+  }
+
+  /** The most by which restarts between two moments have set the clock back. */
+  Duration lossBetween(long from, long until) {
+    Duration loss = Duration.ZERO;
+    List<Duration> all = between(errors, from, until);
+    Duration highest = all.getFirst();
+    for (Duration error : all) {
+      highest = Collections.max(List.of(highest, error));
+      loss = Collections.max(List.of(loss, highest.minus(error)));
+    }
+    return loss;
+  }
+
+  /** By how much the clock has changed in either direction since a moment, also while it ran. */
+  Duration changeSince(long nanos) {
+    return Stream.of(errors, bootErrors)
+        .map(it -> between(it, nanos, Long.MAX_VALUE))
+        .map(it -> Collections.max(it).minus(Collections.min(it)))
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   boolean wasAdvancedSince(long nanos) {
-    Duration then = errors.headMap(nanos, false).lastEntry().getValue();
-    return errors.tailMap(nanos).values().stream().anyMatch(it -> it.compareTo(then) > 0);
+    return gainBetween(nanos, Long.MAX_VALUE).isPositive();
+  }
+
+  /** The error just before a moment, and those that followed it. */
+  private static List<Duration> between(NavigableMap<Long, Duration> all, long from, long until) {
+    return List.copyOf(all.subMap(all.lowerKey(from), true, Math.max(from, until), true).values());
   }
 }

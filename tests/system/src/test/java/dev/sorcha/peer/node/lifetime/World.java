@@ -35,6 +35,7 @@ final class World {
   final Contacts contacts;
   final LossCauses lossCauses = new LossCauses(this);
   final GapCauses gapCauses = new GapCauses(this);
+  final OutboxCheck outboxCheck = new OutboxCheck(this);
   final CursorCheck cursorCheck = new CursorCheck(this);
 
   final BacklogCheck backlogCheck = new BacklogCheck(this);

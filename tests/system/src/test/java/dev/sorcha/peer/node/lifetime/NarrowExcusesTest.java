@@ -1,0 +1,261 @@
+package dev.sorcha.peer.node.lifetime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Caller;
+import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.ReplyTo;
+import dev.sorcha.peer.core.boundary.Request;
+import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.store.Delivery;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The judge excuses no more than the guarantees do. Each life here has a fault that it must find.
+ */
+@Tag("system")
+@ExtendWith(QuietNodes.class)
+final class NarrowExcusesTest {
+  private static final Scenario SMALL = Scenario.small(true, 0);
+
+  /** Nodes that remember few IDs forget a transaction soon. */
+  private static final Scenario FORGETFUL = Scenario.small(true, 0, 80);
+
+  @Test
+  void oneCopyIsNoCustodyWhileAnotherMemberIsOnlyDown() {
+    Transcript life =
+        Script.run(
+            SMALL,
+            PlantedBug.ONE_COPY_IS_CUSTODY,
+            script -> {
+              Node sender = script.start();
+              script.start();
+              Node absent = script.start();
+              script.stop(absent);
+              script.submit(sender, 1, Duration.ofSeconds(5));
+              script.restart(absent);
+            });
+
+    assertBreaks(life, Promise.OUTBOX_KEEPS, "does not wait for c");
+  }
+
+  @Test
+  void copyOfALeafIsNoCustody() {
+    Transcript life =
+        withTopics(script -> {
+          Node hub = script.start();
+          script.start();
+          Node leaf = script.startLeaf(hub);
+          script.connectOnly(hub, leaf);
+          script.publish(hub, 1);
+          Tracked message = script.envelopes().getLast();
+          script.awaitAll(leaf, List.of(message));
+          message.acknowledgementsTo(hub).put(leaf.id, script.lifetime.world.simulation.nanos());
+          pretend(script, hub, new Effect.Save(new Change.Release(message.id())));
+          script.connectAll();
+        });
+
+    assertBreaks(life, Promise.OUTBOX_KEEPS, "no full member");
+  }
+
+  @Test
+  void timeOfflineIsNoAttempt() {
+    Transcript life =
+        sound(
+            SMALL,
+            script -> {
+              Node sender = script.start();
+              script.start();
+              script.connectOnly();
+              Tracked waiting = script.submit(sender, 1, Duration.ofSeconds(10)).getFirst();
+              pretend(
+                  script,
+                  sender,
+                  new Effect.Publish(
+                      new NodeEvent.AttemptFailed(waiting.id(), 1, Duration.ZERO, "no peer")));
+              script.connectAll();
+            });
+
+    assertBreaks(life, Promise.OUTBOX_KEEPS, "no reachable peer");
+  }
+
+  @Test
+  void deadLetterNeedsFiveAttempts() {
+    Transcript life =
+        Script.run(
+            SMALL,
+            PlantedBug.GIVES_UP_TOO_EARLY,
+            script -> {
+              Node sender = script.start();
+              script.start();
+              script.connectOnly();
+              Tracked waiting = script.submit(sender, 1, Duration.ofSeconds(5)).getFirst();
+              script.damage(sender, waiting);
+              script.restart(sender);
+              script.connectAll();
+              script.pass(Duration.ofMinutes(1));
+            });
+
+    assertBreaks(life, Promise.OUTBOX_KEEPS, "after 4 failed attempts");
+  }
+
+  @Test
+  void clockThatWasSetBackExcusesNoLossWhileTheMemoryHasRoom() {
+    Transcript life =
+        Script.run(
+            SMALL,
+            PlantedBug.BODIES_ARE_CALLED_GONE,
+            script -> {
+              Node sender = script.start();
+              script.start();
+              Node reader = script.start();
+              script.restartWithClock(reader, Duration.ofSeconds(-30));
+              script.cutOff(reader);
+              script.submit(sender, 100);
+              script.pass(Script.EXCHANGE);
+              script.reconnect(reader);
+            });
+
+    assertBreaks(life, Promise.AVAILABLE_IS_FETCHED, "c lacks");
+  }
+
+  @Test
+  void clockThatWasSetBackExcusesNoDelayAtALinkedLeaf() {
+    Transcript life =
+        withTopics(script -> {
+          Node hub = script.start();
+          script.start();
+          Node leaf = script.startLeaf(hub);
+          script.restartWithClock(leaf, Duration.ofSeconds(-30));
+          script.pass(Duration.ofMinutes(1));
+          Network network = script.lifetime.world.network;
+          network.onLinksOfLeaves =
+              frame -> frame instanceof Frame.History ? new Frame.Pong(0) : frame;
+          script.publish(hub, 1);
+          script.pass(Duration.ofSeconds(10));
+          network.onLinksOfLeaves = frame -> frame;
+          script.restart(leaf);
+        });
+
+    assertBreaks(life, Promise.SPREADS_AT_ONCE, "c lacks");
+  }
+
+  @Test
+  void clockThatWasWrongBeforeATransactionExcusesNoRepeat() {
+    Transcript life =
+        sound(
+            FORGETFUL,
+            script -> {
+              Node sender = script.startWithRetention(4);
+              Node reader = script.start();
+              script.bootWithClock(reader, Duration.ofHours(-10));
+              script.correctClock(reader);
+              Tracked forgotten = script.submit(sender, 200, Duration.ofMillis(300)).getFirst();
+              script.pass(Script.EXCHANGE);
+              repeat(script, reader, forgotten, sender);
+            });
+
+    assertBreaks(life, Promise.OLD_IS_NEVER_NEW, "and again");
+  }
+
+  @Test
+  void relayThatHasCaughtUpExcusesNoRepeat() {
+    Transcript life =
+        sound(
+            FORGETFUL,
+            script -> {
+              Node sender = script.startWithRetention(8);
+              Node reader = script.start();
+              Node relay = script.startWithRetention(8);
+              script.stop(relay);
+              script.pass(Script.EVICTION);
+              Tracked forgotten = script.submit(sender, 200, Duration.ofMillis(300)).getFirst();
+              script.restart(relay);
+              script.pass(Script.EXCHANGE.multipliedBy(2));
+              repeat(script, reader, forgotten, relay);
+            });
+
+    assertBreaks(life, Promise.OLD_IS_NEVER_NEW, "and again");
+  }
+
+  @Test
+  void announcementThatNobodyServedIsAGap() {
+    assertThat(reportMissed(true).broken()).isEmpty();
+  }
+
+  @Test
+  void reportAloneIsNoGap() {
+    assertBreaks(reportMissed(false), Promise.GAPS_HAVE_A_CAUSE, "a says that");
+  }
+
+  /** A node reports that it has missed a transaction, which only a node out of reach has. */
+  private static Transcript reportMissed(boolean wasAnnounced) {
+    return sound(
+        SMALL,
+        script -> {
+          GapCauses judge = script.lifetime.world.gapCauses;
+          Node reader = script.start();
+          Node sender = script.start();
+          script.connectOnly();
+          Tracked missed = script.submit(sender, 1).getFirst();
+          var notify = new Request.Notify(new Announcement(missed.id(), missed.transaction.size()));
+          judge.stepped(
+              reader.running().orElseThrow(),
+              wasAnnounced
+                  ? new Input.Received(new Caller(sender.id, ""), notify, new ReplyTo<>(1))
+                  : new Input.Stopping(),
+              List.of(
+                  new Effect.Publish(
+                      new NodeEvent.TransactionsMissed(List.of(missed.id()), Duration.ZERO))));
+          judge.onTold(reader, new Gap(0, 0, Gap.Cause.ABSENT));
+          script.connectAll();
+        });
+  }
+
+  private static Transcript sound(Scenario scenario, Consumer<Script> steps) {
+    return Script.run(scenario, PlantedBug.NONE, steps);
+  }
+
+  private static Transcript withTopics(Consumer<Script> steps) {
+    return Script.runWithTopics(Scenario.small(true, 2), Messaging.Bug.NONE, steps);
+  }
+
+  /** Shows the judge an effect that the node's core has not had. */
+  private static void pretend(Script script, Node node, Effect effect) {
+    script.lifetime.world.outboxCheck.stepped(
+        node.running().orElseThrow(), new Input.Stopping(), List.of(effect));
+  }
+
+  /** Shows the judge a second delivery of a transaction that the node has forgotten. */
+  private static void repeat(Script script, Node node, Tracked tracked, Node sender) {
+    World world = script.lifetime.world;
+    assertThat(world.holdings.copies(node, tracked).getFirst().forgottenAt)
+        .isNotEqualTo(Holdings.NEVER);
+    long last = node.history.lastSequence();
+    world.ledger.delivered(
+        node,
+        new Delivery(
+            last + 1,
+            tracked.id(),
+            tracked.transaction.size(),
+            Instant.EPOCH,
+            Optional.of(sender.id)));
+    node.history.truncateAfter(last);
+  }
+
+  private static void assertBreaks(Transcript life, Promise promise, String words) {
+    assertThat(life.broken().get(promise)).as(life::toString).contains(words);
+  }
+}
