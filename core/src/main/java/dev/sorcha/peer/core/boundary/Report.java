@@ -74,7 +74,7 @@ public sealed interface Report {
    * Replies to {@link Input.InquiryAsked}.
    *
    * @param passed for each mark, the highest answer of a neighbour whose log was read afterwards;
-   *     empty if logs had to be read, and none was or a transaction could not be saved
+   *     empty if logs had to be read, and there was none or a read has failed
    */
   record Inquired(Optional<List<Long>> passed) implements Report {}
 

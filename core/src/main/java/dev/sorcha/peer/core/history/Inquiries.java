@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  * then reads their logs.
  *
  * <p>Invariants: one inquiry runs at a time, and each neighbour has at most one open question. An
- * answer counts only if its sender's log was read fully afterwards. After a useful answer, so are
- * the logs of all other linked members, unless they drop out.
+ * answer counts only if its sender's log was read fully afterwards. A failed read is no evidence,
+ * so the topics get a result only if the logs of all other linked members were read too.
  *
  * <p>Nobody reads a leaf's log. It is asked only about its own streams, and answers for what has
  * left its outbox.
@@ -113,7 +113,12 @@ public final class Inquiries {
     Optional<List<Long>> result() {
       List<PeerId> read = logsWith(FullRead.Status.DONE);
       boolean lacksLog = read.isEmpty() && request.needsLog();
-      if (isReading && (lacksLog || !logsWith(FullRead.Status.NOT_SAVED).isEmpty())) {
+      // A comparison gives nothing up. It goes on, and fetches from the leaf what it still lacks.
+      boolean hasFailed =
+          request.asker() == Asker.TOPICS
+              ? read.size() < reads.size()
+              : !logsWith(FullRead.Status.NOT_SAVED).isEmpty();
+      if (isReading && (lacksLog || hasFailed)) {
         return Optional.empty();
       }
       List<List<Long>> counted =

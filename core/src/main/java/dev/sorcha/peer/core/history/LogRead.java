@@ -361,11 +361,7 @@ final class LogRead {
 
   /** Asks again for what neither gossip nor the neighbour's outbox has brought, or gives it up. */
   void onTick(Instant now, Effects out) {
-    // A check also renews the progress of a large body, and so must come before the stall timeout.
-    Duration pause =
-        Duration.ofSeconds(
-            Math.min(
-                1L << Math.min(retries, MAX_DOUBLINGS), config.stallTimeout().toSeconds() / 2));
+    Duration pause = Duration.ofSeconds(1L << Math.min(retries, MAX_DOUBLINGS));
     if (Ages.later(progressAt, retriedAt).plus(pause).isAfter(now)) {
       return;
     }
@@ -373,7 +369,6 @@ final class LogRead {
     boolean isRecheck = retriedAt.isAfter(progressAt);
     retries++;
     retriedAt = now;
-    boolean hasGivenUpLarge = false;
     for (ReadPage page : pages) {
       page.in(ReadPage.State.DEFERRED).forEach(what -> page.move(what.id(), ReadPage.State.WANTED));
       List<Announcement> again = new ArrayList<>();
@@ -391,14 +386,12 @@ final class LogRead {
         } else if (isRecheck
             && (page.retried().isPresent() || progressAt.plus(timeout).isBefore(now))) {
           page.giveUp(what.id());
-          hasGivenUpLarge |= what.sizeBytes() > Frame.MAX_WHOLE;
         } else {
           again.add(what);
         }
       }
       local.fetch(peer, again, now, out);
     }
-    progressAt = hasGivenUpLarge ? now : progressAt;
   }
 
   /** Whether no response of the neighbour or the store is outstanding. */
@@ -437,18 +430,9 @@ final class LogRead {
     return !isQuiet() && progressAt.isBefore(since) && !line.isSendingSince(peer, since);
   }
 
-  /**
-   * Whether the read has made no progress for long, although it does not wait for its turn. Only a
-   * whole body is progress, so the time for one on the slowest line is added. A large body stalls
-   * nothing, because it either arrives or is given up, and the rest of the log is read then.
-   */
+  /** Whether the read has made no progress for long, although it does not wait for its turn. */
   boolean isStalled(Instant now) {
-    Duration oneBody = LineActivity.slowestTime(Math.min(fetchingBytes, Frame.MAX_WHOLE));
-    return !wantsTurn()
-        && progressAt.plus(config.stallTimeout()).plus(oneBody).isBefore(now)
-        && pages.stream()
-            .flatMap(page -> page.in(ReadPage.State.AWAITED).stream())
-            .noneMatch(what -> what.sizeBytes() > Frame.MAX_WHOLE);
+    return !wantsTurn() && progressAt.plus(config.stallTimeout()).isBefore(now);
   }
 
   /** Drops pages beyond a thousand waiting transactions, which bounds a read without the turn. */

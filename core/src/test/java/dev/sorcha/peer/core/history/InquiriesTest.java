@@ -13,7 +13,6 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
-import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.ReplyTo;
@@ -26,6 +25,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -108,19 +108,24 @@ final class InquiriesTest implements LogReader.Local {
   }
 
   @Test
-  void logIsAwaitedWhileALongBodyCrossesAThinLine() {
+  void readThatStallsOnAThinLineSettlesNothingUntilItHasEnded() {
     link(HUB, OTHER);
     inquire(false);
     answer(HUB, 7);
     page(HUB);
     isSending = true;
     page(OTHER, new Announcement(BODY.id(), Frame.MAX_WHOLE));
-    pass(15 * 60);
-    assertThat(results()).isEmpty();
+    pass(30 * 60);
+    assertThat(results()).containsExactly(Optional.empty());
 
-    pass((int) LineActivity.slowestTime(Frame.MAX_WHOLE).toSeconds());
+    reader.onBodies(OTHER, List.of(BODY), now, out);
+    reader.onStored(BODY.id(), now);
+    inquire(false);
+    answer(HUB, 7);
+    page(HUB);
+    page(OTHER);
 
-    assertResult(7);
+    assertThat(results().getLast()).contains(List.of(7L));
   }
 
   @Test
@@ -189,15 +194,23 @@ final class InquiriesTest implements LogReader.Local {
   }
 
   @Test
-  void logWithALargeBodyThatNeverArrivesStillCountsOnceThatIsGivenUp() {
+  void logWithALargeBodyThatNeverArrivesCountsOnceThatIsGivenUp() {
     link(HUB);
     inquire(false);
     answer(HUB, 7);
     page(HUB, new Announcement(BODY.id(), 5 << 20));
 
     pass(11 * 60);
+    assertThat(results()).containsExactly(Optional.empty());
 
-    assertResult(7);
+    inquire(false);
+    answer(HUB, 7);
+    page(HUB);
+    // The read asks for the body once more, but does not wait long for it.
+    long through = only(Effect.FindMissing.class, out.written()).getLast().through();
+    reader.onChecked(new Input.MissingFound(HUB, through, List.of(BODY.id())), now, out);
+    pass(10);
+    assertThat(results().getLast()).contains(List.of(7L));
   }
 
   @Test
@@ -214,7 +227,7 @@ final class InquiriesTest implements LogReader.Local {
   }
 
   @Test
-  void answerOfANeighbourThatUnlinksBeforeItsReadDoesNotCount() {
+  void neighbourThatUnlinksBeforeItsReadLeavesTheResultToTheNextInquiry() {
     link(HUB, OTHER);
     inquire(false);
     answer(OTHER, 2);
@@ -222,8 +235,12 @@ final class InquiriesTest implements LogReader.Local {
     inquiries.onPeerDown(HUB);
     reader.onPeerDown(HUB, now, out);
     page(OTHER);
+    assertThat(results()).containsExactly(Optional.empty());
 
-    assertResult(2);
+    inquire(true);
+    answer(OTHER, 2);
+    page(OTHER);
+    assertThat(results().getLast()).contains(List.of(2L));
   }
 
   @Test
@@ -244,7 +261,7 @@ final class InquiriesTest implements LogReader.Local {
   }
 
   @Test
-  void silentNeighbourDropsOut() {
+  void silentNeighbourLeavesNoResult() {
     link(HUB, OTHER);
     inquire(true);
     answer(HUB, 4);
@@ -252,7 +269,7 @@ final class InquiriesTest implements LogReader.Local {
     page(HUB);
     pass(32);
 
-    assertResult(4);
+    assertThat(results()).containsExactly(Optional.empty());
   }
 
   @Test
@@ -268,7 +285,7 @@ final class InquiriesTest implements LogReader.Local {
   }
 
   @Test
-  void neighbourThatKeepsRefusingDropsOut() {
+  void neighbourThatKeepsRefusingLeavesNoResult() {
     link(HUB, OTHER);
     inquire(false);
     answer(HUB, 7);
@@ -279,7 +296,19 @@ final class InquiriesTest implements LogReader.Local {
       pass(6);
     }
 
-    assertResult(7);
+    assertThat(results()).containsExactly(Optional.empty());
+  }
+
+  @Test
+  void silentNeighbourDoesNotKeepAHubFromAskingItsLeaf() {
+    List<Optional<List<Long>>> ended = new ArrayList<>();
+    link(HUB, OTHER);
+    inquiries.askMembers(MARKS, ended::add, now, out);
+    answer(HUB, 7);
+    page(HUB);
+    pass(64);
+
+    assertThat(ended).containsExactly(Optional.of(List.of(7L)));
   }
 
   @Test
