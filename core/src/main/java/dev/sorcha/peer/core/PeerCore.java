@@ -410,6 +410,7 @@ public final class PeerCore {
       case Input.Committed(var answers) -> onCommitted(answers, now, out);
       case Input.Accepted accepted -> submissions.onAccepted(accepted, now, out);
       case Input.Kept kept -> stored.onKept(kept, now, out);
+      case Input.Dropped dropped -> stored.onDropped(dropped, now, out);
       case Input.Flushed() -> stored.onFlushed(out);
       case Input.SaveFailed(var change, var detail) ->
           stored.onNotSaved(change, Report.Refusal.STORAGE_ERROR, detail, now, out);

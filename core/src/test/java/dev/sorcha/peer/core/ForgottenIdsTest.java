@@ -3,16 +3,19 @@ package dev.sorcha.peer.core;
 import static dev.sorcha.peer.core.Samples.START;
 import static dev.sorcha.peer.core.Samples.has;
 import static dev.sorcha.peer.core.Samples.info;
+import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
+import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /** A node that remembers 100 IDs offers only those that its peers can recognise. */
 final class ForgottenIdsTest {
 
+  private static final Transaction LATE = tx("late");
   private static final int CAPACITY = 100;
   private static final int IN_MEMORY = 52;
   private static final Duration YEAR = Duration.ofDays(365);
@@ -57,21 +61,88 @@ final class ForgottenIdsTest {
   }
 
   @Test
-  void recentTransactionThatOnlyTheStoreRecognisesIsNotRelayedAsNew() {
+  void droppedDuplicateIsNeitherRelayedNorOfferedNorFetchedAgain() {
     startsWith(0, _ -> START, Optional.empty());
     PeerId source = node.peerUp(1);
-    node.sends(node.peerUp(2), new Frame.Credit(false, 1 << 20));
+    PeerId other = node.peerUp(2);
+    node.sends(other, new Frame.Credit(false, 1 << 20));
+    node.announces(source, tx("first"));
+    node.written();
+    node.serves(source, tx("first"));
+    node.announces(source, LATE);
+    node.written();
 
-    fetchesAgain(source, tx("from a backlog"), 39);
-    node.announces(source, tx("new"));
-    assertThat(sent(Frame.Announce.class)).isEmpty();
-    node.serves(source, tx("new"));
-    node.happens(new Input.Kept(tx("new").id()));
+    node.serves(source, LATE);
+    node.happens(new Input.Dropped(LATE.id(), LATE.size()));
     node.passes(Duration.ofSeconds(1));
-
     assertThat(sent(Frame.Announce.class))
         .flatMap(Frame.Announce::entries)
-        .containsExactly(has(tx("new")));
+        .doesNotContain(has(LATE));
+
+    node.announces(other, LATE);
+    node.passes(Duration.ofSeconds(1));
+    assertThat(node.framesTo(other, node.written())).noneMatch(Frame.Get.class::isInstance);
+    assertThat(offeredTo(node.peerUp(3))).isEmpty();
+  }
+
+  @Test
+  void droppedDuplicateIsAcknowledgedOnlyAfterItsOriginHasHadItStored() {
+    startsWith(0, _ -> START, Optional.empty());
+    PeerId origin = node.peerUp(1);
+    node.pruned.add(LATE.id());
+    node.sends(origin, TestNode.announce(true, LATE));
+    node.written();
+    node.serves(origin, LATE);
+    node.happens(new Input.Dropped(LATE.id(), LATE.size()));
+    node.happens(new Input.Flushed());
+    node.passes(Duration.ofSeconds(1));
+    assertThat(sent(Frame.Stored.class)).isEmpty();
+
+    node.sends(origin, TestNode.announce(true, LATE));
+    node.written();
+    node.serves(origin, LATE);
+    assertThat(node.written())
+        .contains(new Effect.Save(new Change.Keep(LATE, origin, false, Change.Purpose.COPY)));
+
+    node.happens(new Input.Kept(LATE.id()));
+    node.passes(Duration.ofSeconds(1));
+    assertThat(sent(Frame.Stored.class)).hasSize(1);
+  }
+
+  @Test
+  void droppedLargeDuplicateIsAcknowledgedOnlyAfterItsOriginHasHadItStored() {
+    Transaction film = Pieces.body(17, 1);
+    startsWith(0, _ -> START, Optional.empty());
+    PeerId origin = node.peerUp(1);
+    node.pruned.add(film.id());
+    node.sends(origin, TestNode.announce(true, film));
+    assertThat(purposesWhileServing(origin, film)).containsExactly(Change.Purpose.DELIVERY);
+    node.happens(new Input.Dropped(film.id(), film.size()));
+    node.passes(Duration.ofSeconds(1));
+    assertThat(sent(Frame.Stored.class)).isEmpty();
+
+    node.sends(origin, TestNode.announce(true, film));
+    assertThat(purposesWhileServing(origin, film)).containsExactly(Change.Purpose.COPY);
+
+    node.happens(new Input.Kept(film.id()));
+    node.passes(Duration.ofSeconds(1));
+    assertThat(sent(Frame.Stored.class)).hasSize(1);
+  }
+
+  private List<Change.Purpose> purposesWhileServing(PeerId peer, Transaction body) {
+    node.written();
+    node.sends(peer, new Frame.Large.Contents(body.id(), Pieces.manifest(body)));
+    for (int index = 0; index < Chunk.countOf(body.size()); index++) {
+      node.happens(new Input.BatchEnded());
+      node.sends(peer, new Frame.Large.Piece(body.id(), index, Pieces.of(body, index)));
+      node.happens(new Input.Staged(body.id(), index));
+    }
+    List<Change> saved =
+        only(Effect.Save.class, node.written()).stream().map(Effect.Save::change).toList();
+    return saved.stream()
+        .filter(Change.Large.Keep.class::isInstance)
+        .map(it -> ((Change.Large.Keep) it).purpose())
+        .toList();
   }
 
   private void fetchesAgain(PeerId source, Transaction body, long laterRecords) {

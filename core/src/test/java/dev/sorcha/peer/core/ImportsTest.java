@@ -72,7 +72,9 @@ final class ImportsTest {
     node.written();
     imports(true, ONE, TWO);
     assertThat(saved(node.written()))
-        .containsExactly(new Change.Keep(ONE, WRITER, false), new Change.Keep(TWO, WRITER, true));
+        .containsExactly(
+            new Change.Keep(ONE, WRITER, false, Change.Purpose.COPY),
+            new Change.Keep(TWO, WRITER, true, Change.Purpose.COPY));
     node.happens(new Input.Kept(ONE.id(), false, false));
     node.happens(new Input.Kept(TWO.id(), false, false));
     assertThat(told(node.written())).isEmpty();
@@ -225,7 +227,8 @@ final class ImportsTest {
       node.happens(new Input.Staged(large.id(), chunkIndex));
     }
     assertThat(saved(node.written()))
-        .containsExactly(new Change.Large.Keep(large.id(), large.size(), WRITER));
+        .containsExactly(
+            new Change.Large.Keep(large.id(), large.size(), WRITER, Change.Purpose.COPY));
     node.happens(new Input.Kept(large.id()));
     assertThat(told(node.written())).hasSize(1);
     assertThat(listedFor(neighbour)).containsExactly(has(large));

@@ -185,14 +185,15 @@ final class RepairingTest {
     PeerId peer = node.peerUp(1);
     storeWants(what);
 
-    Change.Large.Keep repair = new Change.Large.Keep(film.id(), film.size(), peer, true);
+    Change.Large.Keep repair =
+        new Change.Large.Keep(film.id(), film.size(), peer, Change.Purpose.REPAIR);
     assertThat(savedWhileServing(peer, film)).contains(repair);
 
     node.happens(new Input.SaveFailed(repair, "pruned"));
     node.sends(peer, new Frame.Announce(List.of(what), true));
     node.happens(new Input.BatchEnded());
     assertThat(savedWhileServing(peer, film))
-        .contains(new Change.Large.Keep(film.id(), film.size(), peer, false));
+        .contains(new Change.Large.Keep(film.id(), film.size(), peer));
   }
 
   private List<Change> savedWhileServing(PeerId peer, Transaction body) {

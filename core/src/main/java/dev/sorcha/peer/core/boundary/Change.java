@@ -38,14 +38,25 @@ public sealed interface Change {
     }
   }
 
+  /** Why a body from a peer is saved. This matters only if the log has forgotten its ID. */
+  enum Purpose {
+    /** It seems new. If the ID is among the displaced ones, the reply is {@link Input.Dropped}. */
+    DELIVERY,
+
+    /** An outbox or an operator needs its bytes on this disk, even if it is delivered again. */
+    COPY,
+
+    /** It was fetched for a damaged record, and must not become a new delivery. */
+    REPAIR
+  }
+
   /**
    * Saves a verified body from a peer, with its position in the delivery log. The store replies
    * with {@link Input.Kept} before the fsync, because no peer has an acknowledgement at that point.
    *
    * @param urgent whether a submitter waits for the acknowledgement: the store then flushes the
    *     group of this change at once, and many changes together
-   * @param isRepair whether it was fetched for a damaged record. If the store has forgotten the ID
-   *     since, it drops the body without a reply, so that it does not become a new delivery
+   * @param purpose the store drops a repair without a reply if it has forgotten the ID since
    * @param firstSeen when an old transaction reached the peer; the log keeps that time, so that
    *     others do not take it for a new one
    */
@@ -53,23 +64,23 @@ public sealed interface Change {
       Transaction transaction,
       PeerId from,
       boolean urgent,
-      boolean isRepair,
+      Purpose purpose,
       Optional<Instant> firstSeen)
       implements OfBody {
 
     /** A body that is not old. */
-    public Keep(Transaction transaction, PeerId from, boolean urgent, boolean isRepair) {
-      this(transaction, from, urgent, isRepair, Optional.empty());
+    public Keep(Transaction transaction, PeerId from, boolean urgent, Purpose purpose) {
+      this(transaction, from, urgent, purpose, Optional.empty());
     }
 
-    /** A body that is no repair. */
+    /** A body that seems new. */
     public Keep(Transaction transaction, PeerId from, boolean urgent) {
-      this(transaction, from, urgent, false);
+      this(transaction, from, urgent, Purpose.DELIVERY);
     }
 
     /** A body that replaces a damaged copy. */
     public static Keep repair(Transaction transaction, PeerId from) {
-      return new Keep(transaction, from, false, true);
+      return new Keep(transaction, from, false, Purpose.REPAIR);
     }
 
     /** A body that may wait for the next regular fsync. */
@@ -94,22 +105,20 @@ public sealed interface Change {
      * Turns the staged chunks from peers, which are complete and match this ID, into a transaction.
      * The store replies with {@link Input.Kept}.
      *
-     * @param isRepair whether they were fetched for a damaged record. If the store has forgotten
-     *     the ID since, it replies with {@link Input.SaveFailed}, so that nothing is delivered
-     *     again
+     * @param purpose a repair ends with {@link Input.SaveFailed} if the store has forgotten the ID
      * @param firstSeen as in {@link Change.Keep}
      */
-    record Keep(TxId id, int sizeBytes, PeerId from, boolean isRepair, Optional<Instant> firstSeen)
+    record Keep(TxId id, int sizeBytes, PeerId from, Purpose purpose, Optional<Instant> firstSeen)
         implements Large, OfBody {
 
       /** A body that is not old. */
-      public Keep(TxId id, int sizeBytes, PeerId from, boolean isRepair) {
-        this(id, sizeBytes, from, isRepair, Optional.empty());
+      public Keep(TxId id, int sizeBytes, PeerId from, Purpose purpose) {
+        this(id, sizeBytes, from, purpose, Optional.empty());
       }
 
-      /** A body that is no repair. */
+      /** A body that seems new. */
       public Keep(TxId id, int sizeBytes, PeerId from) {
-        this(id, sizeBytes, from, false);
+        this(id, sizeBytes, from, Purpose.DELIVERY);
       }
     }
 

@@ -493,6 +493,12 @@ public sealed interface Input {
     }
   }
 
+  /**
+   * A body from a peer was not saved, because this node has delivered it before. Only its displaced
+   * ID is on the disk, so it counts as known, but not as held.
+   */
+  record Dropped(TxId id, int sizeBytes) implements OfStore {}
+
   /** An fsync has returned: all earlier commits survive a power cut. */
   record Flushed() implements OfStore {}
 

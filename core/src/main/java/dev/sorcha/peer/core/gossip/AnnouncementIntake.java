@@ -277,7 +277,7 @@ public final class AnnouncementIntake {
       if (!holdings.isSeen(one.what().id())) {
         taken.add(one);
       } else if (one.wantsCustody()) {
-        acks.confirm(one.from(), one.what().id());
+        onCustodyWanted(one.from(), one.what());
       }
     }
     large.clear();

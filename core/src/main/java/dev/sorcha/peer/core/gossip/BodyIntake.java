@@ -110,7 +110,7 @@ public final class BodyIntake {
       return;
     }
     if (firstSeen.isPresent() && pulls.announcersOf(id).isEmpty()) {
-      out.save(new Change.Keep(body, from, false, false, firstSeen));
+      out.save(new Change.Keep(body, from, false, Change.Purpose.DELIVERY, firstSeen));
       return;
     }
     pulls.onArrived(id);

@@ -433,6 +433,21 @@ public final class Gossip {
   }
 
   /**
+   * The store has dropped a body as a duplicate. It counts as seen, so that it is not fetched
+   * again, but is neither offered nor acknowledged. A peer that wants custody asks again.
+   */
+  public void onDropped(Announcement what) {
+    TxId id = what.id();
+    holdings.onKept(id);
+    holdings.onHeld(what);
+    holdings.seen().gone(id);
+    pulls.onDone(id);
+    acks.onSaveFailed(id);
+    announcer.forget(id);
+    neighbours.withdraw(id);
+  }
+
+  /**
    * A body from a peer could not be saved. It does not count as known, no peer gets an
    * acknowledgement, and the next announcement saves it again. While it is in memory it is
    * announced and served: a node whose disk has failed still relays.
@@ -455,12 +470,6 @@ public final class Gossip {
       announcer.forget(id);
       neighbours.withdraw(id);
     }
-  }
-
-  /** Withdraws what is unsent about a transaction from the peers that take pushes and reconcile. */
-  public void withdrawAnnouncements(TxId id) {
-    neighbours.deferred().withdraw(id);
-    neighbours.all().stream().filter(Neighbour::takesPushes).forEach(it -> it.withdraw(id));
   }
 
   /** The damaged bytes of a transaction are on the disk again. */

@@ -94,7 +94,12 @@ public final class Holdings {
     if (saving.put(transaction.id(), new Saving(transaction, pushedBy)) == null) {
       savingBytes += transaction.size();
     }
-    out.save(new Change.Keep(transaction, from, urgent));
+    out.save(new Change.Keep(transaction, from, urgent, purposeOf(transaction.id())));
+  }
+
+  /** A seen transaction is fetched only for a peer that wants custody of it. */
+  public Change.Purpose purposeOf(TxId id) {
+    return seen.contains(id) ? Change.Purpose.COPY : Change.Purpose.DELIVERY;
   }
 
   /**
@@ -105,7 +110,7 @@ public final class Holdings {
     if (saving.putIfAbsent(transaction.id(), new Saving(transaction, Optional.empty())) == null) {
       savingBytes += transaction.size();
     }
-    out.save(new Change.Keep(transaction, from, urgent));
+    out.save(new Change.Keep(transaction, from, urgent, Change.Purpose.COPY));
   }
 
   /** Notes an own submission that peers may get while its fsync runs. */

@@ -50,11 +50,10 @@ public final class Reconcile {
     boolean isSendingBacklog();
 
     /**
-     * Takes over what a peer has named in a round, if this node may have had and forgotten it.
-     *
-     * @return false if gossip is to fetch it at once
+     * Whether what a peer names is left to the read that follows the round. After a long backlog,
+     * gossip would fetch many bodies that the store then drops as duplicates.
      */
-    boolean takeOverClaims(PeerId peer, List<Announcement> claims, Instant now);
+    boolean leavesClaimsToRead(PeerId peer, Instant now);
 
     /** Reads a peer's log, and ends in {@link #onLogRead}. */
     void read(PeerId peer, Instant now);

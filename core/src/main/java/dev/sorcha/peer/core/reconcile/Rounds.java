@@ -344,7 +344,7 @@ final class Rounds {
         lacking.add(entry);
       }
     }
-    if (logs.takeOverClaims(partner.id, lacking, now)) {
+    if (logs.leavesClaimsToRead(partner.id, now)) {
       return List.of();
     }
     partner.claims(lacking.stream().map(Announcement::id).toList());

@@ -278,15 +278,11 @@ public final class Transfers {
     return source != null && !source.asked.isEmpty();
   }
 
-  /**
-   * A chunk is on disk.
-   *
-   * @param isRepair whether the body replaces a damaged copy
-   */
+  /** A chunk is on disk. */
   public void onStaged(
       TxId id,
       int chunkIndex,
-      boolean isRepair,
+      Change.Purpose purpose,
       Optional<Instant> firstSeen,
       Instant now,
       Effects out) {
@@ -307,7 +303,7 @@ public final class Transfers {
               Duration.between(transfer.since, now)));
       out.save(
           new Change.Large.Keep(
-              id, transfer.sizeBytes(), transfer.from.orElseThrow(), isRepair, firstSeen));
+              id, transfer.sizeBytes(), transfer.from.orElseThrow(), purpose, firstSeen));
     }
   }
 

@@ -356,6 +356,7 @@ final class GossipTest {
     gossip.onAnnounce(B, List.of(large), false, now, out);
     gossip.onLargeHeld(large, List.of());
     assertThat(gossip.announcements().takeLarge()).isEmpty();
+    verified(large.id());
     List<Effect> written = written();
     assertThat(framesTo(A, written)).containsExactly(new Frame.Stored(List.of(large.id())));
     assertThat(framesTo(B, written)).isEmpty();

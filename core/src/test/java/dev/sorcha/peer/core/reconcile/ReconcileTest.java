@@ -536,7 +536,7 @@ final class ReconcileTest {
     }
 
     @Override
-    public boolean takeOverClaims(PeerId peer, List<Announcement> claims, Instant now) {
+    public boolean leavesClaimsToRead(PeerId peer, Instant now) {
       return false;
     }
 

@@ -104,7 +104,8 @@ final class TransfersTest {
   private void saved() {
     for (Change.Large.Stage stage : staged()) {
       then(out ->
-          transfers.onStaged(stage.id(), stage.chunkIndex(), false, Optional.empty(), now, out));
+          transfers.onStaged(
+              stage.id(), stage.chunkIndex(), Change.Purpose.DELIVERY, Optional.empty(), now, out));
     }
   }
 

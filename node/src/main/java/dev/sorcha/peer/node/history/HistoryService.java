@@ -111,11 +111,11 @@ public final class HistoryService {
    */
   public Change byWallClock(Change change) {
     return switch (change) {
-      case Change.Keep(var transaction, var from, var urgent, var isRepair, var firstSeen)
+      case Change.Keep(var transaction, var from, var urgent, var purpose, var firstSeen)
           when firstSeen.isPresent() ->
-          new Change.Keep(transaction, from, urgent, isRepair, firstSeen.map(this::byWallClock));
-      case Change.Large.Keep(var id, var size, var from, var isRepair, var firstSeen) ->
-          new Change.Large.Keep(id, size, from, isRepair, firstSeen.map(this::byWallClock));
+          new Change.Keep(transaction, from, urgent, purpose, firstSeen.map(this::byWallClock));
+      case Change.Large.Keep(var id, var size, var from, var purpose, var firstSeen) ->
+          new Change.Large.Keep(id, size, from, purpose, firstSeen.map(this::byWallClock));
       default -> change;
     };
   }

@@ -60,7 +60,9 @@ final class HistoryFileTest {
     try (TransactionStore store = open(StoreConfig.DEFAULT)) {
       keep(store, 1, 1);
       assertThat(load(store).history().old()).isZero();
-      store.save(new Change.Keep(transaction(2), WRITER, false, false, Optional.of(Instant.EPOCH)));
+      store.save(
+          new Change.Keep(
+              transaction(2), WRITER, false, Change.Purpose.DELIVERY, Optional.of(Instant.EPOCH)));
       keep(store, 3, 3);
 
       assertThat(load(store).history().old()).isEqualTo(2);

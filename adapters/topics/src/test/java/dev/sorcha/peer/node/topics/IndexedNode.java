@@ -184,7 +184,7 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   }
 
   private void keep(byte[] bytes) {
-    store.save(new Change.Keep(Transaction.owning(bytes), HUB, false, false));
+    store.save(new Change.Keep(Transaction.owning(bytes), HUB));
   }
 
   void arrive(String envelopes) {

@@ -89,7 +89,9 @@ public final class Imports {
           announcer.addIfNew(new Announcement(transaction.id(), transaction.size()));
           gossip.holdings().onImported(transaction, imported.from(), urgent, out);
         } else {
-          out.save(new Change.Keep(transaction, imported.from(), urgent, false, imported.oldAt()));
+          out.save(
+              new Change.Keep(
+                  transaction, imported.from(), urgent, Change.Purpose.COPY, imported.oldAt()));
         }
       }
     }
@@ -121,7 +123,8 @@ public final class Imports {
   public void onStaged(TxId id, Effects out) {
     Staging body = staging.get(id);
     if (body != null && --body.chunks == 0) {
-      out.save(new Change.Large.Keep(id, body.sizeBytes, body.from, false, body.oldAt));
+      out.save(
+          new Change.Large.Keep(id, body.sizeBytes, body.from, Change.Purpose.COPY, body.oldAt));
     }
   }
 

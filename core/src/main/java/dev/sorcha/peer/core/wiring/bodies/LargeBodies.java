@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.wiring.bodies;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
@@ -269,7 +270,9 @@ public final class LargeBodies {
 
   public void onStaged(
       TxId id, int chunkIndex, Optional<Instant> firstSeen, Instant now, Effects out) {
-    transfers.onStaged(id, chunkIndex, repairs.containsKey(id), firstSeen, now, out);
+    Change.Purpose purpose =
+        repairs.containsKey(id) ? Change.Purpose.REPAIR : gossip.holdings().purposeOf(id);
+    transfers.onStaged(id, chunkIndex, purpose, firstSeen, now, out);
   }
 
   public void onSaveFailed(TxId id, String detail, Effects out) {
@@ -298,6 +301,11 @@ public final class LargeBodies {
           gossip.onLargeHeld(what, arrived.wantCustody());
           gossip.bodies().onLargeLearned(what, arrived.informed(), isOld, now, out);
         });
+  }
+
+  /** The store has dropped a body as a duplicate, so its transfer ends without an announcement. */
+  public void onDropped(TxId id) {
+    var _ = transfers.onKept(id);
   }
 
   /** An own submission is durable. Returns the peers that had announced it before. */

@@ -14,7 +14,6 @@ import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.guard.Budgets;
-import dev.sorcha.peer.core.history.ClaimLookups;
 import dev.sorcha.peer.core.history.Cursors;
 import dev.sorcha.peer.core.history.Inquiries;
 import dev.sorcha.peer.core.history.LeafPages;
@@ -108,7 +107,6 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   private final Budgets budgets;
   private final Cursors cursors;
   private final LogReader reader;
-  private final ClaimLookups claimLookups = new ClaimLookups();
   private final LogServer server;
   private final LeafReads leaves;
   private final Inquiries inquiries;
@@ -328,8 +326,6 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
         server.onLeft(peer, out);
         leaves.bodies().onLeft(peer, out);
       }
-      case Input.MissingFound found when claimLookups.awaits(found) ->
-          gossip.onReconciled(found.peer(), claimLookups.onChecked(found), now, out);
       case Input.MissingFound found when hints.reader().awaits(found) ->
           hints.reader().onChecked(found);
       case Input.MissingFound found -> reader.onChecked(found, now, out);
@@ -373,7 +369,6 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     // An inquiry requests reads, and ends with them.
     inquiries.advance(now, out);
     reader.onBatchEnded(now, out);
-    claimLookups.onBatchEnded(out);
     inquiries.advance(now, out);
     gossip.pause().setPaused(reader.priority().isActive());
     if (unmeasured > config.gossip().seenCapacity() / 8) {
@@ -594,17 +589,10 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   }
 
   @Override
-  public boolean takeOverClaims(PeerId peer, List<Announcement> claims, Instant now) {
-    if (!cursors.memory().beginsWithBacklog()) {
-      return false;
-    }
-    if (reader.priority().canReadLater(peer)
-        && (peers.isMember(peer) || !peers.isLargeNetwork(now))) {
-      // The read that follows the round fetches them.
-      return true;
-    }
-    claimLookups.add(peer, claims);
-    return true;
+  public boolean leavesClaimsToRead(PeerId peer, Instant now) {
+    return cursors.memory().beginsWithBacklog()
+        && reader.priority().canReadLater(peer)
+        && (peers.isMember(peer) || !peers.isLargeNetwork(now));
   }
 
   @Override

@@ -60,13 +60,10 @@ public final class StoreResults {
    */
   public void onKept(Input.Kept kept, Instant now, Effects out) {
     TxId id = kept.id();
-    boolean seemedNew = !imports.isSaving(id) && !gossip.holdings().isSeen(id);
-    boolean isOld = seemedNew && kept.laterRecords() >= gossip.seen().maxOffered();
-    if (seemedNew && kept.already() && !isOld) {
-      // It came with a backlog. A peer takes an announced transaction for new, but looks up one
-      // that a round names among its displaced IDs, so it is left to the rounds.
-      gossip.withdrawAnnouncements(id);
-    }
+    boolean isOld =
+        !imports.isSaving(id)
+            && kept.laterRecords() >= gossip.seen().maxOffered()
+            && !gossip.holdings().isSeen(id);
     gossip.onKept(id);
     unsaved.onKept(id);
     if (kept.flushed()) {
@@ -82,6 +79,16 @@ public final class StoreResults {
     catchUp.onKept(id, now, out);
     catchUp.recovery().comparisons().onStored();
     imports.onKept(id, kept.flushed(), kept.already(), out);
+  }
+
+  /** The store has recognised a duplicate. Whatever waits for the transaction goes on. */
+  public void onDropped(Input.Dropped dropped, Instant now, Effects out) {
+    TxId id = dropped.id();
+    gossip.onDropped(new Announcement(id, dropped.sizeBytes()));
+    large.onDropped(id);
+    unsaved.onKept(id);
+    catchUp.onKept(id, now, out);
+    catchUp.recovery().comparisons().onStored();
   }
 
   /** An fsync has returned. */

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.store.engine;
 
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.delivery.DeliveryRange;
 import dev.sorcha.peer.node.store.disk.DiskSpaceMonitor;
@@ -16,6 +17,7 @@ import dev.sorcha.peer.node.store.sql.BestEffortFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -84,13 +86,18 @@ record GroupCommit(
   }
 
   private void write(List<Change.OfBody> bodies, boolean mayRepeat) {
+    // First, because a failed look-up reopens the files.
+    Set<TxId> displaced =
+        bodies.isEmpty() || !file.isOpen()
+            ? Set.of()
+            : retention.findDisplaced(bodies.stream().map(WriteBatch::idOf));
     if (bodies.isEmpty() || !file.isOpen()) {
       bodies.forEach(body -> refuse(body, file.failure()));
       return;
     }
     WriteBatch group = newGroup.get();
     try {
-      group.write(bodies, sink).forEach(retention::added);
+      group.write(bodies, displaced, sink).forEach(retention::added);
     } catch (WriteBatch.RepairFailed e) {
       onRepairFailure(group, bodies, mayRepeat, e);
       return;

@@ -112,7 +112,7 @@ public final class LogPages {
 
   /**
    * Looks up which transactions the log lacks. If the log cannot be read, a save still recognises
-   * its duplicates. That is not so for displaced IDs, so the look-up fails without them. Never
+   * its duplicates. It needs the displaced IDs too, so the look-up fails without them. Never
    * blocks.
    *
    * @param needsBodies whether a transaction whose body is pruned counts as lacking

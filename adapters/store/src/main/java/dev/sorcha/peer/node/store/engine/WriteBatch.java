@@ -90,6 +90,7 @@ final class WriteBatch {
   /** The transactions whose damaged copies this batch writes again. */
   private final Set<TxId> repairing = new HashSet<>();
 
+  private Set<TxId> displaced = Set.of();
   private Set<TxId> discarded = Set.of();
   private @Nullable String requeueFailure;
   private long queuedBytes;
@@ -122,12 +123,15 @@ final class WriteBatch {
   /**
    * Appends the new bodies to the log.
    *
+   * @param displaced those of their IDs that the store keeps outside the log
    * @param sink learns which submissions peers may get while the fsync runs, and which have left
    *     the backlog
    * @return their records
    * @throws IOException if none of them counts as written
    */
-  List<LogRecord> write(List<Change.OfBody> changes, Consumer<Input> sink) throws IOException {
+  List<LogRecord> write(List<Change.OfBody> changes, Set<TxId> displaced, Consumer<Input> sink)
+      throws IOException {
+    this.displaced = displaced;
     repair.abort();
     maybeKnown = log.reads().candidates(changes.stream().map(WriteBatch::idOf).toList());
     for (Change.OfBody change : changes) {
@@ -165,7 +169,7 @@ final class WriteBatch {
     return written;
   }
 
-  private static TxId idOf(Change.OfBody change) {
+  static TxId idOf(Change.OfBody change) {
     return switch (change) {
       case Change.Accept it -> it.transaction().id();
       case Change.Keep it -> it.transaction().id();
@@ -173,6 +177,11 @@ final class WriteBatch {
       case Change.Large.Keep it -> it.id();
       case Change.Large.Stage it -> it.id();
     };
+  }
+
+  private static boolean isFor(Change.Purpose purpose, Change.OfBody change) {
+    return (change instanceof Change.Keep small && small.purpose() == purpose)
+        || (change instanceof Change.Large.Keep large && large.purpose() == purpose);
   }
 
   private static OutboxAccount accountOf(Change.OfBody change) {
@@ -290,11 +299,14 @@ final class WriteBatch {
     TxId id = record.id();
     LogRecord here = records.get(id);
     Optional<Long> sequence = here == null ? knownSequence(id) : Optional.of(here.sequence());
-    if (sequence.isEmpty() && change instanceof Change.Keep keep && keep.isRepair()) {
+    if (sequence.isEmpty() && isFor(Change.Purpose.REPAIR, change)) {
+      if (record.is(LogRecord.LARGE)) {
+        answers.add(() -> new Input.SaveFailed(change, "it was pruned during its repair"));
+      }
       return;
     }
-    if (sequence.isEmpty() && change instanceof Change.Large.Keep keep && keep.isRepair()) {
-      answers.add(() -> new Input.SaveFailed(change, "it was pruned during its repair"));
+    if (sequence.isEmpty() && isFor(Change.Purpose.DELIVERY, change) && displaced.contains(id)) {
+      answers.add(() -> dropped(record));
       return;
     }
     RecordRepair.Copy copy =
@@ -365,6 +377,13 @@ final class WriteBatch {
       stages.end(record.id());
     }
     return new Input.Kept(record.id(), !log.isUnflushed(), already, laterRecords);
+  }
+
+  private Input.OfStore dropped(LogRecord record) {
+    if (record.is(LogRecord.LARGE)) {
+      stages.end(record.id());
+    }
+    return new Input.Dropped(record.id(), record.sizeBytes());
   }
 
   /** Answers the submission of a known transaction that was not in the outbox. */

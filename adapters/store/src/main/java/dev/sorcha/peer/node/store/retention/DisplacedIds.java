@@ -13,9 +13,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Keeps IDs that leave the log while an unfinished read of another log may still list them. The
@@ -40,6 +43,10 @@ public final class DisplacedIds {
 
   DisplacedIds(QueueFile file) {
     this.file = file;
+  }
+
+  void countRows() throws StoreException {
+    count.set(file.query(on -> Sql.number(on, "SELECT count(*) FROM displaced_ids")));
   }
 
   /** See {@link IdHolds#keepsSince}. Any thread. */
@@ -109,7 +116,7 @@ public final class DisplacedIds {
       return false;
     }
     if (file.query(on -> Sql.number(on, "SELECT EXISTS " + released, through)) == 0) {
-      count.set(file.query(on -> Sql.number(on, "SELECT count(*) FROM displaced_ids")));
+      countRows();
       deletedThrough = through;
       return false;
     }
@@ -117,6 +124,17 @@ public final class DisplacedIds {
         false,
         on -> Sql.update(on, "DELETE FROM displaced_ids WHERE number IN " + released, through));
     return true;
+  }
+
+  /** Returns those IDs that the table has. It is usually empty, and is then not read. */
+  Set<TxId> among(Stream<TxId> ids) throws StoreException {
+    if (count.get() == 0) {
+      return Set.of();
+    }
+    List<TxId> all = ids.toList();
+    Set<TxId> known = new HashSet<>(all);
+    file.query(on -> unknown(on, all)).forEach(known::remove);
+    return known;
   }
 
   /** Returns those IDs that the table does not have. */

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -162,6 +163,7 @@ public final class Retention {
   /** Sums what the log has, and exempts pending transactions behind the marks. */
   public void load() throws StoreException {
     file.query(this::countSuspended);
+    displaced.countRows();
     ages.load(file.query(RetentionAges::read), transactions.last());
     stoppedInPartition = horizon.marks().isInPartition();
     // A partition that was suspected when the node stopped ends with that run.
@@ -280,6 +282,20 @@ public final class Retention {
 
   public DisplacedIds displacedIds() {
     return displaced;
+  }
+
+  /**
+   * Returns those IDs that have left the log, but still show a duplicate. An archive wants their
+   * bodies back. If the table cannot be read, a repeat is better than a node that stores nothing.
+   */
+  public Set<TxId> findDisplaced(Stream<TxId> ids) {
+    try {
+      return limits.isArchive() ? Set.of() : displaced.among(ids);
+    } catch (StoreException e) {
+      log.warn(
+          "cannot look up displaced IDs, so transactions may be delivered twice: {}", e.toString());
+      return Set.of();
+    }
   }
 
   /**

@@ -100,7 +100,9 @@ final class LargeStoreTest {
     try (OpenStore open = OpenStore.in(folder)) {
       stageFromAPeer(open, COUNT);
 
-      Input answer = open.answerTo(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE, true));
+      Input answer =
+          open.answerTo(
+              new Change.Large.Keep(FILM.id(), FILM.size(), ALICE, Change.Purpose.REPAIR));
 
       assertThat(answer).isInstanceOf(Input.SaveFailed.class);
       assertThat(open.store.deliveriesAfter(0, 10)).isEmpty();

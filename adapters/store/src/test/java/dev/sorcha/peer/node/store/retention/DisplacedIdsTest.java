@@ -47,6 +47,51 @@ final class DisplacedIdsTest {
   }
 
   @Test
+  void lateRelayOfADisplacedTransactionIsDroppedAlsoAfterARestart() throws Exception {
+    var late = transaction("peer 0");
+    Input dropped = new Input.Dropped(late.id(), late.size());
+    try (OpenStore open = OpenStore.in(folder, CONFIG)) {
+      open.store.displacedIds().keepSince(Optional.of(Instant.MIN));
+      store(open, 30);
+
+      assertThat(open.answerTo(new Change.Keep(late, ALICE))).isEqualTo(dropped);
+    }
+    try (OpenStore open = OpenStore.in(folder, CONFIG)) {
+      assertThat(open.answerTo(new Change.Keep(late, ALICE))).isEqualTo(dropped);
+      assertThat(open.store.lastSequence()).isEqualTo(30);
+    }
+  }
+
+  @Test
+  void displacedTransactionIsStoredForASubmitterOrAnOutbox() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, CONFIG)) {
+      var copied = transaction("peer 1");
+      open.store.displacedIds().keepSince(Optional.of(Instant.MIN));
+      store(open, 30);
+
+      assertThat(open.accept(transaction("peer 0"))).isEqualTo(31);
+      assertThat(open.answerTo(new Change.Keep(copied, ALICE, false, Change.Purpose.COPY)))
+          .isInstanceOf(Input.Kept.class);
+      open.keep(copied, ALICE);
+      assertThat(open.store.lastSequence()).isEqualTo(32);
+    }
+  }
+
+  @Test
+  void newTransactionIsStoredWhileTheTableCannotBeRead() throws Exception {
+    try (OpenStore open = OpenStore.in(folder, CONFIG);
+        Connection shell = open.shell()) {
+      open.store.displacedIds().keepSince(Optional.of(Instant.MIN));
+      store(open, 30);
+      OpenStore.run(shell, "ALTER TABLE displaced_ids RENAME COLUMN hash TO unreadable");
+
+      open.keep(transaction("new"), ALICE);
+
+      assertThat(open.store.lastSequence()).isEqualTo(31);
+    }
+  }
+
+  @Test
   void lookUpFailsWhileTheTableCannotBeRead() throws Exception {
     try (OpenStore open = OpenStore.in(folder, CONFIG);
         Connection shell = open.shell()) {
