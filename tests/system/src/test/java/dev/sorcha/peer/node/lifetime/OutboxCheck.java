@@ -196,11 +196,14 @@ final class OutboxCheck {
     return refusedAt.containsKey(offer) || postponedAt.containsKey(offer);
   }
 
-  /** A metered node or a leaf does not check absent peers, so it waits only for linked ones. */
+  /**
+   * A node waits for an absent peer while it checks on it. A metered node or a leaf checks none,
+   * and no node can check one without an address.
+   */
   private boolean isAwaited(Heard by, Node other) {
     Peer peer = by.from(other.id);
     Node node = by.run.node;
-    boolean checksAbsentPeers = !node.isLeaf && !world.scenario.isMetered(node);
+    boolean checksAbsentPeers = !node.isLeaf && !world.scenario.isMetered(node) && other.isDialable;
     return peer.greetedAt < ago(REACTION)
         && peer.heardAt > ago(EVICTION)
         && peer.cannotStoreUntil < ago(REACTION)
