@@ -69,8 +69,8 @@ final class Damage {
             world.transcript.note(
                 "%s: %s and %s are swapped", node, one.getFileName(), other.getFileName());
             String content = Folders.read(one);
-            Folders.write(one, Folders.read(other));
-            Folders.write(other, content);
+            node.disk.overwrite(one, Folders.read(other));
+            node.disk.overwrite(other, content);
           }
         });
   }
@@ -175,6 +175,6 @@ final class Damage {
         return;
       }
     }
-    Folders.write(file, content.toString());
+    node.disk.overwrite(file, content.toString());
   }
 }

@@ -31,6 +31,7 @@ final class Disk {
 
   Disk(Path folder) {
     this.folder = folder;
+    blocks.reads.turnOn();
   }
 
   /** The folder as the node sees it, with the read errors of {@link #blocks}. */
@@ -48,6 +49,12 @@ final class Disk {
 
   List<Path> largeFiles() {
     return Folders.list(folder.resolve(TransactionStore.QUEUE_FILE + ".large"), "");
+  }
+
+  /** Replaces the content of a file behind the node's back, with {@link Folders#text}. */
+  void overwrite(Path file, String text) {
+    Folders.write(file, text);
+    blocks.reads.clear();
   }
 
   long usableBytes() {
@@ -99,7 +106,7 @@ final class Disk {
     if (!segments().isEmpty()) {
       Path newest = segments().getLast();
       String content = Folders.read(newest);
-      Folders.write(newest, content.substring(0, content.length() - tailBytes));
+      overwrite(newest, content.substring(0, content.length() - tailBytes));
       blocks.cache.flush(newest);
     }
     try {

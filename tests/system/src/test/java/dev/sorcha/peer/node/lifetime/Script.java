@@ -143,7 +143,7 @@ final class Script {
   void damage(Node node, Tracked tracked) {
     String body = Folders.text(tracked.transaction.bytes());
     for (Path segment : node.disk.segments()) {
-      Folders.write(segment, Folders.read(segment).replace(body, "\0".repeat(body.length())));
+      node.disk.overwrite(segment, Folders.read(segment).replace(body, "\0".repeat(body.length())));
     }
     world.ledger.destroyed(node, tracked);
   }

@@ -22,6 +22,7 @@ final class FaultyChannel extends FileChannel {
     this.disk = disk;
     this.key = key;
     this.inode = inode;
+    disk.reads.forget(key);
   }
 
   private void beforeRead(long at, long length) throws IOException {
@@ -35,6 +36,7 @@ final class FaultyChannel extends FileChannel {
 
   /** A block that is replaced as a whole need not be read, and is sound afterwards. */
   private void beforeChange(long from, long to) throws IOException {
+    disk.reads.forget(key);
     Set<Long> bad = disk.badBlocksOf(key);
     for (long block : Set.copyOf(bad)) {
       if (block >= file.size() || (from <= block && block + BadBlocks.BLOCK <= to)) {
@@ -55,7 +57,7 @@ final class FaultyChannel extends FileChannel {
   @Override
   public int read(ByteBuffer into, long at) throws IOException {
     beforeRead(at, into.remaining());
-    return file.read(into, at);
+    return disk.reads.read(file, key, into, at);
   }
 
   @Override
@@ -98,6 +100,7 @@ final class FaultyChannel extends FileChannel {
   @Override
   public long transferFrom(ReadableByteChannel source, long at, long count) throws IOException {
     disk.cache.beforeWrite(inode, file.size(), at, at + count);
+    disk.reads.forget(key);
     return file.transferFrom(source, at, count);
   }
 
@@ -140,6 +143,7 @@ final class FaultyChannel extends FileChannel {
 
   @Override
   protected void implCloseChannel() throws IOException {
+    disk.reads.forget(key);
     file.close();
   }
 }

@@ -37,6 +37,7 @@ public final class FaultyDisk extends FileSystem {
   private static final FileSystem REAL = FileSystems.getDefault();
 
   public final PageCache cache = new PageCache();
+  public final ReadCache reads = new ReadCache();
 
   private final FileSystemProvider provider = new FaultyProvider(this);
   private final Map<Object, Set<Long>> badBlocks = new ConcurrentHashMap<>();
@@ -80,6 +81,7 @@ public final class FaultyDisk extends FileSystem {
     try {
       FileChannel channel = FileChannel.open(real(file), StandardOpenOption.WRITE);
       spoiled.add(channel);
+      reads.clear();
       long start = offset - offset % BadBlocks.BLOCK;
       DiskFiles.write(
           channel,
