@@ -310,9 +310,6 @@ final class Ledger {
         backlog.rows().forEach(row -> tracked(row.id()).returnedToOutboxAt = simulation.nanos());
       }
     }
-    if (answer instanceof Input.Dropped dropped) {
-      node.history.saving.remove(dropped.id());
-    }
     if (answer instanceof Input.Kept kept) {
       node.history.savedAt.put(kept.id(), simulation.nanos());
     }
