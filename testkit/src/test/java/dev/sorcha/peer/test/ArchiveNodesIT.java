@@ -64,9 +64,8 @@ final class ArchiveNodesIT {
     assertThat(hashesAt(late)).containsAll(old);
     assertThat(hashesAt(plain)).containsExactly(fresh);
     NodeStatus.History history = late.status().history();
-    // The large one came in chunks.
-    assertThat(history.transactions()).isEqualTo(SMALL);
-    assertThat(history.bytes()).isEqualTo(SMALL * 1_000L);
+    assertThat(history.transactions()).isEqualTo(SMALL + 1);
+    assertThat(history.bytes()).isEqualTo(SMALL * 1_000L + (3 << 20));
   }
 
   @Test

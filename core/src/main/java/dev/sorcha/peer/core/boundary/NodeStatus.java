@@ -313,6 +313,8 @@ public record NodeStatus(
    * @param unserved how many transactions this node lacks that each neighbour has listed and not
    *     served; each one counts for a single neighbour
    * @param pullingFromLeaves the part of {@link NodeStatus#pulling} that only leaves have announced
+   * @param areLogsRead whether this node has read the linked logs, of which there is at least one,
+   *     and has recorded whatever it could not get as a loss
    */
   public record CatchingUp(
       Optional<Backlog> backlog,
@@ -321,7 +323,8 @@ public record NodeStatus(
       NodeCondition condition,
       Map<PeerId, NodeCondition> staleHubs,
       Map<PeerId, Integer> unserved,
-      int pullingFromLeaves) {
+      int pullingFromLeaves,
+      boolean areLogsRead) {
 
     public static final CatchingUp NONE =
         new CatchingUp(Optional.empty(), Collections.emptyMap(), List.of());
@@ -331,6 +334,18 @@ public record NodeStatus(
       losses = List.copyOf(losses);
       staleHubs = Collections.unmodifiableMap(new LinkedHashMap<>(staleHubs));
       unserved = Collections.unmodifiableMap(new LinkedHashMap<>(unserved));
+    }
+
+    /** The status of a node that has not read the linked logs. */
+    public CatchingUp(
+        Optional<Backlog> backlog,
+        Map<PeerId, Long> readers,
+        List<CatchUpState.RecordedLoss> losses,
+        NodeCondition condition,
+        Map<PeerId, NodeCondition> staleHubs,
+        Map<PeerId, Integer> unserved,
+        int pullingFromLeaves) {
+      this(backlog, readers, losses, condition, staleHubs, unserved, pullingFromLeaves, false);
     }
 
     /** The status of a node that is current, as are its hubs. */
@@ -350,18 +365,26 @@ public record NodeStatus(
 
     /** The same status with these conditions. */
     public CatchingUp with(NodeCondition own, Map<PeerId, NodeCondition> stale) {
-      return new CatchingUp(backlog, readers, losses, own, stale, unserved, pullingFromLeaves);
+      return new CatchingUp(
+          backlog, readers, losses, own, stale, unserved, pullingFromLeaves, areLogsRead);
     }
 
     /** The same status with these counts of unserved transactions. */
     public CatchingUp withUnserved(Map<PeerId, Integer> counts) {
       return new CatchingUp(
-          backlog, readers, losses, condition, staleHubs, counts, pullingFromLeaves);
+          backlog, readers, losses, condition, staleHubs, counts, pullingFromLeaves, areLogsRead);
     }
 
     /** The same status with this number of transactions that only leaves have announced. */
     public CatchingUp withPullingFromLeaves(int count) {
-      return new CatchingUp(backlog, readers, losses, condition, staleHubs, unserved, count);
+      return new CatchingUp(
+          backlog, readers, losses, condition, staleHubs, unserved, count, areLogsRead);
+    }
+
+    /** The same status with this state of the linked logs. */
+    public CatchingUp withLogsRead(boolean areRead) {
+      return new CatchingUp(
+          backlog, readers, losses, condition, staleHubs, unserved, pullingFromLeaves, areRead);
     }
 
     /** The number of unserved transactions of all neighbours. */
@@ -380,6 +403,7 @@ public record NodeStatus(
    * @param remainingBytes the bytes that are known to be still to come
    * @param hasUnknownSizes whether some of the remaining records are not yet listed or compared,
    *     and so may add any number of bytes
+   * @param rate how fast the bodies arrive
    */
   public record Backlog(
       PeerId from,
@@ -388,7 +412,35 @@ public record NodeStatus(
       Duration elapsed,
       long doneBytes,
       long remainingBytes,
-      boolean hasUnknownSizes) {
+      boolean hasUnknownSizes,
+      Rate rate) {
+
+    /**
+     * So many bytes have arrived within a time.
+     *
+     * @param idle how long ago that time ended, with the last of them
+     */
+    public record Rate(long bytes, Duration took, Duration idle) {}
+
+    /** The progress of a read whose bytes have arrived evenly. */
+    public Backlog(
+        PeerId from,
+        long done,
+        long remaining,
+        Duration elapsed,
+        long doneBytes,
+        long remainingBytes,
+        boolean hasUnknownSizes) {
+      this(
+          from,
+          done,
+          remaining,
+          elapsed,
+          doneBytes,
+          remainingBytes,
+          hasUnknownSizes,
+          new Rate(doneBytes, elapsed, Duration.ZERO));
+    }
 
     /** The progress of a read that is measured in records alone. */
     public Backlog(PeerId from, long done, long remaining, Duration elapsed) {
@@ -404,18 +456,27 @@ public record NodeStatus(
         return Optional.empty();
       }
       if (remainingBytes == 0) {
-        return extrapolate(done, remaining);
+        return extrapolate(elapsed, done, remaining);
       }
       // A few small bodies measure the round trip, and say nothing about a long download.
-      boolean isRateKnown = doneBytes >= Math.min(Chunk.SIZE, remainingBytes / 10);
-      return isRateKnown ? extrapolate(doneBytes, remainingBytes) : Optional.empty();
+      if (rate.bytes() < Math.min(Chunk.SIZE, remainingBytes / 10)) {
+        return Optional.empty();
+      }
+      // A body counts only once it is whole, so a pause is progress until the next one is overdue.
+      boolean isOnTime =
+          extrapolate(rate.took(), rate.bytes(), Math.min(remainingBytes, Frame.MAX_WHOLE))
+              .filter(due -> due.compareTo(rate.idle()) > 0)
+              .isPresent();
+      return isOnTime
+          ? extrapolate(rate.took(), rate.bytes(), remainingBytes)
+              .map(all -> all.minusSeconds(rate.idle().toSeconds()))
+          : extrapolate(rate.took().plus(rate.idle()), rate.bytes(), remainingBytes);
     }
 
-    private Optional<Duration> extrapolate(long past, long ahead) {
+    private static Optional<Duration> extrapolate(Duration took, long past, long ahead) {
       return past <= 0
           ? Optional.empty()
-          : Optional.of(
-              Duration.ofSeconds((long) Math.ceil(elapsed.toMillis() / 1e3 * ahead / past)));
+          : Optional.of(Duration.ofSeconds((long) Math.ceil(took.toMillis() / 1e3 * ahead / past)));
     }
   }
 

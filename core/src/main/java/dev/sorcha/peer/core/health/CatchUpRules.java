@@ -140,6 +140,30 @@ final class CatchUpRules {
             + share;
   }
 
+  /** Adds to the note of a possible gap what the logs of the peers have shown since. */
+  static Finding withOutcome(Finding note, Facts facts) {
+    NodeStatus.CatchingUp status = facts.status().catchingUp();
+    long missing = OpenLosses.of(facts).transactions();
+    if (missing > 0) {
+      return new Finding(
+          note.code(),
+          note.cause() + "; this node lacks at least " + Text.count(missing, "transaction"));
+    }
+    if (OpenLosses.recent(facts).findAny().isPresent() || status.unservedTotal() > 0) {
+      return note;
+    }
+    if (!status.areLogsRead()) {
+      return new Finding(
+          note.code(),
+          note.cause() + "; this node has not finished comparing its log with those of its peers");
+    }
+    return new Finding(
+        note.code(),
+        note.cause() + "; the logs of its linked peers show nothing that this node still lacks",
+        "submit or import whatever is in none of those logs, such as submissions that had not left"
+            + " this node before a restore. Then run 'sorcha-peer dismiss delivery.uncertain'");
+  }
+
   private static Optional<Finding> lost(Facts facts) {
     OpenLosses losses = OpenLosses.of(facts);
     if (losses.all().isEmpty()) {

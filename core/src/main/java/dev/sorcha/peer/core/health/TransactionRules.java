@@ -84,7 +84,9 @@ public final class TransactionRules {
     rejectedWithoutCopy(facts).ifPresent(found::add);
 
     gaps(FindingCode.DELIVERY_GAP, facts.gaps().certain()).ifPresent(found::add);
-    gaps(FindingCode.DELIVERY_UNCERTAIN, facts.gaps().possible()).ifPresent(found::add);
+    gaps(FindingCode.DELIVERY_UNCERTAIN, facts.gaps().possible())
+        .map(it -> CatchUpRules.withOutcome(it, facts))
+        .ifPresent(found::add);
     if (!facts.gaps().cursorProblem().isEmpty()) {
       found.add(new Finding(FindingCode.CURSORS_RECOVERED, facts.gaps().cursorProblem()));
     }

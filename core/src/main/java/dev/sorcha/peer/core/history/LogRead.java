@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -83,6 +84,12 @@ final class LogRead {
   /** The bytes that this node lacked of each page when it was checked. */
   private long lackedBytes;
 
+  /** Pages take much of a thin line, so the rate of bodies is measured from the last one. */
+  private Instant listedAt;
+
+  private long bytesBeforeListed;
+  private Instant lastBodyAt;
+
   /** Whether the neighbour has left the latest request to its outbox. */
   private boolean isDeferred;
 
@@ -105,6 +112,8 @@ final class LogRead {
     this.askedAt = now;
     this.progressAt = now;
     this.retriedAt = now;
+    this.listedAt = now;
+    this.lastBodyAt = now;
   }
 
   /** Returns a new read of the same log. */
@@ -172,6 +181,11 @@ final class LogRead {
     }
     listed += page.old().size() + page.recent().size();
     unlisted = isLast ? 0 : Math.max(0, page.end() - page.next());
+    if (isLast) {
+      listedAt = now;
+      lastBodyAt = now;
+      bytesBeforeListed = lackedBytes - pendingBytes(local::arrivedBytes);
+    }
     onProgress(now);
     ReadPage added = new ReadPage(page, next, local::isStored, now);
     pages.add(added);
@@ -287,8 +301,7 @@ final class LogRead {
       if (page.is(id, ReadPage.State.REQUESTED)) {
         onProgress(now);
         isDeferred = false;
-        fetched++;
-        fetchedBytes += body.size();
+        onFetched(body.size());
         if (local.isStored(id)) {
           settle(page, id);
           page.remove(id);
@@ -300,6 +313,11 @@ final class LogRead {
       }
     }
     return false;
+  }
+
+  void onFetched(long sizeBytes) {
+    fetched++;
+    fetchedBytes += sizeBytes;
   }
 
   boolean hasRequestedBodies() {
@@ -329,18 +347,27 @@ final class LogRead {
     fetchingBytes -= page.costOf(id);
   }
 
-  /** A transaction is on this node's disk. A requested one stays until its response has arrived. */
-  void onStored(TxId id, Instant now) {
+  /**
+   * A transaction is on this node's disk. A requested one stays until its response has arrived.
+   *
+   * @return its size, if gossip has fetched it in place of this read
+   */
+  OptionalLong onStored(TxId id, Instant now) {
+    OptionalLong fetchedByGossip = OptionalLong.empty();
     // A plain loop, because this runs for each transaction that is saved.
     for (ReadPage page : pages) {
       if (page.has(id) && !page.is(id, ReadPage.State.REQUESTED)) {
         if (page.is(id, ReadPage.State.SAVING)) {
           settle(page, id);
+        } else if (page.isFetchedByGossip(id)) {
+          fetchedByGossip = OptionalLong.of(page.sizeOf(id));
         }
         page.remove(id);
+        lastBodyAt = now;
         onProgress(now);
       }
     }
+    return fetchedByGossip;
   }
 
   boolean has(TxId id) {
@@ -488,7 +515,9 @@ final class LogRead {
   }
 
   NodeStatus.Backlog progress(Instant now) {
-    long pendingBytes = pages.stream().mapToLong(it -> it.pendingBytes(local::arrivedBytes)).sum();
+    long pendingBytes = pendingBytes(local::arrivedBytes);
+    // The parts of a large body count as they arrive.
+    Instant measuredAt = pendingBytes < pendingBytes(_ -> 0) ? now : lastBodyAt;
     return new NodeStatus.Backlog(
         peer,
         done(),
@@ -496,7 +525,15 @@ final class LogRead {
         Duration.between(startedAt, now),
         Math.max(0, lackedBytes - pendingBytes),
         pendingBytes,
-        !isAtEnd || !pages.stream().allMatch(ReadPage::isChecked));
+        !isAtEnd || !pages.stream().allMatch(ReadPage::isChecked),
+        new NodeStatus.Backlog.Rate(
+            Math.max(0, lackedBytes - pendingBytes - bytesBeforeListed),
+            Duration.between(listedAt, measuredAt),
+            Duration.between(measuredAt, now)));
+  }
+
+  private long pendingBytes(ToLongFunction<Announcement> arrived) {
+    return pages.stream().mapToLong(it -> it.pendingBytes(arrived)).sum();
   }
 
   long fetched() {

@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -426,8 +427,15 @@ public final class LogReader {
 
   /** A transaction is on this node's disk. */
   public void onStored(TxId id, Instant now) {
+    boolean isCounted = false;
     for (LogSource source : reading) {
-      source.read().orElseThrow().onStored(id, now);
+      LogRead read = source.read().orElseThrow();
+      OptionalLong size = read.onStored(id, now);
+      if (size.isPresent() && !isCounted) {
+        isCounted = true;
+        read.onFetched(size.getAsLong());
+        progress.onFetched(size.getAsLong());
+      }
       needsStep = true;
     }
   }
@@ -616,6 +624,13 @@ public final class LogReader {
   /** Whether this node has yet to catch up with the linked logs. */
   public boolean isBehind(Instant now) {
     return progress.isBehind(sources.values(), local.isLargeNetwork(now));
+  }
+
+  /** Whether this node has caught up, and has judged whatever the logs could not supply. */
+  public boolean areLogsRead(Instant now) {
+    return isUpToDate()
+        && !isBehind(now)
+        && sources.values().stream().allMatch(it -> it.shortfall().isEmpty());
   }
 
   /** Whether this node has no link to an archive node, and needs one. */

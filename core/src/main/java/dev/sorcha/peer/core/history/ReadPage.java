@@ -181,6 +181,16 @@ final class ReadPage {
     return entry.what.sizeBytes() <= Frame.MAX_WHOLE && (entry.isOld || details.isPresent());
   }
 
+  /** Whether the read has left a body to gossip, rather than found it on its way anyway. */
+  boolean isFetchedByGossip(TxId id) {
+    return is(id, State.AWAITED)
+        && (!isServed(id) || isLong(Objects.requireNonNull(entries.get(id)).what));
+  }
+
+  long sizeOf(TxId id) {
+    return Objects.requireNonNull(entries.get(id)).what.sizeBytes();
+  }
+
   /** The transactions in a state, in the order of the log. */
   List<Announcement> in(State state) {
     return count(state) == 0

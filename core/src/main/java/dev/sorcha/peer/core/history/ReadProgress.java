@@ -48,7 +48,7 @@ final class ReadProgress {
     archives.remove(peer);
   }
 
-  void onFetched(int sizeBytes) {
+  void onFetched(long sizeBytes) {
     transactions++;
     bytes += sizeBytes;
   }

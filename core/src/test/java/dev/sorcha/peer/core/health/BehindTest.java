@@ -131,6 +131,34 @@ final class BehindTest {
   }
 
   @Test
+  void noteOfAPossibleGapSaysWhatTheLogsHaveShownSince() {
+    world.gaps = new Facts.Gaps(List.of(), List.of("a restore"), "");
+    assertThat(uncertainty())
+        .isEqualTo(
+            "a restore; this node has not finished comparing its log with those of its peers");
+
+    world.catchingUp = world.catchingUp.withLogsRead(true);
+    assertThat(uncertainty())
+        .isEqualTo(
+            "a restore; the logs of its linked peers show nothing that this node still lacks");
+
+    world.hasLost(0, Duration.ZERO);
+    world.catchingUp = world.catchingUp.withLogsRead(true);
+    assertThat(uncertainty()).isEqualTo("a restore");
+
+    world.hasLost(500, Duration.ZERO);
+    assertThat(uncertainty()).isEqualTo("a restore; this node lacks at least 500 transactions");
+  }
+
+  private String uncertainty() {
+    return Rules.findings(world.facts()).stream()
+        .filter(it -> it.code() == FindingCode.DELIVERY_UNCERTAIN)
+        .findFirst()
+        .orElseThrow()
+        .cause();
+  }
+
+  @Test
   void transactionAboveTheOwnLimitIsNotReportedAsPruned() {
     world.isMember(Duration.ofDays(3_000), "hub");
     world.isLossTooLarge = true;

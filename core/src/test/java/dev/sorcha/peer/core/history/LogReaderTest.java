@@ -7,6 +7,7 @@ import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
 import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.sorcha.peer.core.ListedLog;
 import dev.sorcha.peer.core.boundary.Announcement;
@@ -200,6 +201,56 @@ final class LogReaderTest implements LogReader.Local {
 
     assertThat(reader.backlog(now).orElseThrow().remainingBytes()).isEqualTo(3_500_000);
     assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(438));
+  }
+
+  @Test
+  void timeLeftShrinksWhileALongBodyCrossesTheLine() {
+    Transaction first = Transaction.owning(new byte[100_000]);
+    link(HUB);
+    page(HUB, List.of(has(first), new Announcement(tx("second").id(), 100_000)), List.of());
+    pass(15);
+    reader.onBodies(HUB, List.of(first), now, out);
+    reader.onStored(first.id(), now);
+    assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(15));
+
+    pass(10);
+    assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(5));
+
+    pass(10);
+    assertThat(reader.backlog(now).orElseThrow().timeLeft())
+        .as("once the body is overdue")
+        .hasValue(Duration.ofSeconds(35));
+  }
+
+  @Test
+  void timeLeftDoesNotIncludeTheListingAgain() {
+    Transaction first = Transaction.owning(new byte[20_000]);
+    link(HUB);
+    pass(8);
+    page(HUB, List.of(has(first), new Announcement(tx("second").id(), 60_000)), List.of());
+    pass(1);
+    reader.onBodies(HUB, List.of(first), now, out);
+    reader.onStored(first.id(), now);
+
+    assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void loggedTotalsIncludeTheLargeBodiesThatGossipFetches() {
+    maxBytes = 5_000_000;
+    Announcement large = new Announcement(tx("file").id(), 2_000_000);
+    link(HUB);
+    page(HUB, List.of(has(BODY), large), List.of());
+    reader.onBodies(HUB, List.of(BODY), now, out);
+    reader.onStored(BODY.id(), now);
+    reader.onStored(large.id(), now);
+    endBatch();
+
+    assertThat(events(NodeEvent.HistoryEnded.class, out.written()))
+        .extracting(NodeEvent.HistoryEnded::transactions, NodeEvent.HistoryEnded::bytes)
+        .containsExactly(tuple(2L, BODY.size() + large.sizeBytes()));
+    assertThat(events(NodeEvent.OrderRead.class, out.written()))
+        .containsExactly(new NodeEvent.OrderRead(HUB, 2, 2));
   }
 
   @Test

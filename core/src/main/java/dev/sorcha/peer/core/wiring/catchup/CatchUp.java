@@ -477,6 +477,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     return new NodeStatus.CatchingUp(
             reader.backlog(now), cursors.holds().readers(), cursors.losses())
         .withUnserved(cursors.unserved().countByLog())
+        .withLogsRead(reader.areLogsRead(now))
         .withPullingFromLeaves(gossip.pulls().sizeOfLeaves());
   }
 

@@ -74,6 +74,26 @@ final class RecoveredLossTest {
   }
 
   @Test
+  void restoredNodeKnowsWhenTheLogsHaveShownThatItLacksNothing() {
+    Script.check(script -> {
+      Node hub = script.start();
+      Node shop = script.start();
+      script.takeSnapshot(shop);
+      List<Tracked> later = script.submit(hub, 10);
+      script.connectOnly(hub);
+      script.lifetime.faults.restore(shop);
+      script.pass(Script.EXCHANGE);
+      assertThat(shop.running().orElseThrow().catchingUp().areLogsRead()).isFalse();
+
+      script.connectAll();
+
+      assertThat(later).allMatch(shop.history::hasStanding);
+      assertThat(shop.running().orElseThrow().catchingUp().areLogsRead()).isTrue();
+      assertThat(lossesOf(shop)).isEmpty();
+    });
+  }
+
+  @Test
   void memberThatHasPrunedItTooNeitherEndsNorRepeatsTheReport() {
     Script.check(script -> {
       script.start();
