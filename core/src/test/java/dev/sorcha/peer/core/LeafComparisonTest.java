@@ -73,6 +73,7 @@ final class LeafComparisonTest {
   private boolean canStore = true;
   private boolean isIndexStuck;
   private List<Comparison.Range> delivered = List.of();
+  private long notBefore;
 
   /** How a leaf answers a question, if it does. */
   private interface Behaviour extends Function<Comparison.Question, Optional<Comparison.Answer>> {}
@@ -114,6 +115,18 @@ final class LeafComparisonTest {
     assertThat(sent(SHOP, Frame.Get.class)).isEmpty();
 
     pass(10);
+    assertThat(sent(SHOP, Frame.Get.class)).hasSize(1);
+  }
+
+  @Test
+  void laterStartTimeAfterTheMembersAnswersIsNoBurstToWaitFor() {
+    link(2, offering("sales", Samples.has(envelope(SHOP, "sales", true)), 0));
+    pass(3);
+    assertThat(sent(SHOP, Frame.Get.class)).isEmpty();
+
+    notBefore = 1;
+    pass(6);
+
     assertThat(sent(SHOP, Frame.Get.class)).hasSize(1);
   }
 
@@ -461,7 +474,9 @@ final class LeafComparisonTest {
     return task instanceof Comparison.FindLacks(var targets, _)
         ? new Comparison.Lacks(
             leaf,
-            targets.stream().map(it -> new Comparison.Lack(it.end(), delivered, true, 0)).toList())
+            targets.stream()
+                .map(it -> new Comparison.Lack(it.end(), delivered, true, notBefore))
+                .toList())
         : new Comparison.AskEnds("", 0);
   }
 

@@ -134,7 +134,7 @@ final class LeafComparison {
   private void onLacks(Comparison.Lacks found, Instant now) {
     // What the leaf's outbox or a member is still delivering needs no offer.
     boolean isUnchanged = lacks.equals(Optional.of(found));
-    if (lacks.isPresent() && !isUnchanged && step == Step.CHECK) {
+    if (step == Step.CHECK && lacks.filter(it -> !held(it).equals(held(found))).isPresent()) {
       arrivingUntil = now.plus(MAX_BURST_PAUSE);
     }
     unchangedSince = isUnchanged ? unchangedSince : now;
@@ -148,6 +148,11 @@ final class LeafComparison {
           .filter(lack -> hub.rightsOf(leaf).mayPublish(lack.end().topic()))
           .forEach(lack -> unasked.add(new Comparison.AskOffer(lack, 0)));
     }
+  }
+
+  /** The part of a result that arrivals change. The members' answers also move its start time. */
+  private static List<List<Comparison.Range>> held(Comparison.Lacks found) {
+    return found.lacks().stream().map(Comparison.Lack::unwanted).toList();
   }
 
   /** Hints bring the priority envelopes of an outbox early, so those that do not come are lost. */
