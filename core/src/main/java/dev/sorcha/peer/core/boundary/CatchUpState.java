@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What catching up keeps across a restart. It is saved only after an fsync of the log.
+ * What catching up keeps across a restart. It is saved only after an fsync of the log. When the
+ * clock is set back, the times that would excuse a loss become none.
  *
  * @param cursors how far this node has read the logs of others
  * @param vouched further cursors, which show that nothing is missing, but at which no read may
@@ -20,12 +21,12 @@ import java.util.Map;
  * @param losses the latest gaps of this node, oldest first
  * @param firstStartTime the first start of this node; earlier transactions are no loss to it
  * @param completeSince the time of the newest transaction from before the first start that this
- *     node has passed over; the epoch if it knows of none
+ *     node has passed over; none if there is no such transaction
  * @param completeUntil when the node last had everything that a neighbour had
  * @param untrackedUntil when the node was last up to date before it kept a cursor for every member,
- *     as under an earlier version; the epoch if it always has
+ *     as under an earlier version; none if it always has
  * @param rolledBackAt when a member last showed a cursor in a part of this node's log that a
- *     restore or rollback has undone; the epoch if none has
+ *     restore or rollback has undone; none if no member has
  * @param idHolds the reads for which the store keeps displaced IDs
  * @param unserved the bodies behind the cursors that this node asks for again
  * @param hubs on a leaf, the patterns for which its cursors hold
@@ -37,11 +38,11 @@ public record CatchUpState(
     Map<PeerId, Long> readers,
     Map<PeerId, Long> leaves,
     List<RecordedLoss> losses,
-    Instant firstStartTime,
-    Instant completeSince,
-    Instant completeUntil,
-    Instant untrackedUntil,
-    Instant rolledBackAt,
+    OptionalInstant firstStartTime,
+    OptionalInstant completeSince,
+    OptionalInstant completeUntil,
+    OptionalInstant untrackedUntil,
+    OptionalInstant rolledBackAt,
     IdHolds idHolds,
     List<Unserved> unserved,
     Map<PeerId, HubReading> hubs) {
@@ -57,8 +58,15 @@ public record CatchUpState(
     unserved = List.copyOf(unserved);
   }
 
+  /** The state before a node has read its own. */
+  public static final CatchUpState NONE = initial(OptionalInstant.NONE);
+
   /** Returns the state of a node at its first start. */
   public static CatchUpState initial(Instant now) {
+    return initial(OptionalInstant.of(now));
+  }
+
+  private static CatchUpState initial(OptionalInstant now) {
     return new CatchUpState(
         Collections.emptyMap(),
         Collections.emptyMap(),
@@ -67,10 +75,10 @@ public record CatchUpState(
         Collections.emptyMap(),
         List.of(),
         now,
-        Instant.EPOCH,
+        OptionalInstant.NONE,
         now,
-        Instant.EPOCH,
-        Instant.EPOCH,
+        OptionalInstant.NONE,
+        OptionalInstant.NONE,
         IdHolds.NONE,
         List.of(),
         Collections.emptyMap());
@@ -84,7 +92,7 @@ public record CatchUpState(
    * @param passedOver the last position that this node may have left out without recording a loss,
    *     as at its first contact
    * @param ownPosition where this node's log ended before it could have stored any later record
-   * @param asOf when the other log last ended at or before the position; the epoch if it never did
+   * @param asOf when the other log last ended at or before the position; none if it never did
    * @param isDirect whether this node has read the log itself, rather than adopted a cursor
    */
   public record Cursor(
@@ -92,11 +100,11 @@ public record CatchUpState(
       long joinPosition,
       long passedOver,
       long ownPosition,
-      Instant asOf,
+      OptionalInstant asOf,
       boolean isDirect) {
 
     /** Returns a cursor that this node has not reached by reading the log. */
-    public static Cursor indirect(LogPosition position, long passedOver, Instant asOf) {
+    public static Cursor indirect(LogPosition position, long passedOver, OptionalInstant asOf) {
       return new Cursor(position, 0, passedOver, 0, asOf, false);
     }
 
@@ -106,7 +114,7 @@ public record CatchUpState(
       return new Cursor(position, joinPosition, last, ownPosition, asOf, isDirect);
     }
 
-    public Cursor withAsOf(Instant time) {
+    public Cursor withAsOf(OptionalInstant time) {
       return new Cursor(position, joinPosition, passedOver, ownPosition, time, isDirect);
     }
 
@@ -189,7 +197,8 @@ public record CatchUpState(
           long through = cursor.passedOver();
           if (through > 0) {
             passed.put(
-                peer, Cursor.indirect(cursor.position().at(through), through, Instant.EPOCH));
+                peer,
+                Cursor.indirect(cursor.position().at(through), through, OptionalInstant.NONE));
           }
         });
     return withOnlyVouched(passed, IdHolds.NONE);

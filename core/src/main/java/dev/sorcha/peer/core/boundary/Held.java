@@ -32,10 +32,10 @@ public interface Held {
 
   /**
    * The time since which an unknown transaction counts as missed rather than forgotten. It is empty
-   * if the node is far from forgetting any.
+   * if the node is far from forgetting any, and none if the node knows no ages.
    */
-  default Optional<Instant> noticesLossesSince() {
-    return remembersSince();
+  default Optional<OptionalInstant> noticesLossesSince() {
+    return remembersSince().map(OptionalInstant::of);
   }
 
   /** A time at or before the arrival of all known transactions. */

@@ -31,7 +31,8 @@ public record IdHolds(List<Search> searches, Map<PeerId, Backlog> backlogs, long
    *
    * @param noticedAt when this node last noticed that it lacks some
    * @param after the position of this node's log after which it keeps every ID
-   * @param since how far back this node recognised transactions when the search began
+   * @param since how far back this node recognised transactions when the search began; none for no
+   *     limit
    * @param surelySince the same with a margin, for a log in which it has no cursor
    * @param stored the number of transactions that it has stored since
    * @param losses the IDs of the recorded losses; empty while other neighbours are being asked
@@ -40,8 +41,8 @@ public record IdHolds(List<Search> searches, Map<PeerId, Backlog> backlogs, long
   public record Search(
       Instant noticedAt,
       long after,
-      Instant since,
-      Instant surelySince,
+      OptionalInstant since,
+      OptionalInstant surelySince,
       long stored,
       List<Long> losses,
       List<PeerId> incomplete) {
@@ -61,12 +62,16 @@ public record IdHolds(List<Search> searches, Map<PeerId, Backlog> backlogs, long
    *     differently
    * @param overtakers the number of new transactions that this node has stored meanwhile
    */
-  public record Backlog(long after, Instant since, Instant keptSince, long overtakers) {}
+  public record Backlog(
+      long after, OptionalInstant since, OptionalInstant keptSince, long overtakers) {}
 
   /** The store keeps the IDs of own transactions and of those after this time; empty for none. */
   public Optional<Instant> keepsSince() {
     return searches.isEmpty()
-        ? backlogs.values().stream().map(Backlog::keptSince).min(Comparator.naturalOrder())
+        ? backlogs.values().stream()
+            .map(Backlog::keptSince)
+            .min(Comparator.naturalOrder())
+            .map(OptionalInstant::orEpoch)
         : Optional.of(Instant.MIN);
   }
 

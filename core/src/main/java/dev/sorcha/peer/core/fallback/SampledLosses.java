@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.boundary.Held;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +53,9 @@ final class SampledLosses {
 
   void onExpired(Recon.Expired expired, Instant now) {
     Instant since =
-        held.noticesLossesSince().orElseGet(() -> earlier(held.earliestArrival(), firstLinkAt));
+        held.noticesLossesSince()
+            .map(OptionalInstant::orEpoch)
+            .orElseGet(() -> earlier(held.earliestArrival(), firstLinkAt));
     Duration maxAge = Duration.between(earlier(since, now), now);
     for (Recon.Expired.Entry entry : expired.entries()) {
       if (entry.age().compareTo(maxAge) < 0

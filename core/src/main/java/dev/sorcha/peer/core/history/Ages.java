@@ -1,24 +1,31 @@
 package dev.sorcha.peer.core.history;
 
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import java.time.Duration;
 import java.time.Instant;
 
 /** Converts between times and the ages that stand for them on the wire. */
 final class Ages {
 
-  private static final Duration MIN_AGE_OF_EPOCH = Duration.ofDays(50 * 365);
+  /** A frame states "never" as the age of 1970, or as this one if the clock itself says 1970. */
+  private static final Duration MIN_AGE_OF_NEVER = Duration.ofDays(50 * 365);
 
   private Ages() {}
 
-  /**
-   * The age of a time; zero if the time lies ahead. {@link Instant#EPOCH} stands for "before
-   * everything", and must stay old on a machine that has booted with its clock in 1970.
-   */
-  static Duration of(Instant time, Instant now) {
-    Duration age = time.isBefore(now) ? Duration.between(time, now) : Duration.ZERO;
-    return time.equals(Instant.EPOCH) && age.compareTo(MIN_AGE_OF_EPOCH) < 0
-        ? MIN_AGE_OF_EPOCH
-        : age;
+  /** The age of a time; zero if the time lies ahead. */
+  static Duration of(OptionalInstant time, Instant now) {
+    Instant date = time.orEpoch();
+    Duration age = date.isBefore(now) ? Duration.between(date, now) : Duration.ZERO;
+    return time.isPresent() || isNever(age) ? age : MIN_AGE_OF_NEVER;
+  }
+
+  /** The time that an age stands for. Its way over the line must not turn "never" into a date. */
+  static OptionalInstant timeOf(Duration age, Instant now) {
+    return isNever(age) ? OptionalInstant.NONE : OptionalInstant.ifAfterEpoch(now.minus(age));
+  }
+
+  static boolean isNever(Duration age) {
+    return age.compareTo(MIN_AGE_OF_NEVER) >= 0;
   }
 
   static Duration shorter(Duration one, Duration other) {

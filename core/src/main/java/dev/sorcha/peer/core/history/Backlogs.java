@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -31,10 +32,10 @@ final class Backlogs {
 
   private static final class Backlog {
     final long after;
-    Instant since;
-    Instant keptSince;
+    OptionalInstant since;
+    OptionalInstant keptSince;
     long overtakers;
-    Instant oldestInWindow = Instant.MAX;
+    Optional<OptionalInstant> oldestInWindow = Optional.empty();
     long recordsInWindow;
 
     /** Whether the read has ended, so that nothing needs to wait for it. */
@@ -56,7 +57,7 @@ final class Backlogs {
 
   private final LinkedHashMap<PeerId, Backlog> backlogs = new LinkedHashMap<>();
   private final Runnable onChanged;
-  private Instant fetchedAheadAt = Instant.MIN;
+  private OptionalInstant fetchedAheadAt = OptionalInstant.NONE;
 
   Backlogs(Runnable onChanged) {
     this.onChanged = onChanged;
@@ -81,15 +82,15 @@ final class Backlogs {
   }
 
   void onFetchedAhead(Instant now) {
-    fetchedAheadAt = now;
+    fetchedAheadAt = OptionalInstant.of(now);
   }
 
   /**
    * A log that was last read to its end at this time has further pages. If a hint has brought a
    * transaction since, they are a backlog that it has overtaken, however young they are.
    */
-  void onBehind(PeerId log, Instant readUntil, ReadPage page, LogMemory memory) {
-    if (!fetchedAheadAt.isBefore(readUntil)) {
+  void onBehind(PeerId log, OptionalInstant readUntil, ReadPage page, LogMemory memory) {
+    if (fetchedAheadAt.isPresent() && !readUntil.isAfter(fetchedAheadAt)) {
       begin(log, page, memory);
       Optional.ofNullable(backlogs.get(log)).ifPresent(it -> it.isHinted = true);
     }
@@ -100,7 +101,8 @@ final class Backlogs {
       backlogs.put(
           log,
           new Backlog(
-              new IdHolds.Backlog(memory.forgottenThrough(), page.oldAt(), Instant.EPOCH, 0)));
+              new IdHolds.Backlog(
+                  memory.forgottenThrough(), page.oldAt(), OptionalInstant.NONE, 0)));
       onChanged.run();
     }
   }
@@ -113,22 +115,23 @@ final class Backlogs {
       return;
     }
     backlog.isPassed &= !page.lackedOld();
-    backlog.since = Ages.earlier(backlog.since, page.oldAt());
-    backlog.keptSince = Ages.earlier(backlog.keptSince, page.oldAt());
-    backlog.oldestInWindow = Ages.earlier(backlog.oldestInWindow, page.oldAt());
+    backlog.since = backlog.since.earlier(page.oldAt());
+    backlog.keptSince = backlog.keptSince.earlier(page.oldAt());
+    OptionalInstant oldest = page.oldAt().earlier(backlog.oldestInWindow.orElse(page.oldAt()));
+    backlog.oldestInWindow = Optional.of(oldest);
     backlog.recordsInWindow += page.records();
     if (backlog.recordsInWindow > memory.capacity() / WINDOW_PART) {
-      backlog.since = backlog.oldestInWindow;
+      backlog.since = oldest;
       backlog.keptSince = backlog.isHinted ? backlog.keptSince : backlog.since;
-      backlog.oldestInWindow = Instant.MAX;
+      backlog.oldestInWindow = Optional.empty();
       backlog.recordsInWindow = 0;
     }
   }
 
   /** Moves the limit of a request back, so that an interrupted backlog continues where it was. */
-  Instant widen(PeerId log, Instant limit) {
+  OptionalInstant widen(PeerId log, OptionalInstant limit) {
     Backlog backlog = backlogs.get(log);
-    return backlog == null ? limit : Ages.earlier(limit, backlog.since);
+    return backlog == null ? limit : limit.earlier(backlog.since);
   }
 
   /**

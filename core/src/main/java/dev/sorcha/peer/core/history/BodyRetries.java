@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +25,7 @@ final class BodyRetries {
   /** The pages that the present read has yet to ask for. */
   private final ArrayDeque<Unserved> queue = new ArrayDeque<>();
 
-  private Instant pausedUntil = Instant.MIN;
+  private OptionalInstant pausedUntil = OptionalInstant.NONE;
 
   /** Whether a read has begun during the pause, perhaps because of a repair. */
   private boolean isPostponed;
@@ -54,18 +55,19 @@ final class BodyRetries {
   void onReadBegun(Instant now) {
     List<Unserved> pages = cursors.unservedBy(log, now);
     queue.clear();
-    isPostponed = !pages.isEmpty() && now.isBefore(pausedUntil);
+    isPostponed = !pages.isEmpty() && pausedUntil.isAfter(now);
     if (!pages.isEmpty() && !isPostponed) {
       queue.addAll(pages);
       // If a retry makes this read fail, the next one must be able to end without it.
       pausedUntil =
-          now.plus(config.retryDelay().multipliedBy(2))
-              .plus(PAUSE_PER_BODY.multipliedBy(UnservedBodies.countBodies(pages)));
+          OptionalInstant.of(
+              now.plus(config.retryDelay().multipliedBy(2))
+                  .plus(PAUSE_PER_BODY.multipliedBy(UnservedBodies.countBodies(pages))));
     }
   }
 
   boolean needsRead(Instant now) {
-    return isPostponed && !now.isBefore(pausedUntil);
+    return isPostponed && !pausedUntil.isAfter(now);
   }
 
   /** Gives a read that has reached the end of the log the next page, if one is left. */

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.history;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.List;
  * @param end the newest position of this node's log
  * @param completeSince the time up to which this node has passed over transactions
  */
-record CursorFrames(CatchUpState saved, long end, Instant completeSince) {
+record CursorFrames(CatchUpState saved, long end, OptionalInstant completeSince) {
 
   /**
    * Returns the saved cursors for a reader. A stranger gets only the newest ones. Those come last,
@@ -29,11 +30,7 @@ record CursorFrames(CatchUpState saved, long end, Instant completeSince) {
     saved
         .cursors()
         .forEach((log, it) ->
-            share(
-                log,
-                it,
-                areAdoptable && it.asOf().isAfter(Instant.EPOCH) ? adoptable : others,
-                now));
+            share(log, it, areAdoptable && it.asOf().isPresent() ? adoptable : others, now));
     saved.vouched().forEach((log, it) -> share(log, it, others, now));
     adoptable.sort(Comparator.comparing(Frame.History.SharedCursor::age));
     List<Frame.History.Cursors> frames = new ArrayList<>();

@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ final class CursorOffer {
 
   private final List<Entry> entries = new ArrayList<>();
   private long through;
-  private Instant passedOverUntil = Instant.MIN;
+  private OptionalInstant passedOverUntil = OptionalInstant.NONE;
   private boolean isJudged;
 
   /**
@@ -26,14 +27,14 @@ final class CursorOffer {
    */
   void add(Frame.History.Cursors frame, int maxEntries, Instant askedAt, Instant now) {
     through = Math.max(through, frame.through());
-    passedOverUntil = Ages.later(passedOverUntil, now.minus(frame.completeAge()));
+    passedOverUntil = passedOverUntil.later(OptionalInstant.of(now.minus(frame.completeAge())));
     frame.vouched().forEach(it -> add(it, false, askedAt));
     frame.cursors().forEach(it -> add(it, true, askedAt));
     entries.subList(0, Math.max(0, entries.size() - maxEntries)).clear();
   }
 
   private void add(Frame.History.SharedCursor shared, boolean isAdoptable, Instant askedAt) {
-    Instant asOf = Ages.later(Instant.EPOCH, askedAt.minus(shared.age()));
+    OptionalInstant asOf = Ages.timeOf(shared.age(), askedAt);
     entries.add(
         new Entry(
             shared.log(),
@@ -52,7 +53,7 @@ final class CursorOffer {
 
   /** The neighbour has passed over nothing that is newer. */
   Instant passedOverUntil() {
-    return passedOverUntil;
+    return passedOverUntil.time().orElseThrow();
   }
 
   boolean isJudged() {

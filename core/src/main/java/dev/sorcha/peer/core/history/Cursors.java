@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
@@ -71,14 +72,14 @@ public final class Cursors {
   private final UnservedBodies unserved =
       new UnservedBodies(() -> isDirty = true, this::onUnservedArrived);
   private final HubPositions hubs = new HubPositions(() -> isDirty = true);
-  private Instant firstStartTime = Instant.EPOCH;
-  private Instant completeSince = Instant.EPOCH;
-  private Instant completeUntil = Instant.EPOCH;
-  private Instant untrackedUntil = Instant.EPOCH;
-  private Instant rolledBackAt = Instant.EPOCH;
+  private OptionalInstant firstStartTime = OptionalInstant.NONE;
+  private OptionalInstant completeSince = OptionalInstant.NONE;
+  private OptionalInstant completeUntil = OptionalInstant.NONE;
+  private OptionalInstant untrackedUntil = OptionalInstant.NONE;
+  private OptionalInstant rolledBackAt = OptionalInstant.NONE;
   private LogMemory memory = LogMemory.EMPTY;
 
-  private CatchUpState saved = CatchUpState.initial(Instant.EPOCH);
+  private CatchUpState saved = CatchUpState.NONE;
   private Optional<CatchUpState> saving = Optional.empty();
 
   /** No reader has a cursor after this position, or after the end of the log at the last save. */
@@ -88,7 +89,7 @@ public final class Cursors {
   private boolean isDirty;
   private boolean hasFetchedOld;
   private boolean holdsIds;
-  private Instant nextSave = Instant.MIN;
+  private OptionalInstant nextSave = OptionalInstant.NONE;
 
   public Cursors(PeerId self, HistoryConfig config, Function<PeerId, List<PeerId>> earlierKeys) {
     this.earlierKeys = earlierKeys;
@@ -108,7 +109,7 @@ public final class Cursors {
     completeSince = saved.completeSince();
     completeUntil = saved.completeUntil();
     untrackedUntil = saved.untrackedUntil();
-    rolledBackAt = Ages.earlier(saved.rolledBackAt(), now);
+    rolledBackAt = saved.rolledBackAt().atMost(now);
     memory = stored.memory();
     saved.unserved().forEach(unserved::add);
     hubs.onStarted(saved.hubs());
@@ -117,24 +118,28 @@ public final class Cursors {
       onClockSetBack(now);
     } else if (completeUntil.isAfter(now)) {
       // The step is small, but the downtime has hidden a part of it.
-      limitTimesTo(now.minus(TIME_RESOLUTION));
+      limitTimesTo(OptionalInstant.of(now.minus(TIME_RESOLUTION)));
     }
   }
 
   /** Times that now lie in the future would excuse every transaction that a log cannot show. */
   private void onClockSetBack(Instant now) {
+    Duration setback = Duration.between(now, completeUntil.atLeast(now));
     completeSince =
-        Ages.later(Instant.EPOCH, completeSince.minus(Duration.between(now, completeUntil)));
-    firstStartTime = Instant.EPOCH;
-    limitTimesTo(Instant.EPOCH);
+        completeSince
+            .time()
+            .map(it -> OptionalInstant.ifAfterEpoch(it.minus(setback)))
+            .orElse(OptionalInstant.NONE);
+    firstStartTime = OptionalInstant.NONE;
+    limitTimesTo(OptionalInstant.NONE);
   }
 
-  private void limitTimesTo(Instant latest) {
-    completeUntil = Ages.earlier(completeUntil, latest);
-    untrackedUntil = Ages.earlier(untrackedUntil, latest);
+  private void limitTimesTo(OptionalInstant latest) {
+    completeUntil = completeUntil.earlier(latest);
+    untrackedUntil = untrackedUntil.earlier(latest);
     hubs.limitTimesTo(latest);
-    cursors.replaceAll((_, it) -> it.withAsOf(Ages.earlier(it.asOf(), latest)));
-    vouched.replaceAll((_, it) -> it.withAsOf(Ages.earlier(it.asOf(), latest)));
+    cursors.replaceAll((_, it) -> it.withAsOf(it.asOf().earlier(latest)));
+    vouched.replaceAll((_, it) -> it.withAsOf(it.asOf().earlier(latest)));
     isDirty = true;
   }
 
@@ -161,7 +166,9 @@ public final class Cursors {
   /** The pages that this node may ask a log for again. Those that have expired are dropped. */
   List<CatchUpState.Unserved> unservedBy(PeerId log, Instant now) {
     unserved.expire(
-        config.wantsFullHistory() ? Instant.MIN : now.minus(config.recent()),
+        config.wantsFullHistory()
+            ? OptionalInstant.NONE
+            : OptionalInstant.of(now.minus(config.recent())),
         memory,
         kept.searches().keptAfter());
     return unserved.all().stream().filter(it -> keysOf(log).anyMatch(it.log()::equals)).toList();
@@ -180,7 +187,9 @@ public final class Cursors {
     earlierKeys.apply(hub).forEach(cursors::remove);
     keysOf(hub).forEach(vouched::remove);
     cursors.computeIfPresent(
-        hub, (_, it) -> new Cursor(LogPosition.NONE, 0, 0, it.ownPosition(), Instant.EPOCH, true));
+        hub,
+        (_, it) ->
+            new Cursor(LogPosition.NONE, 0, 0, it.ownPosition(), OptionalInstant.NONE, true));
   }
 
   /** Continues the log of a member that has changed its key where this node had left it. */
@@ -216,9 +225,9 @@ public final class Cursors {
    *
    * @return whether the range is no gap
    */
-  boolean settle(SkippedRange range, long joinPosition, Instant presumedUntil) {
+  boolean settle(SkippedRange range, long joinPosition, OptionalInstant presumedUntil) {
     if (isSelf(range.log())) {
-      return hasOwnRecords(rolledBackAt);
+      return !rolledBackAt.isAfter(completeUntil);
     }
     if (range
         .copy()
@@ -244,7 +253,8 @@ public final class Cursors {
   boolean covers(Loss loss, Instant reportedAt) {
     return isRecorded(loss)
         || hubs.refutes(loss)
-        || settle(new SkippedRange(loss.source(), loss.through(), reportedAt), -1, Instant.MIN);
+        || settle(
+            new SkippedRange(loss.source(), loss.through(), reportedAt), -1, OptionalInstant.NONE);
   }
 
   /** Whether what is missing in a range belongs to a loss that this node is searching for. */
@@ -255,7 +265,7 @@ public final class Cursors {
 
   /** Whether this node still has what it stored itself at a time, which a rollback may undo. */
   boolean hasOwnRecords(Instant time) {
-    return time.isAfter(rolledBackAt) || !time.isAfter(completeUntil);
+    return rolledBackAt.isBefore(time) || !completeUntil.isBefore(time);
   }
 
   private boolean isSelf(PeerId key) {
@@ -279,7 +289,7 @@ public final class Cursors {
   void passOver(PeerId log, LogPosition through) {
     long last = through.position();
     if (known(log).noneMatch(it -> it.position().position() >= last)) {
-      putVouched(log, Cursor.indirect(through, last, Instant.EPOCH));
+      putVouched(log, Cursor.indirect(through, last, OptionalInstant.NONE));
     }
     cursors.computeIfPresent(log, (_, it) -> it.passingOver(last));
     vouched.computeIfPresent(log, (_, it) -> it.passingOver(last));
@@ -298,12 +308,12 @@ public final class Cursors {
     }
   }
 
-  /** Until when a neighbour has read a log, if it is ahead of a position; otherwise the epoch. */
-  Instant vouchedUntil(PeerId log, LogPosition position) {
+  /** Until when a neighbour has read a log, if it is ahead of a position; otherwise none. */
+  OptionalInstant vouchedUntil(PeerId log, LogPosition position) {
     return Optional.ofNullable(vouched.get(log))
         .filter(it -> it.position().position() > position.position())
         .map(Cursor::asOf)
-        .orElse(Instant.EPOCH);
+        .orElse(OptionalInstant.NONE);
   }
 
   private void putVouched(PeerId log, Cursor cursor) {
@@ -315,15 +325,15 @@ public final class Cursors {
 
   /** A member of version 0.1.0 is linked. Nobody can keep a cursor for it until its upgrade. */
   void onUntracked(PeerId member, Instant now) {
-    putVouched(member, Cursor.indirect(LogPosition.NONE, 0, now));
+    putVouched(member, Cursor.indirect(LogPosition.NONE, 0, OptionalInstant.of(now)));
   }
 
   /** Until when this node could keep no cursor in a log, because either ran an earlier version. */
-  Instant untrackedUntil(PeerId log) {
+  OptionalInstant untrackedUntil(PeerId log) {
     return known(log)
         .filter(it -> it.position().equals(LogPosition.NONE))
         .map(Cursor::asOf)
-        .reduce(untrackedUntil, Ages::later);
+        .reduce(untrackedUntil, OptionalInstant::later);
   }
 
   /**
@@ -401,7 +411,7 @@ public final class Cursors {
     boolean mustRead =
         (config.wantsFullHistory() || lacksWantedHistory())
             ? own.filter(it -> it.position().position() >= joinPosition).isEmpty()
-            : own.isEmpty() && offered.asOf().isBefore(firstStartTime);
+            : own.isEmpty() && firstStartTime.isAfter(offered.asOf());
     if (mustRead || kept.searches().hasLoss()) {
       vouch(log, offered);
       return false;
@@ -416,7 +426,8 @@ public final class Cursors {
             joinPosition,
             0,
             Math.max(
-                isRecent ? ownEndAt(offered.asOf()) : 0, own.map(Cursor::ownPosition).orElse(0L)),
+                isRecent ? ownEndAt(offered.asOf().time().orElseThrow()) : 0,
+                own.map(Cursor::ownPosition).orElse(0L)),
             offered.asOf(),
             own.filter(Cursor::isDirect).isPresent()));
     if (isRecent) {
@@ -427,8 +438,12 @@ public final class Cursors {
 
   /** Whether this node has passed over earlier transactions that it would still take from a log. */
   private boolean lacksWantedHistory() {
-    Instant wantedSince = Ages.later(Instant.EPOCH, firstStartTime.minus(config.recent()));
-    return memory.horizon().isEmpty() && completeSince.isAfter(wantedSince);
+    return memory.horizon().isEmpty() && completeSince.isAfter(wantedSince());
+  }
+
+  /** How far back this node wants transactions, unless it wants the whole history. */
+  Instant wantedSince() {
+    return firstStartTime.orEpoch().minus(config.recent());
   }
 
   private long ownEndAt(Instant time) {
@@ -470,7 +485,7 @@ public final class Cursors {
 
   /** A peer has read a part of this node's log that no longer exists. */
   void onRollbackShown(Instant now) {
-    rolledBackAt = now;
+    rolledBackAt = OptionalInstant.of(now);
     isDirty = true;
   }
 
@@ -485,21 +500,25 @@ public final class Cursors {
    * has no position, so no cursor covers it, and its constant ID lets the leaf report it only once.
    */
   Optional<Loss> passedOverSince(Instant leafJoinedAt) {
-    Instant until = passedOverUntil();
-    // A wrong clock can date the leaf before 1970, which stands for nothing passed over.
+    OptionalInstant until = passedOverUntil();
     boolean mayLack =
         until.isAfter(leafJoinedAt)
-            && (completeSince.isAfter(Ages.later(Instant.EPOCH, leafJoinedAt))
+            && (completeSince.isAfter(leafJoinedAt)
                 || Stream.concat(cursors.values().stream(), vouched.values().stream())
                     .anyMatch(it -> it.passedOver() > 0));
     return mayLack
         ? Optional.of(
-            new Loss(until.toEpochMilli(), self, new LogPosition(0, BEYOND_ALL), 0, BEYOND_ALL))
+            new Loss(
+                until.orEpoch().toEpochMilli(),
+                self,
+                new LogPosition(0, BEYOND_ALL),
+                0,
+                BEYOND_ALL))
         : Optional.empty();
   }
 
-  Instant passedOverUntil() {
-    return Ages.later(completeSince, firstStartTime);
+  OptionalInstant passedOverUntil() {
+    return completeSince.later(firstStartTime);
   }
 
   void record(Loss loss, Instant now) {
@@ -559,12 +578,12 @@ public final class Cursors {
    * The losses after one position of this node's log, up to another. A loss lies between two
    * records, and so may a reader's join: it then counts with the earlier record if it came first.
    */
-  List<Loss> lossesBetween(long after, long through, Instant readerJoinedAt) {
+  List<Loss> lossesBetween(long after, long through, OptionalInstant readerJoinedAt) {
     List<Loss> found = new ArrayList<>();
     for (CatchUpState.RecordedLoss recorded : losses) {
       Loss loss = recorded.loss();
       if (after < loss.position() && loss.position() <= through) {
-        long position = loss.position() - (recorded.at().isBefore(readerJoinedAt) ? 1 : 0);
+        long position = loss.position() - (readerJoinedAt.isAfter(recorded.at()) ? 1 : 0);
         found.add(new Loss(loss.id(), loss.source(), loss.through(), loss.count(), position));
       }
     }
@@ -578,21 +597,21 @@ public final class Cursors {
 
   // Times.
 
-  Instant firstStartTime() {
+  OptionalInstant firstStartTime() {
     return firstStartTime;
   }
 
-  Instant completeSince() {
+  OptionalInstant completeSince() {
     return completeSince;
   }
 
-  Instant completeUntil() {
+  OptionalInstant completeUntil() {
     return completeUntil;
   }
 
   /** This node has passed over transactions up to a time, or up to its first start. */
   void onPassedOver(Instant time) {
-    Instant until = Ages.earlier(time, firstStartTime);
+    OptionalInstant until = firstStartTime.earlier(OptionalInstant.ifAfterEpoch(time));
     if (until.isAfter(completeSince)) {
       completeSince = until;
       isDirty = true;
@@ -601,8 +620,13 @@ public final class Cursors {
 
   /** This node has everything that a neighbour had at a time. */
   public void onComplete(Instant time) {
-    completeUntil = time;
-    isDirty |= Duration.between(saved.completeUntil(), time).abs().compareTo(TIME_RESOLUTION) >= 0;
+    completeUntil = OptionalInstant.of(time);
+    isDirty |=
+        saved
+            .completeUntil()
+            .time()
+            .map(it -> Duration.between(it, time).abs().compareTo(TIME_RESOLUTION) >= 0)
+            .orElse(true);
   }
 
   public LogMemory memory() {
@@ -614,7 +638,7 @@ public final class Cursors {
   /** The log has grown so much that {@link #memory} must be measured again at once. */
   public void onLogGrown() {
     isDirty = true;
-    nextSave = Instant.MIN;
+    nextSave = OptionalInstant.NONE;
   }
 
   /** An old transaction was stored, which reconciliation must not offer after a restart. */
@@ -665,7 +689,7 @@ public final class Cursors {
         ownEnds.pollFirstEntry();
       }
       saving = Optional.of(state);
-      nextSave = now.plus(config.saveInterval());
+      nextSave = OptionalInstant.of(now.plus(config.saveInterval()));
       holdsIds |= state.idHolds().keepsSince().isPresent();
       out.history(new Effect.SaveCatchUp(state, hasFetchedOld, holdsIds || hasStaleCursor()));
       holdsIds = false;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -12,22 +12,22 @@ import java.util.Optional;
 final class FurthestRead {
 
   /** The time of the newest complete page of any log. */
-  private Instant reachedAt = Instant.EPOCH;
+  private OptionalInstant reachedAt = OptionalInstant.NONE;
 
   private Optional<PeerId> reachedIn = Optional.empty();
   private Optional<PeerId> log = Optional.empty();
-  private Instant completeUntil = Instant.EPOCH;
+  private OptionalInstant completeUntil = OptionalInstant.NONE;
 
   /** If the first read to reach a time lacks nothing there, gossip has brought those records. */
   void onComplete(PeerId from, ReadPage page, LogMemory memory) {
-    Instant at = page.oldAt();
+    OptionalInstant at = page.oldAt();
     // A log gives the age zero to a record whose time it cannot read.
     if (!at.isAfter(reachedAt) || !at.isBefore(page.arrivedAt())) {
       return;
     }
     reachedAt = at;
     reachedIn = Optional.of(from);
-    if (!page.lackedSome() && memory.horizon().filter(it -> it.stored().isAfter(at)).isEmpty()) {
+    if (!page.lackedSome() && memory.horizon().filter(it -> at.isBefore(it.stored())).isEmpty()) {
       log = Optional.of(from);
       completeUntil = at;
     }
@@ -42,7 +42,7 @@ final class FurthestRead {
    * Until when this node has all that another neighbour had. It says nothing about the log itself,
    * whose later records may be old transactions.
    */
-  Instant completeUntilWithout(PeerId peer) {
-    return log.equals(Optional.of(peer)) ? Instant.EPOCH : completeUntil;
+  OptionalInstant completeUntilWithout(PeerId peer) {
+    return log.equals(Optional.of(peer)) ? OptionalInstant.NONE : completeUntil;
   }
 }

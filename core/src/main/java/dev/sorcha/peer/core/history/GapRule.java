@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
 import java.util.List;
@@ -27,9 +28,9 @@ final class GapRule {
    *
    * @param joinPosition the last position that predates this node; 0 if none is known to
    * @param presumedUntil the end of the time in which no cursor was kept, as among strangers or
-   *     before an upgrade; otherwise {@link Instant#MIN}
+   *     before an upgrade; otherwise none
    */
-  record Start(Instant firstStartTime, long joinPosition, Instant presumedUntil) {}
+  record Start(OptionalInstant firstStartTime, long joinPosition, OptionalInstant presumedUntil) {}
 
   private GapRule() {}
 
@@ -45,11 +46,11 @@ final class GapRule {
       return Verdict.COVERED;
     }
     if (range.through().position() <= start.joinPosition()
-        || range.copy().filter(it -> it.firstSeen().isBefore(start.firstStartTime())).isPresent()) {
+        || range.copy().filter(it -> start.firstStartTime().isAfter(it.firstSeen())).isPresent()) {
       return Verdict.BEFORE_JOIN;
     }
     Instant spreadBy = range.copy().map(SkippedRange.Copy::firstSeen).orElse(range.storedBy());
-    return spreadBy.isAfter(start.presumedUntil()) ? Verdict.POSSIBLE_GAP : Verdict.PRESUMED;
+    return start.presumedUntil().isBefore(spreadBy) ? Verdict.POSSIBLE_GAP : Verdict.PRESUMED;
   }
 
   /** A copy names no run, so the cursor must be newer than the originals too. */

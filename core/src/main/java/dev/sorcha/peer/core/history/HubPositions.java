@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.LeafQuery;
 import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
@@ -70,8 +71,8 @@ public final class HubPositions {
     return Collections.unmodifiableMap(readings);
   }
 
-  void limitTimesTo(Instant latest) {
-    readings.replaceAll((_, it) -> it.withTimes(time -> Ages.earlier(time, latest)));
+  void limitTimesTo(OptionalInstant latest) {
+    readings.replaceAll((_, it) -> it.withTimes(time -> latest.atMost(time).orEpoch()));
   }
 
   /** Moves a reading to the new key of its hub, and returns the key that had it. */

@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
@@ -54,10 +55,10 @@ public final class LeafPages {
     /** The furthest position that the leaf was listed in that run. */
     long listedThrough;
 
-    Instant nextScanAt = Instant.MIN;
+    OptionalInstant nextScanAt = OptionalInstant.NONE;
 
     /** When the leaf is next told of what this node has passed over. A page may be abandoned. */
-    Instant warningDueAt = Instant.MIN;
+    OptionalInstant warningDueAt = OptionalInstant.NONE;
   }
 
   private final Cursors cursors;
@@ -139,7 +140,7 @@ public final class LeafPages {
     reader.isListing = false;
     scanning.remove(request.leaf());
     if (listed.page().filter(page -> costsScan(request.leaf(), page)).isPresent()) {
-      reader.nextScanAt = now.plus(SCAN_PAUSE);
+      reader.nextScanAt = OptionalInstant.of(now.plus(SCAN_PAUSE));
     }
     if (reader.asked.equals(Optional.of(request))) {
       reader.asked = Optional.empty();
@@ -160,7 +161,7 @@ public final class LeafPages {
     PeerId leaf = request.leaf();
     LogQuery query = request.query();
     if (page.details().changedPatterns().isPresent()) {
-      reader.warningDueAt = Instant.MIN;
+      reader.warningDueAt = OptionalInstant.NONE;
       out.send(leaf, toFrame(request.after(), page, List.of(), page.details().scope()));
       return;
     }
@@ -183,7 +184,7 @@ public final class LeafPages {
       Optional<Loss> passedOver = cursors.passedOverSince(earlierClock.minus(query.joinedAge()));
       if (passedOver.isPresent()) {
         losses.add(passedOver.get());
-        reader.warningDueAt = now.plus(POLL_INTERVAL);
+        reader.warningDueAt = OptionalInstant.of(now.plus(POLL_INTERVAL));
         var doubt =
             new LeafScope.Doubt(
                 passedOver.get().id(), Ages.of(cursors.passedOverUntil(), earlierClock));
@@ -244,7 +245,7 @@ public final class LeafPages {
     if (reader != null) {
       reader.isLinked = false;
       reader.asked = Optional.empty();
-      reader.warningDueAt = Instant.MIN;
+      reader.warningDueAt = OptionalInstant.NONE;
       queued.remove(reader);
     }
   }

@@ -5,12 +5,14 @@ import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
+import java.util.stream.IntStream;
 
 /** Decides what a page of the log lists, and how far back the log recognises duplicates. */
 public final class LogListing {
@@ -65,7 +68,7 @@ public final class LogListing {
         Math.max(forgotten, known.orElseGet(() -> startAt.map(this::lastBefore).orElse(0L)));
     Map<Optional<PeerId>, Instant> omitted = new LinkedHashMap<>();
     if (known.isPresent() && known.getAsLong() < forgotten) {
-      omitted.put(Optional.empty(), storedAfter(forgotten));
+      omitted.put(Optional.empty(), storedBy(forgotten));
     }
 
     boolean isCursorRecent =
@@ -73,7 +76,7 @@ public final class LogListing {
     boolean wantsHistory = query.map(LogQuery::wantsHistory).orElse(true);
     List<HistoryPage.Entry> entries = new ArrayList<>();
     SequencedSet<TxId> late = new LinkedHashSet<>();
-    Instant newestLate = Instant.EPOCH;
+    OptionalInstant newestLate = OptionalInstant.NONE;
     long next = start;
     long bytes = 0;
     for (HistoryPage.Entry entry : recordsAfter(start)) {
@@ -95,14 +98,14 @@ public final class LogListing {
         bytes += size;
         if (source.isPresent()) {
           late.add(entry.what().id());
-          newestLate = Ages.later(newestLate, firstSeen);
+          newestLate = newestLate.later(OptionalInstant.ofStored(firstSeen));
         }
       }
     }
 
     long remaining = log.countAfter(next);
 
-    Instant oldAt = storedAfter(next - 1);
+    Instant oldAt = storedBy(next - 1);
     List<PageDetails.Omission> omissions = new ArrayList<>();
     omitted.forEach((source, at) -> omissions.add(new PageDetails.Omission(ageOf(at), source, 0)));
     // Positions jump at a crash or a restore, and the cursor of a reader must pass the jump.
@@ -117,7 +120,7 @@ public final class LogListing {
         entries,
         next,
         end,
-        new HistoryPage.Late(late, ageOf(newestLate)),
+        new HistoryPage.Late(late, Ages.of(newestLate, now)),
         new PageDetails(
             log.run(),
             remaining == 0,
@@ -134,11 +137,11 @@ public final class LogListing {
    */
   private List<HistoryPage.Entry> recordsAfter(long start) {
     List<HistoryPage.Entry> records = log.after(start, HistoryPage.MAX);
-    Duration age = ageOf(storedAfter(start));
+    Duration age = storedAfter(start).map(this::ageOf).orElse(Duration.ZERO);
     Instant middle = now.minus(age.dividedBy(2));
     if (records.isEmpty()
         || age.compareTo(MIN_DIVIDED_AGE) < 0
-        || storedAfter(records.getLast().position() - 1).isBefore(middle)) {
+        || isNextStoredBefore(records.getLast().position() - 1, middle)) {
       return records;
     }
     long through = Math.max(lastBefore(middle), records.getFirst().position());
@@ -146,9 +149,10 @@ public final class LogListing {
   }
 
   private PageDetails.FirstContact firstContact(LogQuery query, long start) {
-    Instant completeSince = start == 0 ? Instant.EPOCH : storedAfter(start - 1);
+    OptionalInstant completeSince =
+        start == 0 ? OptionalInstant.NONE : OptionalInstant.ofStored(storedBy(start - 1));
     return new PageDetails.FirstContact(
-        start, lastBefore(now.minus(query.joinedAge())), ageOf(completeSince));
+        start, lastBefore(now.minus(query.joinedAge())), Ages.of(completeSince, now));
   }
 
   /** The last position that was stored before a time; 0 if no remembered one was. */
@@ -159,7 +163,7 @@ public final class LogListing {
     while (low < high) {
       long middle = low + (high - low) / 2;
       List<HistoryPage.Entry> next = log.after(middle, 1);
-      if (!next.isEmpty() && storedAfter(middle).isBefore(time)) {
+      if (!next.isEmpty() && isNextStoredBefore(middle, time)) {
         low = next.getFirst().position();
         found = low;
       } else {
@@ -169,9 +173,18 @@ public final class LogListing {
     return found;
   }
 
-  /** When the first remembered record after a position was stored; now if that is unknown. */
-  private Instant storedAfter(long position) {
-    return arrivalAfter(position).map(LogView.Arrival::storedAt).orElse(now);
+  /** When the first remembered record after a position was stored; empty if that is unknown. */
+  private Optional<Instant> storedAfter(long position) {
+    return arrivalAfter(position).map(LogView.Arrival::storedAt);
+  }
+
+  /** The same as an upper bound, for a frame. A date that is too early would hide records. */
+  private Instant storedBy(long position) {
+    return storedAfter(position).orElse(now);
+  }
+
+  private boolean isNextStoredBefore(long position, Instant time) {
+    return storedAfter(position).filter(time::isAfter).isPresent();
   }
 
   /** A damaged record was stored no later than the next readable one. */
@@ -224,21 +237,23 @@ public final class LogListing {
       return new LogMemory(log.last(), 0, Optional.empty(), 0, capacity, 0);
     }
     // Late and live records may alternate, and the earliest time makes a peer offer more.
-    Instant since = Instant.MAX;
-    for (int i = 0; i < TIME_SAMPLES; i++) {
-      long position = followedBy(remembered - i * remembered / (2 * TIME_SAMPLES));
-      Instant seen = arrivalAfter(position).map(LogView.Arrival::firstSeen).orElse(now);
-      since = seen.isBefore(since) ? seen : since;
-    }
-    // After the clock was set back, a repeat is the smaller harm than a limit that excludes
-    // everything.
+    Instant firstSeen =
+        IntStream.range(0, TIME_SAMPLES)
+            .mapToObj(i -> followedBy(remembered - i * remembered / (2 * TIME_SAMPLES)))
+            .map(position -> arrivalAfter(position).map(LogView.Arrival::firstSeen).orElse(now))
+            .min(Comparator.naturalOrder())
+            .orElseThrow();
+    // If the date is unknown or the clock was set back, a repeat is the smaller harm than a limit
+    // that excludes everything. A log that remembers nothing recognises only what is yet to come.
     long recentFrom = followedBy(capacity / 2);
-    var horizon =
-        new LogMemory.Horizon(storedAfter(followedBy(remembered)), since, storedAfter(recentFrom));
+    Optional<Instant> stored = count == 0 ? Optional.of(now) : storedAfter(followedBy(remembered));
+
     return new LogMemory(
         log.last(),
         recentFrom,
-        Optional.of(horizon).filter(it -> !it.stored().isAfter(now)),
+        stored
+            .filter(it -> !it.isAfter(now))
+            .map(it -> new LogMemory.Horizon(it, firstSeen, storedBy(recentFrom))),
         log.forgottenThrough(),
         capacity,
         0);
@@ -260,6 +275,6 @@ public final class LogListing {
   }
 
   private Duration ageOf(Instant time) {
-    return Ages.of(time, now);
+    return Ages.of(OptionalInstant.ofStored(time), now);
   }
 }

@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -102,7 +103,7 @@ public final class LogReader {
   private final ReadProgress progress;
   private final BacklogPriority priority;
   private Optional<LogSource> turn = Optional.empty();
-  private Instant turnSince = Instant.MIN;
+  private OptionalInstant turnSince = OptionalInstant.NONE;
   private boolean needsStep;
   private boolean isSuspended;
   private long fetchedSinceTick;
@@ -233,10 +234,7 @@ public final class LogReader {
    */
   public List<PeerId> onSubmissionOf(PeerId origin, Instant now) {
     LogSource source = sources.get(origin);
-    if (source == null
-        || !source.isLinkedLog()
-        || source.isReadSince(Instant.MIN)
-        || isTransient(origin, now)) {
+    if (source == null || !source.isLinkedLog() || source.isRead() || isTransient(origin, now)) {
       return List.of();
     }
     // The first notice may precede the commit.
@@ -247,7 +245,7 @@ public final class LogReader {
   /** Whether a peer's log was read to its end on its present link. */
   public boolean hasRead(PeerId peer) {
     LogSource source = sources.get(peer);
-    return source != null && source.isReadSince(Instant.MIN);
+    return source != null && source.isRead();
   }
 
   /** How far this node has read a linked log, with the limits of its next request. */
@@ -281,7 +279,7 @@ public final class LogReader {
   public void onRoundEnded(PeerId peer, long round, Instant now) {
     LogSource source = sources.get(peer);
     if (source != null && source.kind() == LogSource.Kind.LOG) {
-      source.plan(source.isReadSince(Instant.MIN) ? now : now.plus(LASTING_LINK), round);
+      source.plan(source.isRead() ? now : now.plus(LASTING_LINK), round);
       needsStep = true;
     }
   }
@@ -508,7 +506,7 @@ public final class LogReader {
       }
     }
     if (turn.isPresent()
-        && turnSince.plus(TURN.multipliedBy(10)).isBefore(now)
+        && turnSince.isBefore(now.minus(TURN.multipliedBy(10)))
         && next(now).isPresent()) {
       end(turn.get(), "other peers have waited too long", now, out);
     }
@@ -549,18 +547,18 @@ public final class LogReader {
     List.copyOf(reading).forEach(source -> complete(source, now, out));
     priority.update(now);
     Optional<LogSource> waiting = isSuspended ? Optional.empty() : next(now);
-    boolean isOver = waiting.isPresent() && turnSince.plus(TURN).isBefore(now);
+    boolean isOver = waiting.isPresent() && turnSince.isBefore(now.minus(TURN));
     turn.ifPresent(source -> advance(source, !isOver && !priority.holdsBack(source), now, out));
     if (waiting.isPresent()
         && turn.flatMap(LogSource::read).filter(read -> !read.mayYield()).isEmpty()) {
       turn.flatMap(LogSource::read).ifPresent(LogRead::shrink);
       turn = waiting;
-      turnSince = now;
+      turnSince = OptionalInstant.of(now);
       sources.putLast(waiting.get().peer(), waiting.get());
       reading.add(waiting.get());
       advance(waiting.get(), true, now, out);
     }
-    turnSince = waiting.isEmpty() ? now : turnSince;
+    turnSince = waiting.isEmpty() ? OptionalInstant.of(now) : turnSince;
   }
 
   private Optional<LogSource> next(Instant now) {

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.model.Check;
@@ -225,10 +226,9 @@ public final class LogServer {
             .allMatch(page.late().ids()::contains);
     Duration oldAge =
         areAllLate && !page.late().ids().isEmpty() ? page.late().age() : read.oldAge();
-    Instant joinedAt =
-        ask.query()
-            .map(it -> Ages.earlier(now, it.sentAt()).minus(it.joinedAge()))
-            .orElse(Instant.MIN);
+    OptionalInstant joinedAt =
+        new OptionalInstant(
+            ask.query().map(it -> Ages.earlier(now, it.sentAt()).minus(it.joinedAge())));
     Duration complete = Ages.of(cursors.completeSince(), now);
     PageDetails details =
         new PageDetails(

@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
@@ -79,7 +80,7 @@ final class LogSource {
   /** The pause after the next failed save. Unlike other pauses, no news shortens it. */
   private Duration savePause = Duration.ZERO;
 
-  private Instant notBefore = Instant.MIN;
+  private OptionalInstant notBefore = OptionalInstant.NONE;
 
   private LogPosition reached;
   private long joinPosition;
@@ -99,7 +100,7 @@ final class LogSource {
   /** The neighbour's own cursors, until this node has read its log far enough to adopt them. */
   private Optional<CursorOffer> offer = Optional.empty();
 
-  private Instant cursorsAskedAt = Instant.MIN;
+  private OptionalInstant cursorsAskedAt = OptionalInstant.NONE;
   private LogPosition acknowledged = LogPosition.NONE;
 
   LogSource(
@@ -137,7 +138,7 @@ final class LogSource {
     relation = who;
     state = new Idle();
     offer = offer.filter(CursorOffer::isJudged);
-    cursorsAskedAt = Instant.MIN;
+    cursorsAskedAt = OptionalInstant.NONE;
     acknowledged = LogPosition.NONE;
     // A position of one protocol means nothing in another.
     if (how == Kind.EARLIER_RELEASE || (how == Kind.EARLIER_ARCHIVE && reached.run() != 0)) {
@@ -203,7 +204,7 @@ final class LogSource {
   /** Backs off, because a store that works otherwise may fail at the same transaction again. */
   void onSaveFailed(Instant now) {
     fullRead.end(FullRead.Status.NOT_SAVED);
-    notBefore = now.plus(savePause);
+    notBefore = OptionalInstant.of(now.plus(savePause));
     Duration longer = savePause.multipliedBy(2).plus(config.retryDelay());
     savePause = longer.compareTo(MAX_SAVE_PAUSE) < 0 ? longer : MAX_SAVE_PAUSE;
   }
@@ -213,7 +214,7 @@ final class LogSource {
     fullRead.end(FullRead.Status.NOT_SAVED);
     readAt = Optional.empty();
     savePause = Duration.ZERO;
-    notBefore = Instant.MIN;
+    notBefore = OptionalInstant.NONE;
     if (kind != Kind.EARLIER_RELEASE) {
       plan(now, 0);
     }
@@ -240,14 +241,14 @@ final class LogSource {
 
   /** Plans a read that brings the neighbour's cursors. */
   void planWithCursors(Instant now) {
-    cursorsAskedAt = Instant.MIN;
+    cursorsAskedAt = OptionalInstant.NONE;
     plan(now, 0);
   }
 
   /** A member's cursors must reach every other member before any log forgets what follows them. */
   void onOwnLogGrown() {
     if (relation == Relation.MEMBER && offer.isEmpty()) {
-      cursorsAskedAt = Instant.MIN;
+      cursorsAskedAt = OptionalInstant.NONE;
     }
   }
 
@@ -355,6 +356,10 @@ final class LogSource {
     }
   }
 
+  private OptionalInstant cursorAsOf() {
+    return cursors.of(peer).map(CatchUpState.Cursor::asOf).orElse(OptionalInstant.NONE);
+  }
+
   private LogPosition cursor() {
     return cursors.of(peer).map(CatchUpState.Cursor::position).orElse(LogPosition.NONE);
   }
@@ -364,15 +369,14 @@ final class LogSource {
     savePause = Duration.ZERO;
     furthest.onComplete(peer, page, cursors.memory());
     if (page.lackedSome() && page.details().filter(it -> !it.isLast()).isPresent()) {
-      Instant readUntil = cursors.of(peer).map(CatchUpState.Cursor::asOf).orElse(Instant.EPOCH);
-      cursors.kept().backlogs().onBehind(peer, readUntil, page, cursors.memory());
+      cursors.kept().backlogs().onBehind(peer, cursorAsOf(), page, cursors.memory());
     }
     cursors.kept().backlogs().onPage(peer, page, cursors.memory());
     hasBacklog |= wasUpToDate && page.lackedOld();
     page.details().ifPresent(details -> noteDetails(page, details, now));
     if (reached.position() <= joinPosition) {
       if (!page.missing().isEmpty()) {
-        skip(new SkippedRange(peer, reached, page.oldAt()), now);
+        skip(new SkippedRange(peer, reached, page.oldAt().orEpoch()), now);
       }
     } else if (kind != Kind.EARLIER_RELEASE) {
       if (!page.missing().isEmpty()) {
@@ -389,7 +393,7 @@ final class LogSource {
     if (page.leavesOut()) {
       cursors.kept().searches().onIncomplete(peer);
     }
-    moveCursor(Instant.EPOCH, isTrailing(page) ? page.records() : Long.MAX_VALUE);
+    moveCursor(OptionalInstant.NONE, isTrailing(page) ? page.records() : Long.MAX_VALUE);
   }
 
   /**
@@ -432,7 +436,8 @@ final class LogSource {
     isFirstRead = true;
     cursors.onRefused(peer, reached.at(page.after()));
     Instant since = page.arrivedAt().minus(first.completeAge());
-    if (!since.isAfter(cursors.firstStartTime())) {
+    boolean hasPassedOver = !Ages.isNever(first.completeAge());
+    if (hasPassedOver && !cursors.firstStartTime().isBefore(since)) {
       cursors.onPassedOver(since);
     }
     // An unknown neighbour that began after this node was last up to date may lack transactions
@@ -440,7 +445,10 @@ final class LogSource {
     // A hub states that doubt to its leaf as a loss instead.
     boolean isForLeaf = page.details().flatMap(PageDetails::scope).isPresent();
     boolean isDoubted =
-        !isForLeaf && cursors.of(peer).isEmpty() && since.isAfter(cursors.completeUntil());
+        !isForLeaf
+            && cursors.of(peer).isEmpty()
+            && hasPassedOver
+            && cursors.completeUntil().isBefore(since);
     // After the join, a hub skips only what its leaf has read or was not yet granted.
     long start = isForLeaf ? Math.min(first.start(), joinPosition) : first.start();
     long through = isDoubted ? Math.max(start, joinPosition + 1) : start;
@@ -463,7 +471,7 @@ final class LogSource {
     Optional<CatchUpState.Cursor> own = cursors.of(range.log());
     // Without a cursor there, time chooses where this node starts.
     long byTime =
-        range.storedBy().isAfter(cursors.firstStartTime()) ? 0 : range.through().position();
+        cursors.firstStartTime().isBefore(range.storedBy()) ? 0 : range.through().position();
     return cursors.settle(
         range,
         own.map(CatchUpState.Cursor::joinPosition).orElse(byTime),
@@ -471,8 +479,8 @@ final class LogSource {
   }
 
   /** See {@link GapRule.Start#presumedUntil}. */
-  private Instant presumedUntil(PeerId log, boolean hadCursor) {
-    Instant untracked = hadCursor ? Instant.MIN : cursors.untrackedUntil(log);
+  private OptionalInstant presumedUntil(PeerId log, boolean hadCursor) {
+    OptionalInstant untracked = hadCursor ? OptionalInstant.NONE : cursors.untrackedUntil(log);
     return switch (relation) {
       case MEMBER -> untracked;
       case STRANGER -> hadCursor || config.wantsFullHistory() ? untracked : cursors.completeUntil();
@@ -498,7 +506,7 @@ final class LogSource {
     state = then;
     fullRead.onReadEnded(ended.isFinished());
     if (!ended.isFinished()) {
-      ended.offer().ifPresent(_ -> cursorsAskedAt = Instant.MIN);
+      ended.offer().ifPresent(_ -> cursorsAskedAt = OptionalInstant.NONE);
       plan(now.plus(config.retryDelay()), agreedRound);
       return;
     }
@@ -509,13 +517,18 @@ final class LogSource {
     isFirstRead &= shortfall.isPresent();
     cursors.kept().backlogs().onPassed(peer, cursors.memory());
     hasBacklog &= ended.lacksSome();
-    moveCursor(ended.startedAt(), Long.MAX_VALUE);
+    moveCursor(OptionalInstant.of(ended.startedAt()), Long.MAX_VALUE);
     followedAt().ifPresent(begunAt -> cursors.hubs().onFinished(peer, begunAt));
     if (kind == Kind.EARLIER_ARCHIVE) {
       plan(now.plus(config.cursorExchangeInterval()), 0);
     } else if (fullRead.isPending()) {
       plan(now, 0);
     }
+  }
+
+  /** Whether a read has reached the end of the log on this link. */
+  boolean isRead() {
+    return readAt.isPresent();
   }
 
   /** Whether a read that began at this time or later has reached the end of the log. */
@@ -531,15 +544,15 @@ final class LogSource {
   // The cursor.
 
   /**
-   * @param endedAt when the log last ended at or before the new position; the epoch if unknown
+   * @param endedAt when the log last ended at or before the new position; none if unknown
    * @param maxOwnStep limit for how far the cursor's position in this node's own log moves
    */
-  private void moveCursor(Instant endedAt, long maxOwnStep) {
+  private void moveCursor(OptionalInstant endedAt, long maxOwnStep) {
     if (shortfall.isPresent() || kind == Kind.EARLIER_RELEASE) {
       return;
     }
     Optional<CatchUpState.Cursor> before = cursors.of(peer);
-    boolean isCurrent = endedAt.isAfter(Instant.EPOCH) || cursors.isRecent(peer);
+    boolean isCurrent = endedAt.isPresent() || cursors.isRecent(peer);
     long own = before.map(CatchUpState.Cursor::ownPosition).orElse(0L);
     cursors.put(
         peer,
@@ -548,14 +561,14 @@ final class LogSource {
             joinPosition,
             0,
             isCurrent ? own + Math.min(maxOwnStep, cursors.memory().end() - own) : own,
-            Ages.later(endedAt, before.map(CatchUpState.Cursor::asOf).orElse(Instant.EPOCH)),
+            endedAt.later(cursorAsOf()),
             true));
   }
 
   void onCursors(Frame.History.Cursors frame, Instant now) {
     int maxEntries = relation == Relation.MEMBER ? 2 * Cursors.MAX_ROWS : Frame.History.Cursors.MAX;
     read().ifPresent(read -> read.onCursors(frame, maxEntries, now));
-    cursorsAskedAt = now;
+    cursorsAskedAt = OptionalInstant.of(now);
   }
 
   /**
@@ -634,7 +647,7 @@ final class LogSource {
   void onJudged() {
     shortfall = Optional.empty();
     isFirstRead &= readAt.isEmpty();
-    moveCursor(readAt.orElse(Instant.EPOCH), Long.MAX_VALUE);
+    moveCursor(new OptionalInstant(readAt), Long.MAX_VALUE);
   }
 
   void checkInvariants() {

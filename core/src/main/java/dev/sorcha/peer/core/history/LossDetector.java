@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -34,9 +35,9 @@ final class LossDetector {
   private final RandomGenerator random;
 
   /** The newest shortfall for which the other logs were planned to be read. */
-  private Instant plannedFor = Instant.MIN;
+  private OptionalInstant plannedFor = OptionalInstant.NONE;
 
-  private Instant waitingSince = Instant.MIN;
+  private OptionalInstant waitingSince = OptionalInstant.NONE;
   private Optional<LogSource> lookingUp = Optional.empty();
 
   /** The number of IDs in that look-up. */
@@ -55,7 +56,7 @@ final class LossDetector {
 
   /** The time in which this node could read no log does not count as waiting for one. */
   void restartWait(Instant now) {
-    waitingSince = now;
+    waitingSince = OptionalInstant.of(now);
   }
 
   /** Begins to judge the oldest shortfall, if nothing more can be expected for it. */
@@ -73,8 +74,8 @@ final class LossDetector {
             .filter(it ->
                 it != oldest.get() && it.isLinked() && it.kind() != LogSource.Kind.EARLIER_RELEASE)
             .toList();
-    if (shortfall.since().isAfter(plannedFor)) {
-      plannedFor = shortfall.since();
+    if (plannedFor.isBefore(shortfall.since())) {
+      plannedFor = OptionalInstant.of(shortfall.since());
       others.forEach(source -> source.planWithCursors(now));
     }
     // An earlier release offers its transactions by reconciliation, which also takes time.
@@ -87,7 +88,7 @@ final class LossDetector {
             && others.stream().allMatch(it -> it.isReadSince(shortfall.since()));
     Duration wait =
         !areAllRead ? config.stallTimeout() : areAllLinked ? SHORT_WAIT : config.silence();
-    if (!Ages.later(shortfall.since(), waitingSince).plus(wait).isAfter(now)) {
+    if (!waitingSince.atLeast(shortfall.since()).plus(wait).isAfter(now)) {
       lookingUp = oldest;
       lookedUp = shortfall.ids().size();
       out.history(new Effect.FindMissing(oldest.get().peer(), LOOKUP, shortfall.ids()));

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.history;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,8 +31,8 @@ final class LossSearches {
 
   private static final class Search {
     final long after;
-    final Instant since;
-    final Instant surelySince;
+    final OptionalInstant since;
+    final OptionalInstant surelySince;
     final LinkedHashSet<Long> losses;
     final LinkedHashSet<PeerId> incomplete;
     Instant noticedAt;
@@ -95,7 +96,7 @@ final class LossSearches {
    *
    * @param completeUntil when this node last had everything that a neighbour had
    */
-  void onShortfall(LogMemory memory, Instant completeUntil, Instant now) {
+  void onShortfall(LogMemory memory, OptionalInstant completeUntil, Instant now) {
     if (!searches.isEmpty() && searches.getLast().stored <= memory.capacity() / SHARED_PART) {
       searches.getLast().noticedAt = now;
       return;
@@ -114,12 +115,16 @@ final class LossSearches {
     onChanged.run();
   }
 
-  private static Instant limit(
-      LogMemory memory, Function<LogMemory.Horizon, Instant> recognised, Instant completeUntil) {
+  private static OptionalInstant limit(
+      LogMemory memory,
+      Function<LogMemory.Horizon, Instant> recognised,
+      OptionalInstant completeUntil) {
     return memory
         .horizon()
-        .map(it -> Ages.later(it.firstSeen(), Ages.earlier(recognised.apply(it), completeUntil)))
-        .orElse(Instant.EPOCH);
+        .map(it ->
+            OptionalInstant.ofStored(
+                completeUntil.atMost(recognised.apply(it)).atLeast(it.firstSeen())))
+        .orElse(OptionalInstant.NONE);
   }
 
   /** A shortfall that began at a time has become a loss. */
@@ -175,10 +180,10 @@ final class LossSearches {
   }
 
   /** Moves the limit of a request back, as far as the searches have kept the IDs. */
-  Instant widen(Instant limit, boolean hasCursor) {
+  OptionalInstant widen(OptionalInstant limit, boolean hasCursor) {
     return searches.stream()
         .map(it -> hasCursor ? it.since : it.surelySince)
-        .reduce(limit, Ages::earlier);
+        .reduce(limit, OptionalInstant::earlier);
   }
 
   void onStored(long count, long capacity) {
@@ -187,7 +192,7 @@ final class LossSearches {
   }
 
   /** Ends the searches that have found everything or have no log left. No shortfall may be open. */
-  void endFinished(Instant completeUntil, Predicate<Instant> areAllLogsReadSince) {
+  void endFinished(OptionalInstant completeUntil, Predicate<Instant> areAllLogsReadSince) {
     removeIf(it ->
         it.losses.isEmpty()
             ? !completeUntil.isBefore(it.noticedAt)

@@ -2,12 +2,11 @@ package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * How far back this node asks in one log: as far as it wants transactions and would recognise a
@@ -26,14 +25,9 @@ record ReadLimits(
 
   /** The age of the oldest transaction that the log may list; empty for no limit. */
   Optional<Duration> maxAge(Instant now) {
-    return ageOf(
-        cursors
-            .memory()
-            .horizon()
-            .map(this::usualLimit)
-            .map(it -> cursors.kept().searches().widen(it, cursors.of(log).isPresent()))
-            .map(it -> cursors.kept().backlogs().widen(log, it)),
-        now);
+    OptionalInstant limit = new OptionalInstant(cursors.memory().horizon().map(this::usualLimit));
+    limit = cursors.kept().searches().widen(limit, cursors.of(log).isPresent());
+    return ageOf(cursors.kept().backlogs().widen(log, limit), now);
   }
 
   /**
@@ -41,13 +35,12 @@ record ReadLimits(
    * neighbour was rolled back to records that this node has read.
    */
   Optional<Duration> startAge(Instant now) {
-    return ageOf(
+    Optional<Instant> limit =
         cursors
             .memory()
             .horizon()
-            .map(it -> cursors.isRecent(log) ? limitAt(it.recent(), it) : usualLimit(it))
-            .map(it -> cursors.kept().searches().widen(it, false)),
-        now);
+            .map(it -> cursors.isRecent(log) ? limitAt(it.recent(), it) : usualLimit(it));
+    return ageOf(cursors.kept().searches().widen(new OptionalInstant(limit), false), now);
   }
 
   private Instant usualLimit(LogMemory.Horizon horizon) {
@@ -63,26 +56,25 @@ record ReadLimits(
     if (cursors.isRecent(log) || config.wantsFullHistory()) {
       return horizon.stored();
     }
-    Instant covered = cursors.vouchedUntil(log, reached);
-    return Ages.later(horizon.stored(), Ages.earlier(horizon.recent(), covered));
+    OptionalInstant covered = cursors.vouchedUntil(log, reached);
+    return covered.atMost(horizon.recent()).atLeast(horizon.stored());
   }
 
   /** What spread after this node was last up to date is more likely missing than forgotten. */
   private Instant limitAt(Instant recognised, LogMemory.Horizon horizon) {
-    Instant complete =
+    OptionalInstant complete =
         cursors.isRecent(log) || config.wantsFullHistory()
             ? cursors.completeUntil()
-            : Ages.later(cursors.completeUntil(), furthest.completeUntilWithout(log));
-    return Ages.later(horizon.firstSeen(), Ages.earlier(recognised, complete));
+            : cursors.completeUntil().later(furthest.completeUntilWithout(log));
+    return complete.atMost(recognised).atLeast(horizon.firstSeen());
   }
 
-  private Optional<Duration> ageOf(Optional<Instant> recognised, Instant now) {
-    Optional<Instant> wanted =
+  private Optional<Duration> ageOf(OptionalInstant recognised, Instant now) {
+    OptionalInstant wanted =
         config.wantsFullHistory()
-            ? Optional.empty()
-            : Optional.of(cursors.firstStartTime().minus(config.recent()));
-    return Stream.concat(wanted.stream(), recognised.filter(Instant.EPOCH::isBefore).stream())
-        .max(Comparator.naturalOrder())
-        .map(time -> Ages.of(time, now));
+            ? OptionalInstant.NONE
+            : OptionalInstant.of(cursors.wantedSince());
+    OptionalInstant limit = wanted.later(OptionalInstant.ifAfterEpoch(recognised.orEpoch()));
+    return limit.isPresent() ? Optional.of(Ages.of(limit, now)) : Optional.empty();
   }
 }

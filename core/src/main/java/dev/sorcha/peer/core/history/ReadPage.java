@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.TxId;
@@ -220,18 +221,16 @@ final class ReadPage {
     return entry != null && entry.state == state;
   }
 
-  /** When the newest old transaction of the page reached the neighbour. */
-  Instant oldAt() {
-    return details
-        .map(it -> arrivedAt.minus(it.oldAge()))
-        .or(() -> retried.map(Unserved::firstSeen))
-        .orElse(Instant.EPOCH);
+  /** When the newest old transaction of the page reached the neighbour; none for 0.1.0. */
+  OptionalInstant oldAt() {
+    return new OptionalInstant(
+        details.map(it -> arrivedAt.minus(it.oldAge())).or(() -> retried.map(Unserved::firstSeen)));
   }
 
   /** When an old transaction reached the neighbour at the latest; empty for any other. */
   Optional<Instant> firstSeen(TxId id) {
     Entry entry = entries.get(id);
-    return entry != null && entry.isOld ? Optional.of(oldAt()) : Optional.empty();
+    return entry != null && entry.isOld ? Optional.of(oldAt().orEpoch()) : Optional.empty();
   }
 
   void move(TxId id, State state) {
@@ -259,7 +258,7 @@ final class ReadPage {
 
   /** When the unserved transactions reached the neighbour at the latest. */
   Instant unservedFirstSeen() {
-    return unserved.stream().allMatch(it -> it.isOld) ? oldAt() : arrivedAt;
+    return unserved.stream().allMatch(it -> it.isOld) ? oldAt().orEpoch() : arrivedAt;
   }
 
   Set<TxId> missing() {

@@ -57,7 +57,7 @@ final class ReadProgress {
   private static boolean isBacklog(LogSource source) {
     LogRead read = source.read().orElseThrow();
     return read.lacksSome()
-        && (!source.isReadSince(Instant.MIN) || read.done() + read.remaining() > HistoryPage.MAX);
+        && (!source.isRead() || read.done() + read.remaining() > HistoryPage.MAX);
   }
 
   void onStep(LogSource source, Effects out) {
@@ -91,8 +91,8 @@ final class ReadProgress {
     boolean isAnyRead = false;
     boolean isAnyUnread = false;
     for (LogSource source : sources) {
-      isAnyRead |= source.isReadSince(Instant.MIN);
-      isAnyUnread |= source.isLinkedLog() && !source.isReadSince(Instant.MIN);
+      isAnyRead |= source.isRead();
+      isAnyUnread |= source.isLinkedLog() && !source.isRead();
     }
     return !begun.isEmpty() || (isAnyUnread && !(isLargeNetwork && isAnyRead));
   }

@@ -3,9 +3,9 @@ package dev.sorcha.peer.core.history;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -127,14 +127,14 @@ public final class UnservedBodies {
    *
    * @param keptAfter see {@link LossSearches#keptAfter}
    */
-  void expire(Instant listedBefore, LogMemory memory, long keptAfter) {
+  void expire(OptionalInstant listedBefore, LogMemory memory, long keptAfter) {
     long recognisedFrom =
         memory.forgottenThrough() == 0 && memory.horizon().isEmpty()
             ? 0
             : memory.forgottenThrough() + memory.capacity() / 10;
     if (pages.removeIf(
         it ->
-            it.listedAt().isBefore(listedBefore)
+            listedBefore.isAfter(it.listedAt())
                 || it.ownPosition() < Math.min(recognisedFrom, keptAfter))) {
       onPagesRemoved();
     }

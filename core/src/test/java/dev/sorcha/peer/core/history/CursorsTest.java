@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.PeerId;
@@ -29,7 +30,11 @@ final class CursorsTest {
   private static final PeerId SELF = new PeerId("a".repeat(64));
   private static final PeerId SOURCE = new PeerId("b".repeat(64));
   private static final IdHolds.Backlog BACKLOG =
-      new IdHolds.Backlog(0, NOW.minusSeconds(60), NOW.minusSeconds(60), 10);
+      new IdHolds.Backlog(
+          0,
+          OptionalInstant.of(NOW.minusSeconds(60)),
+          OptionalInstant.of(NOW.minusSeconds(60)),
+          10);
 
   private final Cursors cursors = new Cursors(SELF, HistoryConfig.DEFAULT, _ -> List.of());
 
@@ -116,11 +121,11 @@ final class CursorsTest {
             Map.of(),
             Map.of(),
             List.of(),
-            NOW.minusSeconds(600),
-            Instant.EPOCH,
-            NOW,
-            NOW,
-            Instant.EPOCH,
+            OptionalInstant.of(NOW.minusSeconds(600)),
+            OptionalInstant.NONE,
+            OptionalInstant.of(NOW),
+            OptionalInstant.of(NOW),
+            OptionalInstant.NONE,
             IdHolds.NONE,
             List.of(),
             Map.of());
@@ -149,7 +154,7 @@ final class CursorsTest {
             Optional.of(saved), LogMemory.EMPTY, 0, List.of(), Optional.empty()),
         NOW.minusSeconds(20));
 
-    assertThat(cursors.completeUntil()).isEqualTo(NOW.minusSeconds(80));
+    assertThat(cursors.completeUntil()).isEqualTo(OptionalInstant.of(NOW.minusSeconds(80)));
     assertThat(cursors.of(SOURCE).orElseThrow().asOf().isAfter(NOW.minusSeconds(70))).isFalse();
     assertThat(cursors.of(SOURCE).orElseThrow().asOf().isAfter(NOW.minusSeconds(90))).isTrue();
   }
@@ -160,7 +165,7 @@ final class CursorsTest {
     cursors.onServed(7);
     cursors.record(new Loss(1, SOURCE, new LogPosition(1, 3), 2, 0), NOW);
 
-    assertThat(cursors.lossesBetween(0, 9, NOW.plusSeconds(seconds)))
+    assertThat(cursors.lossesBetween(0, 9, OptionalInstant.of(NOW.plusSeconds(seconds))))
         .extracting(Loss::position)
         .containsExactly(position);
   }
@@ -199,7 +204,7 @@ final class CursorsTest {
   }
 
   private static CatchUpState.Cursor cursor(LogPosition position, Instant asOf) {
-    return new CatchUpState.Cursor(position, 0, 0, 0, asOf, true);
+    return new CatchUpState.Cursor(position, 0, 0, 0, OptionalInstant.of(asOf), true);
   }
 
   @Test

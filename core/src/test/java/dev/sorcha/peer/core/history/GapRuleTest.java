@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,10 +47,16 @@ final class GapRuleTest {
     List<Cursor> cursors =
         run == 0
             ? List.of()
-            : List.of(Cursor.indirect(new LogPosition(run, position), 0, at(asOf)));
+            : List.of(
+                Cursor.indirect(new LogPosition(run, position), 0, OptionalInstant.of(at(asOf))));
     var range = new SkippedRange(peer(1), THROUGH, at(50));
 
-    assertThat(GapRule.judge(range, _ -> cursors, new GapRule.Start(START, join, at(presumed))))
+    assertThat(
+            GapRule.judge(
+                range,
+                _ -> cursors,
+                new GapRule.Start(
+                    OptionalInstant.of(START), join, OptionalInstant.of(at(presumed)))))
         .as(situation)
         .isEqualTo(verdict);
   }
@@ -63,7 +70,8 @@ final class GapRuleTest {
   })
   void lateCopyIsJudgedByTheCursorInItsSource(
       int firstSeen, long position, GapRule.Verdict verdict) {
-    var inSource = List.of(Cursor.indirect(new LogPosition(5, position), 0, at(20)));
+    var inSource =
+        List.of(Cursor.indirect(new LogPosition(5, position), 0, OptionalInstant.of(at(20))));
     var copy = new SkippedRange.Copy(peer(2), 70, at(firstSeen));
     var range = new SkippedRange(peer(1), THROUGH, at(50), Optional.of(copy));
 
@@ -71,7 +79,7 @@ final class GapRuleTest {
             GapRule.judge(
                 range,
                 log -> log.equals(peer(2)) ? inSource : List.of(),
-                new GapRule.Start(START, 0, Instant.MIN)))
+                new GapRule.Start(OptionalInstant.of(START), 0, OptionalInstant.NONE)))
         .isEqualTo(verdict);
   }
 

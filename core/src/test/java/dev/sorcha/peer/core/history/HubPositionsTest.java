@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.LeafQuery;
 import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
@@ -83,7 +84,7 @@ final class HubPositionsTest {
         .as("a real gap of that hub")
         .isFalse();
 
-    positions.limitTimesTo(Instant.EPOCH);
+    positions.limitTimesTo(OptionalInstant.NONE);
     assertThat(positions.refutes(DOUBT)).as("after the clock was set back").isFalse();
   }
 

@@ -24,6 +24,15 @@ final class LogListingTest {
   }
 
   @Test
+  void memoryWithoutAnyReadableDateSetsNoLimitInsteadOfOneThatExcludesEverything() {
+    var bodies = IntStream.range(0, 10).mapToObj(i -> Samples.tx("body " + i)).toList();
+    var log =
+        new ListedLog(bodies, START, Set.copyOf(LongStream.rangeClosed(2, 10).boxed().toList()));
+
+    assertThat(new LogListing(log, START.plusSeconds(600)).memory(10).horizon()).isEmpty();
+  }
+
+  @Test
   void damageThatIsLongerThanAPageIsDatedByTheRecordAfterIt() {
     int count = 3 * HistoryPage.MAX;
     var bodies = IntStream.range(0, count).mapToObj(i -> Samples.tx("body " + i)).toList();

@@ -22,6 +22,7 @@ import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.StoredState;
@@ -475,6 +476,26 @@ final class LogReaderTest implements LogReader.Local {
   }
 
   @Test
+  void memberThatHasPassedOverNothingIsNoLossToANodeThatHasForgottenItsDates() {
+    cursors.onStarted(savedAt(START.plus(Duration.ofDays(1))), now);
+    link(HUB);
+    // "Never" travels as the age of 1970, and the page's time on the line makes that look younger.
+    Duration age = Duration.between(Instant.EPOCH, now).minusMillis(20);
+    var first = Optional.of(new PageDetails.FirstContact(0, 0, age));
+    var details = new PageDetails(2, true, List.of(), Duration.ZERO, List.of(), List.of(), first);
+    reader.onPage(
+        HUB, new Frame.History.Page(0, List.of(), List.of(), 3, 3, Optional.of(details)), now, out);
+    pass(40);
+
+    assertThat(losses()).isEmpty();
+  }
+
+  private static StoredState.History savedAt(Instant time) {
+    return new StoredState.History(
+        Optional.of(CatchUpState.initial(time)), LogMemory.EMPTY, 0, List.of(), Optional.empty());
+  }
+
+  @Test
   void hubThatIsCompleteSince1970IsNoLossToALeafThatHasForgottenItsDates() {
     cursors.onStarted(StoredState.History.NONE, Instant.EPOCH);
     cursors.hubs().enable(() -> Optional.of(List.of()), _ -> Optional.empty(), _ -> true);
@@ -511,8 +532,9 @@ final class LogReaderTest implements LogReader.Local {
   void cursorsInSeveralFramesAreAllAdopted() {
     Cursors ofHub = new Cursors(HUB, HistoryConfig.DEFAULT, _ -> List.of());
     List<PeerId> members = IntStream.range(2, 200).mapToObj(it -> peer(it)).toList();
-    members.forEach(
-        it -> ofHub.put(it, CatchUpState.Cursor.indirect(new LogPosition(1, 9), 4, now)));
+    members.forEach(it ->
+        ofHub.put(
+            it, CatchUpState.Cursor.indirect(new LogPosition(1, 9), 4, OptionalInstant.of(now))));
     ofHub.save(now, out);
     ofHub.onSaved(Optional.of(LogMemory.EMPTY));
     link(HUB);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ final class LossSearchesTest {
   void logsThatLeftSomethingOutCannotWithdrawALossAfterItsFirstSearchExpired() {
     expireASearchInTheFirstLog();
     searches.onIncomplete(peer(2));
-    searches.onShortfall(MEMORY, START, START.plusSeconds(60));
+    searches.onShortfall(MEMORY, OptionalInstant.of(START), START.plusSeconds(60));
     searches.onLost(LOSS, START);
 
     assertThat(searches.recover(LOSS, peer(1))).isFalse();
@@ -32,15 +33,15 @@ final class LossSearchesTest {
   @Test
   void expiredSearchDoesNotAffectALossThatIsNoticedAfterAllWereJudged() {
     expireASearchInTheFirstLog();
-    searches.endFinished(START, _ -> false);
-    searches.onShortfall(MEMORY, START, START.plusSeconds(60));
+    searches.endFinished(OptionalInstant.of(START), _ -> false);
+    searches.onShortfall(MEMORY, OptionalInstant.of(START), START.plusSeconds(60));
     searches.onLost(LOSS, START.plusSeconds(60));
 
     assertThat(searches.recover(LOSS, peer(1))).isTrue();
   }
 
   private void expireASearchInTheFirstLog() {
-    searches.onShortfall(MEMORY, START, START);
+    searches.onShortfall(MEMORY, OptionalInstant.of(START), START);
     searches.onIncomplete(peer(1));
     searches.onStored(2 * CAPACITY, CAPACITY);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
@@ -23,7 +24,9 @@ final class UnservedBodiesTest {
     table.add(page(149, 1));
     table.add(page(150, 1));
     table.expire(
-        Instant.MIN, new LogMemory(1_050, 550, Optional.empty(), 50, 1_000, 0), Long.MAX_VALUE);
+        OptionalInstant.NONE,
+        new LogMemory(1_050, 550, Optional.empty(), 50, 1_000, 0),
+        Long.MAX_VALUE);
 
     assertThat(table.all()).containsExactly(page(150, 1));
   }

@@ -3,8 +3,8 @@ package dev.sorcha.peer.node.history;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
 import dev.sorcha.peer.core.boundary.HubReading;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
-import java.time.Instant;
 import java.util.Map;
 import java.util.function.BiFunction;
 
@@ -36,9 +36,9 @@ enum CatchUpChange {
         .on(next);
   }
 
-  static CatchUpChange between(Instant written, Instant next) {
-    boolean isFirst = written.equals(Instant.EPOCH) && !next.equals(written);
-    return isFirst || next.isBefore(written) ? FACTS : TIMES;
+  static CatchUpChange between(OptionalInstant written, OptionalInstant next) {
+    boolean isFirst = !written.isPresent() && next.isPresent();
+    return isFirst || written.isAfter(next) ? FACTS : TIMES;
   }
 
   private static <T> CatchUpChange between(
@@ -72,7 +72,11 @@ enum CatchUpChange {
   private static CatchUpChange between(HubReading written, HubReading next) {
     var movedBack =
         new HubReading(next.patterns(), written.completeAt(), next.earlier(), next.isRewound());
-    return movedBack.equals(written) ? between(written.completeAt(), next.completeAt()) : FACTS;
+    return movedBack.equals(written)
+        ? between(
+            OptionalInstant.ofStored(written.completeAt()),
+            OptionalInstant.ofStored(next.completeAt()))
+        : FACTS;
   }
 
   /** Other nodes adopt the cursors of a full member, and prune by them. */
@@ -90,7 +94,7 @@ enum CatchUpChange {
         state.losses(),
         state.firstStartTime(),
         state.completeSince(),
-        Instant.EPOCH,
+        OptionalInstant.NONE,
         state.untrackedUntil(),
         state.rolledBackAt(),
         state.idHolds(),

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
@@ -16,18 +17,18 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import tools.jackson.databind.JsonNode;
 
-/** The {@link CatchUpState} in {@code history.json}. Times are Unix milliseconds. */
+/** The {@link CatchUpState} in {@code history.json}. Times are Unix milliseconds, or 0 for none. */
 final class CatchUpJson {
 
   private CatchUpJson() {}
 
   static Map<String, Object> write(CatchUpState state) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("joinedAt", state.firstStartTime().toEpochMilli());
-    json.put("completeSince", state.completeSince().toEpochMilli());
-    json.put("completeUntil", state.completeUntil().toEpochMilli());
-    json.put("rolledBackAt", state.rolledBackAt().toEpochMilli());
-    json.put("untrackedUntil", state.untrackedUntil().toEpochMilli());
+    json.put("joinedAt", state.firstStartTime().orEpoch().toEpochMilli());
+    json.put("completeSince", state.completeSince().orEpoch().toEpochMilli());
+    json.put("completeUntil", state.completeUntil().orEpoch().toEpochMilli());
+    json.put("rolledBackAt", state.rolledBackAt().orEpoch().toEpochMilli());
+    json.put("untrackedUntil", state.untrackedUntil().orEpoch().toEpochMilli());
     json.put("cursors", write(state.cursors()));
     json.put("vouched", write(state.vouched()));
     json.put("copiedThrough", writePositions(state.copiedThrough()));
@@ -67,8 +68,8 @@ final class CatchUpJson {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("noticedAt", search.noticedAt().toEpochMilli());
     json.put("after", search.after());
-    json.put("since", search.since().toEpochMilli());
-    json.put("surelySince", search.surelySince().toEpochMilli());
+    json.put("since", search.since().orEpoch().toEpochMilli());
+    json.put("surelySince", search.surelySince().orEpoch().toEpochMilli());
     json.put("stored", search.stored());
     json.put("losses", search.losses());
     json.put("incomplete", search.incomplete().stream().map(PeerId::hex).toList());
@@ -78,8 +79,8 @@ final class CatchUpJson {
   private static Map<String, Object> write(IdHolds.Backlog backlog) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("after", backlog.after());
-    json.put("since", backlog.since().toEpochMilli());
-    json.put("keptSince", backlog.keptSince().toEpochMilli());
+    json.put("since", backlog.since().orEpoch().toEpochMilli());
+    json.put("keptSince", backlog.keptSince().orEpoch().toEpochMilli());
     json.put("overtakers", backlog.overtakers());
     return json;
   }
@@ -97,7 +98,7 @@ final class CatchUpJson {
     json.put("joinedAt", cursor.joinPosition());
     json.put("passedOver", cursor.passedOver());
     json.put("ownPosition", cursor.ownPosition());
-    json.put("asOf", cursor.asOf().toEpochMilli());
+    json.put("asOf", cursor.asOf().orEpoch().toEpochMilli());
     json.put("direct", cursor.isDirect());
     return json;
   }
@@ -147,12 +148,12 @@ final class CatchUpJson {
         positions(json.path("readers")),
         positions(json.path("leaves")),
         losses,
-        time(json, "joinedAt"),
-        time(json, "completeSince"),
-        time(json, "completeUntil"),
+        optionalTime(json, "joinedAt"),
+        optionalTime(json, "completeSince"),
+        optionalTime(json, "completeUntil"),
         // In a large network, version 0.2.0 kept cursors only for its neighbours.
-        time(json, json.has("untrackedUntil") ? "untrackedUntil" : "completeUntil"),
-        Instant.ofEpochMilli(json.path("rolledBackAt").asLong(0)),
+        optionalTime(json, json.has("untrackedUntil") ? "untrackedUntil" : "completeUntil"),
+        optionalTime(json, "rolledBackAt"),
         idHolds(json.path("idHolds")),
         json.path("unserved").valueStream().flatMap(row -> unserved(row).stream()).toList(),
         LeafJson.readReadings(json.path("hubs")));
@@ -201,8 +202,8 @@ final class CatchUpJson {
     return new IdHolds.Search(
         time(row, "noticedAt"),
         number(row, "after"),
-        time(row, "since"),
-        time(row, "surelySince"),
+        optionalTime(row, "since"),
+        optionalTime(row, "surelySince"),
         number(row, "stored"),
         row.path("losses").valueStream().map(id -> id.asLong(0)).toList(),
         row.path("incomplete")
@@ -214,8 +215,8 @@ final class CatchUpJson {
   private static IdHolds.Backlog backlog(JsonNode row) {
     return new IdHolds.Backlog(
         number(row, "after"),
-        time(row, "since"),
-        time(row, "keptSince"),
+        optionalTime(row, "since"),
+        optionalTime(row, "keptSince"),
         number(row, "overtakers"));
   }
 
@@ -228,7 +229,7 @@ final class CatchUpJson {
             cursors.put(
                 peer,
                 new CatchUpState.Cursor(
-                    new LogPosition(0, position.asLong(0)), 0, 0, 0, Instant.EPOCH, true)));
+                    new LogPosition(0, position.asLong(0)), 0, 0, 0, OptionalInstant.NONE, true)));
     return cursors;
   }
 
@@ -244,7 +245,7 @@ final class CatchUpJson {
         number(row, "joinedAt"),
         number(row, "passedOver"),
         number(row, "ownPosition"),
-        time(row, "asOf"),
+        optionalTime(row, "asOf"),
         row.path("direct").asBoolean(false));
   }
 
@@ -263,6 +264,10 @@ final class CatchUpJson {
 
   static long number(JsonNode row, String name) {
     return row.path(name).asLong(0);
+  }
+
+  private static OptionalInstant optionalTime(JsonNode row, String name) {
+    return OptionalInstant.ofStored(time(row, name));
   }
 
   static Instant time(JsonNode row, String name) {

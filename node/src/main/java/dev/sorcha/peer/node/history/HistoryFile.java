@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.history.LogView;
 import dev.sorcha.peer.core.model.PeerId;
@@ -335,7 +336,7 @@ public final class HistoryFile implements LogPages.Identity {
     Instant oldest = receivedAfter(store, 0).filter(now::isAfter).orElse(now);
     Instant newest =
         receivedAfter(store, store.lastSequence() - 1).filter(now::isAfter).orElse(oldest);
-    Instant completeSince = store.lastSequence() == 0 ? Instant.EPOCH : oldest;
+    boolean isEmpty = store.lastSequence() == 0;
     // The contact may have lasted until its next save was due.
     Instant completeUntil =
         lastContact()
@@ -349,11 +350,11 @@ public final class HistoryFile implements LogPages.Identity {
         Map.of(),
         Map.of(),
         List.of(),
-        oldest,
-        completeSince,
-        completeUntil,
-        store.lastSequence() == 0 ? Instant.EPOCH : completeUntil,
-        Instant.EPOCH,
+        OptionalInstant.of(oldest),
+        isEmpty ? OptionalInstant.NONE : OptionalInstant.of(oldest),
+        OptionalInstant.of(completeUntil),
+        isEmpty ? OptionalInstant.NONE : OptionalInstant.of(completeUntil),
+        OptionalInstant.NONE,
         IdHolds.NONE,
         List.of(),
         Map.of());

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.node.store.ReplayLimit;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +58,8 @@ public final class HistorySaver {
 
   /** Notes that this node has a peer. */
   public synchronized void saveContact(Instant at) {
-    CatchUpChange change = CatchUpChange.between(file.lastContact().orElse(Instant.EPOCH), at);
+    CatchUpChange change =
+        CatchUpChange.between(new OptionalInstant(file.lastContact()), OptionalInstant.of(at));
     file.setContact(at);
     var _ = writeIfDue(change);
   }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.HubReading;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
@@ -21,11 +22,12 @@ final class CatchUpJsonTest {
 
   private static final PeerId HUB = new PeerId("a".repeat(64));
   private static final CatchUpState.Cursor CURSOR =
-      new CatchUpState.Cursor(new LogPosition(7, 90), 20, 10, 80, at(3), true);
+      new CatchUpState.Cursor(new LogPosition(7, 90), 20, 10, 80, OptionalInstant.of(at(3)), true);
 
   @Test
   void stateIsReadAsItWasWritten() {
-    var vouched = CatchUpState.Cursor.indirect(new LogPosition(7, 95), 10, at(4));
+    var vouched =
+        CatchUpState.Cursor.indirect(new LogPosition(7, 95), 10, OptionalInstant.of(at(4)));
     var state =
         new CatchUpState(
             Map.of(HUB, CURSOR),
@@ -39,15 +41,25 @@ final class CatchUpJsonTest {
                     at(33),
                     false,
                     List.of(new TxId(1, 2, 3, 4)))),
-            at(1),
-            at(2),
-            at(3),
-            at(4),
-            at(5),
+            OptionalInstant.of(at(1)),
+            OptionalInstant.of(at(2)),
+            OptionalInstant.of(at(3)),
+            OptionalInstant.of(at(4)),
+            OptionalInstant.of(at(5)),
             new IdHolds(
                 List.of(
-                    new IdHolds.Search(at(6), 11, at(7), at(8), 12, List.of(-13L), List.of(HUB))),
-                Map.of(HUB, new IdHolds.Backlog(14, at(9), at(10), 15)),
+                    new IdHolds.Search(
+                        at(6),
+                        11,
+                        OptionalInstant.of(at(7)),
+                        OptionalInstant.of(at(8)),
+                        12,
+                        List.of(-13L),
+                        List.of(HUB))),
+                Map.of(
+                    HUB,
+                    new IdHolds.Backlog(
+                        14, OptionalInstant.of(at(9)), OptionalInstant.of(at(10)), 15)),
                 16),
             List.of(
                 new CatchUpState.Unserved(
@@ -69,6 +81,15 @@ final class CatchUpJsonTest {
   }
 
   @Test
+  void timeThatIsNoneIsStoredAsZeroAsInEarlierVersions() {
+    var json = CatchUpJson.write(CatchUpState.NONE);
+
+    assertThat(json).containsEntry("completeSince", 0L).containsEntry("rolledBackAt", 0L);
+    assertThat(CatchUpJson.read(JsonMapper.shared().valueToTree(json)))
+        .isEqualTo(CatchUpState.NONE);
+  }
+
+  @Test
   void stateOfVersion020KeepsItsCursorsAndTracksAllMembersFromNowOn() {
     String json =
         """
@@ -82,8 +103,8 @@ final class CatchUpJsonTest {
     CatchUpState state = CatchUpJson.read(JsonMapper.shared().readTree(json));
 
     assertThat(state.cursors()).isEqualTo(Map.of(HUB, CURSOR));
-    assertThat(state.firstStartTime()).isEqualTo(at(2));
-    assertThat(state.untrackedUntil()).isEqualTo(at(4));
+    assertThat(state.firstStartTime()).isEqualTo(OptionalInstant.of(at(2)));
+    assertThat(state.untrackedUntil()).isEqualTo(OptionalInstant.of(at(4)));
     assertThat(state.idHolds()).isEqualTo(IdHolds.NONE);
   }
 

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
@@ -133,7 +134,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   private boolean isTicking;
 
   /** When this node, if it is a leaf, next asks its hubs without being told to. */
-  private Instant pollAt = Instant.MIN;
+  private OptionalInstant pollAt = OptionalInstant.NONE;
 
   public CatchUp(
       NodeConfig config,
@@ -392,7 +393,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   public void onDue(Instant now, Effects out) {
     out.schedule(TICK, new Timer.HistoryDue());
     if (config.membership().isLeaf() && !pollAt.isAfter(now)) {
-      pollAt = now.plus(LeafPages.POLL_INTERVAL);
+      pollAt = OptionalInstant.of(now.plus(LeafPages.POLL_INTERVAL));
       peers.reachable().forEach(hub -> reader.plan(hub, now));
     }
     reader.onTick(now, out);

@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.wiring.catchup;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Held;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.history.HistoryConfig;
@@ -61,17 +62,20 @@ final class HeldIds implements Held {
     gossip.seen().offerFrom(firstAfterHistory);
     storedSince = stored.remembersSince();
     long previous = gossip.seen().first() - 1;
-    Instant previousAt = Instant.EPOCH;
+    OptionalInstant previousAt = OptionalInstant.NONE;
     for (StoredState.Arrival sample : stored.arrivals()) {
       long position = gossip.seen().numberOf(sample.id());
       if (position > previous) {
-        times.add(position + 1, position == previous + 1 ? sample.at() : previousAt, sample.at());
+        times.add(
+            position + 1,
+            position == previous + 1 ? sample.at() : previousAt.orEpoch(),
+            sample.at());
         previous = position;
-        previousAt = sample.at();
+        previousAt = OptionalInstant.of(sample.at());
       }
     }
     wasClockSetBack = previousAt.isAfter(now);
-    times.add(end(), previousAt, now);
+    times.add(end(), previousAt.orEpoch(), now);
   }
 
   /** Lets IDs grow old. */
@@ -114,8 +118,10 @@ final class HeldIds implements Held {
   }
 
   @Override
-  public Optional<Instant> noticesLossesSince() {
-    return wasClockSetBack ? Optional.of(Instant.EPOCH) : remembersSince();
+  public Optional<OptionalInstant> noticesLossesSince() {
+    return wasClockSetBack
+        ? Optional.of(OptionalInstant.NONE)
+        : remembersSince().map(OptionalInstant::of);
   }
 
   private long rememberedFrom() {
