@@ -198,12 +198,13 @@ final class OutboxCheck {
 
   /**
    * A node waits for an absent peer while it checks on it. A metered node or a leaf checks none,
-   * and no node can check one without an address.
+   * and no node can check one without an address. A metered node gives its peers none.
    */
   private boolean isAwaited(Heard by, Node other) {
     Peer peer = by.from(other.id);
     Node node = by.run.node;
-    boolean checksAbsentPeers = !node.isLeaf && !world.scenario.isMetered(node) && other.isDialable;
+    boolean hasAddress = other.isDialable && !world.scenario.isMetered(other);
+    boolean checksAbsentPeers = !node.isLeaf && !world.scenario.isMetered(node) && hasAddress;
     return peer.greetedAt < ago(REACTION)
         && peer.heardAt > ago(EVICTION)
         && peer.cannotStoreUntil < ago(REACTION)
