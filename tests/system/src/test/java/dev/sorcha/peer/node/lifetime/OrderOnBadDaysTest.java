@@ -40,6 +40,24 @@ final class OrderOnBadDaysTest {
   }
 
   @Test
+  void approvalWaitsForADocumentThatOnlyAnOutboxStillOffers() {
+    check(
+        THIN_BRANCH,
+        script -> {
+          Node hub = script.start();
+          script.start();
+          Node branch = script.start();
+          script.cutOff(branch);
+          script.publish(branch, "stock", 1_200_000);
+          script.importHistory(2 * THIN_BRANCH.ids(), branch);
+          script.publish(branch, 1);
+          script.reconnect(branch);
+
+          expect(script, hub, List.of("0", "1"));
+        });
+  }
+
+  @Test
   void documentOnAThinLineArrivesAfterALowDiskHasRestartedItManyTimes() {
     check(
         THIN_BRANCH,
