@@ -99,14 +99,16 @@ final class CursorCheck {
   /** A log no longer lists an entry of the outbox once it has forgotten a later record. */
   private boolean isUnlisted(Holdings.Copy copy) {
     return world.holdings.copies(copy.node).stream()
-        .anyMatch(it -> it.position > copy.position && it.forgottenAt != Holdings.NEVER && !it.isDestroyed());
+        .anyMatch(it ->
+            it.position > copy.position && it.forgottenAt != Holdings.NEVER && !it.isDestroyed());
   }
 
   /** A recorded loss covers only a transaction that some log could really not supply. */
   private boolean isGivenUp(Node node, Tracked tracked) {
     return tracked.acceptedAt <= lossesOf(node).changedAt()
         && (world.holdings.copies(tracked).stream()
-                .anyMatch(it -> !it.isHeld() || isUnlisted(it) || world.lossCauses.isMisdated(node, it))
+                .anyMatch(
+                    it -> !it.isHeld() || isUnlisted(it) || world.lossCauses.isMisdated(node, it))
             || world.everyNode.stream()
                 .anyMatch(it ->
                     !it.isLeaf

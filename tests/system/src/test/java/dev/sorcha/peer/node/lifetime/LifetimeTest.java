@@ -34,8 +34,11 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ExtendWith(QuietNodes.class)
 final class LifetimeTest {
-  /** Together, these lives have every mode. The first four have leaves. */
-  private static final int[] FURTHER_SEEDS = {28, 16, 24, 32, 27, 37, 2, 3, 17};
+  /**
+   * Together, these lives reach every {@link Situation}. If a change ends that, take further seeds
+   * from the report of {@code ./verify --lives}.
+   */
+  private static final int[] FIXED_SEEDS = {9, 3, 12, 8, 7, 810_000_012};
 
   @Test
   @Tag("random")
@@ -51,37 +54,13 @@ final class LifetimeTest {
 
   @Test
   @Tag("system")
-  void furtherLivesKeepEveryPromise() {
-    requireEveryPromiseKept(FURTHER_SEEDS);
-  }
+  void fixedLivesKeepEveryPromiseAndReachEverySituation() {
+    List<Transcript> lives = requireEveryPromiseKept(FIXED_SEEDS);
 
-  @Test
-  @Tag("system")
-  void lifeWithNightlyPowerCutsKeepsEveryPromise() {
-    Transcript life = requireEveryPromiseKept(30).getFirst();
-
-    assertThat(life.hasReached(Situation.DELIVERY_AFTER_A_NIGHT_AND_A_CORRECTED_CLOCK)).isTrue();
-  }
-
-  /** A log no longer lists a large message, which its origin's outbox is still sending. */
-  @Test
-  @Tag("long")
-  void largeMessageThatOnlyAnOutboxOffersIsNotGivenUp() {
-    requireEveryPromiseKept(293_990_723);
-  }
-
-  /** After a power cut, a hub prunes between the loss of its index and its first scan. */
-  @Test
-  @Tag("long")
-  void pruningAtTheStartOfARebuildGivesACompleteLeafNoGap() {
-    requireEveryPromiseKept(902_257_372);
-  }
-
-  /** A crash takes the position of an acknowledged envelope, whose record is then unreadable. */
-  @Test
-  @Tag("long")
-  void subscriberIsOwedNoGapForDamageToWhatItHasAcknowledged() {
-    requireEveryPromiseKept(224_034_280);
+    assertThat(Situation.values())
+        .filteredOn(situation -> lives.stream().noneMatch(it -> it.hasReached(situation)))
+        .as("the situations that no fixed life reaches")
+        .isEmpty();
   }
 
   @Test
@@ -115,7 +94,7 @@ final class LifetimeTest {
   @Tag("system")
   void fixedLivesFindABugInCatchingUp(PlantedBug bug, Promise broken) {
     boolean isFound =
-        Arrays.stream(FURTHER_SEEDS)
+        Arrays.stream(FIXED_SEEDS)
             .mapToObj(seed -> Folders.inTemporary(root -> Lifetime.run(seed, root, bug)))
             .anyMatch(life -> life.broken().containsKey(broken));
 
@@ -167,7 +146,7 @@ final class LifetimeTest {
   @Tag("system")
   void fixedLivesFindABugInTopicsOrLeaves(Messaging.Bug bug, Promise broken) {
     boolean isFound =
-        Arrays.stream(FURTHER_SEEDS)
+        Arrays.stream(FIXED_SEEDS)
             .mapToObj(seed ->
                 Folders.inTemporary(root -> Lifetime.run(seed, root, Optional.empty(), bug)))
             .anyMatch(life -> life.broken().containsKey(broken));

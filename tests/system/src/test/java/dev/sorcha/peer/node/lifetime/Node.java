@@ -28,6 +28,7 @@ final class Node {
 
   final Disk disk;
   final NodeHistory history;
+  final SavedStateCheck savedState = new SavedStateCheck();
 
   /** It changes with a member's key. */
   PeerId id;

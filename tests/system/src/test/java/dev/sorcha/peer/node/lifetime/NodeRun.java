@@ -188,6 +188,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     world.ledger.stepped(node, input, effects);
     world.gapCauses.stepped(this, input, effects);
     world.cursorCheck.stepped(node, effects);
+    node.savedState.stepped(this, world.transcript, input, effects);
   }
 
   /** Hands the core a message of a peer. */

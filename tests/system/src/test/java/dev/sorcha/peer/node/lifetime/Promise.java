@@ -28,6 +28,8 @@ enum Promise {
   GAPS_HAVE_A_CAUSE,
   /** A member has what lies before the cursor that it reports, or has recorded a loss. */
   CURSOR_IS_TRUE,
+  /** A node starts with the losses and holds that it has saved. */
+  SAVED_STATE_SURVIVES,
   /** T1: an accepted message is stored, and each reader gets it or is told of a gap. */
   PUBLISHED_IS_DELIVERED,
   /** T2: a delivered message names the node that signed it. */
