@@ -89,6 +89,10 @@ public final class Cursors {
   private boolean isDirty;
   private boolean hasFetchedOld;
   private boolean holdsIds;
+
+  /** Whether a search has begun for which the store does not yet keep the IDs. */
+  private boolean hasNewSearch;
+
   private OptionalInstant nextSave = OptionalInstant.NONE;
 
   public Cursors(PeerId self, HistoryConfig config, Function<PeerId, List<PeerId>> earlierKeys) {
@@ -641,6 +645,23 @@ public final class Cursors {
     nextSave = OptionalInstant.NONE;
   }
 
+  /** A log has shown that this node may have missed transactions. */
+  void onShortfall(Instant now) {
+    hasNewSearch |= kept.searches().keptAfter() == Long.MAX_VALUE;
+    kept.searches().onShortfall(memory, completeUntil, now);
+  }
+
+  /**
+   * Saves at once if a search has begun. It asks as far back as this node remembers now, and what
+   * it fetches would displace those IDs before the next regular save.
+   */
+  public void saveNewSearch(Instant now, Effects out) {
+    if (hasNewSearch) {
+      nextSave = OptionalInstant.NONE;
+      save(now, out);
+    }
+  }
+
   /** An old transaction was stored, which reconciliation must not offer after a restart. */
   public void onFetchedOld() {
     hasFetchedOld = true;
@@ -693,6 +714,7 @@ public final class Cursors {
       holdsIds |= state.idHolds().keepsSince().isPresent();
       out.history(new Effect.SaveCatchUp(state, hasFetchedOld, holdsIds || hasStaleCursor()));
       holdsIds = false;
+      hasNewSearch = false;
       isDirty = false;
       hasFetchedOld = false;
     }

@@ -491,7 +491,7 @@ final class LogSource {
   private Shortfall shortfall(Instant now) {
     // In a large open network, new neighbours raise doubts all the time. Only an absence counts.
     if (relation != Relation.TRANSIENT || !wasUpToDate) {
-      cursors.kept().searches().onShortfall(cursors.memory(), cursors.completeUntil(), now);
+      cursors.onShortfall(now);
     }
     cursors.kept().searches().onIncomplete(peer);
     shortfall = shortfall.or(() -> Optional.of(new Shortfall(peer, now)));

@@ -378,6 +378,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       cursors.onLogGrown();
       cursors.save(now, out);
     }
+    cursors.saveNewSearch(now, out);
   }
 
   private void countStored(Instant now) {
