@@ -48,6 +48,9 @@ final class OutboxCheck {
     /** The time until which its last word was that it cannot store. */
     long cannotStoreUntil = LONG_AGO;
 
+    /** The link that brought that word. */
+    Optional<LinkId> conditionLink = Optional.empty();
+
     Peer(PeerId id) {
       this.id = id;
     }
@@ -107,9 +110,12 @@ final class OutboxCheck {
   private void onInput(Heard by, Input input) {
     switch (input) {
       case Input.LinkUp up -> by.links.put(up.link(), by.from(up.peer()));
-      case Input.LinkDown down -> by.links.remove(down.link());
+      case Input.LinkDown down ->
+          Optional.ofNullable(by.links.remove(down.link()))
+              .filter(by.links::containsValue)
+              .ifPresent(peer -> endConditionWithItsLink(by, peer));
       case Input.FrameArrived(var link, var frame, _) ->
-          Optional.ofNullable(by.links.get(link)).ifPresent(peer -> onFrame(by, peer, frame));
+          Optional.ofNullable(by.links.get(link)).ifPresent(peer -> onFrame(by, peer, link, frame));
       case Input.BytesRead read -> by.from(read.peer()).heardAt = now();
       case Input.Received call -> by.from(call.from().id()).heardAt = now();
       case Input.Answered(var from, var response) -> {
@@ -130,21 +136,30 @@ final class OutboxCheck {
     }
   }
 
-  private void onFrame(Heard by, Peer peer, Frame frame) {
+  private void onFrame(Heard by, Peer peer, LinkId link, Frame frame) {
     peer.heardAt = now();
     switch (frame) {
       case Frame.Hello _ -> {
         peer.greetedAt = Math.min(peer.greetedAt, now());
-        peer.cannotStoreUntil = Math.min(peer.cannotStoreUntil, now());
+        endConditionWithItsLink(by, peer);
       }
-      case Frame.Condition(var condition) ->
-          peer.cannotStoreUntil =
-              condition.cannotStore() ? Holdings.NEVER : Math.min(peer.cannotStoreUntil, now());
+      case Frame.Condition(var condition) -> {
+        peer.conditionLink = Optional.of(link);
+        peer.cannotStoreUntil =
+            condition.cannotStore() ? Holdings.NEVER : Math.min(peer.cannotStoreUntil, now());
+      }
       case Frame.Declined(var ids, var reason) ->
           ids.forEach(id ->
               (reason == DeclineReason.BEHIND ? postponedAt : refusedAt)
                   .put(new Offer(by.run.node, peer.id, id), now()));
       default -> {}
+    }
+  }
+
+  /** A newer link ends what a peer has said, but only once the older link has closed. */
+  private void endConditionWithItsLink(Heard by, Peer peer) {
+    if (peer.conditionLink.filter(by.links::containsKey).isEmpty()) {
+      peer.cannotStoreUntil = Math.min(peer.cannotStoreUntil, now());
     }
   }
 
