@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Decides when enough peers hold a transaction. */
 final class CustodyRule {
@@ -74,7 +75,12 @@ final class CustodyRule {
     if (peers == 0 || peers - refusers.size() >= wantedPeers) {
       return wantedPeers;
     }
-    return Math.max(peers - refusers.size(), receipt.custody() + open(receipt, refusers));
+    // A peer that holds or has refused it may have been evicted since.
+    long answered =
+        Stream.concat(receipt.acknowledgers().stream(), refusers.stream())
+            .filter(knownPeers::isCounted)
+            .count();
+    return receipt.custody() + Math.max(peers - (int) answered, open(receipt, refusers));
   }
 
   /** Number of reachable peers that may still take it, counted up to those that are wanted. */

@@ -27,6 +27,9 @@ public interface PeerSnapshot {
    */
   int peers();
 
+  /** Whether a peer is one of them. */
+  boolean isCounted(PeerId peer);
+
   /** Number of their net groups, counted up to 2. */
   int groups();
 

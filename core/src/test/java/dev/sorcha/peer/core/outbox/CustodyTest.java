@@ -116,6 +116,36 @@ final class CustodyTest {
   }
 
   @Test
+  void evictionOfTheHolderDoesNotEndTheWaitForAPeerThatIsAway() {
+    bench.known = 2;
+    bench.up(A);
+    bench.accepts(t);
+    bench.stored(A, t);
+    bench.evict(A);
+    bench.passes(Duration.ofSeconds(10));
+    assertThat(isReleased()).isFalse();
+    bench.up(B);
+    bench.stored(B, t);
+    assertThat(isReleased()).isTrue();
+  }
+
+  @Test
+  void evictionOfARefusingPeerDoesNotEndTheWaitForAPeerThatIsAway() {
+    bench.known = 3;
+    bench.up(A);
+    bench.up(B);
+    bench.accepts(t);
+    bench.stored(A, t);
+    bench.declines(B, t);
+    bench.evict(B);
+    bench.passes(Duration.ofSeconds(10));
+    assertThat(isReleased()).isFalse();
+    bench.up(C);
+    bench.stored(C, t);
+    assertThat(isReleased()).isTrue();
+  }
+
+  @Test
   void refusingPeerIsNotNeeded() {
     bench.up(A);
     bench.up(B);

@@ -51,6 +51,7 @@ final class OutboxBench implements PeerSnapshot {
 
   private final Map<PeerId, NetGroup> reachable = new LinkedHashMap<>();
   private final Set<PeerId> removed = new LinkedHashSet<>();
+  private final Set<PeerId> evicted = new LinkedHashSet<>();
   private final Set<PeerId> silent = new LinkedHashSet<>();
   private final Set<PeerId> readOnly = new LinkedHashSet<>();
   private final Set<NetGroup> otherGroups = new LinkedHashSet<>();
@@ -77,6 +78,11 @@ final class OutboxBench implements PeerSnapshot {
   public int peers() {
     return Math.max(
         known, (int) reachable.keySet().stream().filter(this::countsForCustody).count());
+  }
+
+  @Override
+  public boolean isCounted(PeerId peer) {
+    return countsForCustody(peer) && !evicted.contains(peer);
   }
 
   @Override
@@ -133,6 +139,13 @@ final class OutboxBench implements PeerSnapshot {
     reachable.remove(peer);
     outbox.custody().onPeerDown(peer);
     batchEnds();
+  }
+
+  /** The peer goes down, and is no longer one of the known peers. */
+  void evict(PeerId peer) {
+    evicted.add(peer);
+    known--;
+    down(peer);
   }
 
   /** The peer's copies do not count, because it is read-only. */

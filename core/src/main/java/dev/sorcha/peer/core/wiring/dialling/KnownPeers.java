@@ -137,6 +137,11 @@ public final class KnownPeers implements PeerSnapshot {
     return peers;
   }
 
+  @Override
+  public boolean isCounted(PeerId peer) {
+    return countsForCustody(peer) && (links.reachable().contains(peer) || count(peer::equals) > 0);
+  }
+
   /** Reachable peers are in the table, unless it is full. */
   private int count(Predicate<PeerId> which) {
     List<PeerId> relayed = relays.live();
