@@ -478,8 +478,19 @@ public final class Streams {
     }
   }
 
+  /** A recovery also holds on the peer's other links, because a half-open one never hears of it. */
   public void onCondition(LinkId id, NodeCondition condition) {
-    find(id).ifPresent(link -> link.conditionHeard = Optional.of(condition));
+    Link reporting = links.get(id);
+    if (reporting == null) {
+      return;
+    }
+    reporting.conditionHeard = Optional.of(condition);
+    if (!condition.cannotStore() && counts.getOrDefault(reporting.peer, 0) > 1) {
+      links.values().stream()
+          .filter(it -> it.peer.equals(reporting.peer))
+          .filter(it -> it.conditionHeard.filter(NodeCondition::cannotStore).isPresent())
+          .forEach(it -> it.conditionHeard = Optional.of(condition));
+    }
   }
 
   /** What a peer has last reported on its primary link. Earlier releases report nothing. */
