@@ -13,9 +13,11 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks the two ways out of an outbox: custody, and a dead letter after five failed attempts. It
@@ -42,6 +44,9 @@ final class OutboxCheck {
 
     /** When its first hello arrived. */
     long greetedAt = Holdings.NEVER;
+
+    /** Its latest links that have brought a hello, some of which may have closed since. */
+    final Set<LinkId> greetedLinks = new HashSet<>();
 
     long heardAt = LONG_AGO;
 
@@ -141,6 +146,8 @@ final class OutboxCheck {
     switch (frame) {
       case Frame.Hello _ -> {
         peer.greetedAt = Math.min(peer.greetedAt, now());
+        peer.greetedLinks.retainAll(by.links.keySet());
+        peer.greetedLinks.add(link);
         endConditionWithItsLink(by, peer);
       }
       case Frame.Condition(var condition) -> {
@@ -223,7 +230,7 @@ final class OutboxCheck {
     return peer.greetedAt < ago(REACTION)
         && peer.heardAt > ago(EVICTION)
         && peer.cannotStoreUntil < ago(REACTION)
-        && (checksAbsentPeers || by.links.containsValue(peer));
+        && (checksAbsentPeers || peer.greetedLinks.stream().anyMatch(by.links::containsKey));
   }
 
   /** Such a member has a minute from the first copy to fetch the transaction. */
