@@ -171,6 +171,22 @@ final class LinkedPeersTest {
   }
 
   @Test
+  void linkThatWasCutBeforeItsHelloDoesNotDisplaceItsSuccessor() {
+    LinkId cut = node.dialledBy(1);
+    node.passes(Duration.ofMillis(10));
+    LinkId working = node.dialledBy(1);
+    node.saysHello(1);
+    node.fired(new Timer.HelloExpired(cut));
+    node.written();
+
+    node.accepts(tx("t"));
+
+    assertThat(only(Effect.Send.class, node.written()))
+        .extracting(Effect.Send::link)
+        .containsOnly(working);
+  }
+
+  @Test
   void doesNotRegisterWithInboundLegacyPeer() {
     node.dialledBy(1);
     node.written();

@@ -179,7 +179,9 @@ public final class Streams {
     }
     // If the same end dialled twice, it has lost the older link or is about to.
     boolean newerStays =
-        other.direction == link.direction || dialler(link).compareTo(dialler(other)) < 0;
+        other.direction == link.direction
+            ? !isAbandoned(link, other)
+            : dialler(link).compareTo(dialler(other)) < 0;
     if (newerStays && isNoCrossing(other, link)) {
       return replace(other, link, out);
     }
@@ -190,6 +192,13 @@ public final class Streams {
       close(goes, CloseReason.DUPLICATE, out);
     }
     return isRedial(other, link) ? LinkOutcome.RENEWED : LinkOutcome.UNCHANGED;
+  }
+
+  /** Whether a link was cut before its hello, and the same end has opened a working one since. */
+  private static boolean isAbandoned(Link silent, Link other) {
+    return silent.dialect == Dialect.LEGACY
+        && other.dialect == Dialect.OURS
+        && !other.upSince.isBefore(silent.upSince);
   }
 
   /**
