@@ -15,7 +15,7 @@ import dev.sorcha.peer.node.api.service.MessageQuery;
 import dev.sorcha.peer.node.api.service.OpenedMessage;
 import dev.sorcha.peer.node.api.service.Publications;
 import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.SharedSubscription;
+import dev.sorcha.peer.node.api.service.SharingTerms;
 import dev.sorcha.peer.node.api.service.TopicQuery;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
@@ -99,7 +99,7 @@ final class LocalMessages {
             LocalSource.startOf(query),
             query.subscriber(),
             query.isShared()
-                ? Optional.of(new SharedSubscription.Terms(query.prefetch(), query.ackTimeout()))
+                ? Optional.of(new SharingTerms(query.prefetch(), query.ackTimeout()))
                 : Optional.empty(),
             query.window());
     return services.messages().open(asked, services.subscriptions(), ShareOwner.EMBEDDED).feed();

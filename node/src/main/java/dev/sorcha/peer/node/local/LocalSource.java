@@ -12,7 +12,7 @@ import dev.sorcha.peer.node.api.service.Feed;
 import dev.sorcha.peer.node.api.service.MessageOpener;
 import dev.sorcha.peer.node.api.service.OpenedMessage;
 import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.SharedSubscription;
+import dev.sorcha.peer.node.api.service.SharingTerms;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import java.time.Duration;
@@ -66,7 +66,7 @@ final class LocalSource implements Transport.Source {
                 ShareOwner.EMBEDDED,
                 name,
                 start,
-                new SharedSubscription.Terms(query.prefetch(), query.ackTimeout()))
+                new SharingTerms(query.prefetch(), query.ackTimeout()))
         : services.subscriptions().begin(ShareOwner.EMBEDDED, name, start);
   }
 

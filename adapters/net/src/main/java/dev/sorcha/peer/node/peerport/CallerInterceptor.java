@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Admission;
 import dev.sorcha.peer.node.facts.Admission.Refused;
 import dev.sorcha.peer.node.peerport.codec.SocketAddresses;
+import dev.sorcha.peer.wire.membership.PeerMembershipGrpc;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -95,7 +96,7 @@ final class CallerInterceptor implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
       }
       // Strangers may call the membership service.
-      boolean isPeer = !MembershipService.serves(call.getMethodDescriptor());
+      boolean isPeer = !isAboutMembership(call.getMethodDescriptor());
       if (isPeer) {
         authorizer.rules().claimedNames().onClaim(caller.id(), NameHeader.of(headers));
       }
@@ -119,9 +120,13 @@ final class CallerInterceptor implements ServerInterceptor {
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    return MembershipService.serves(method)
+    return isAboutMembership(method)
         ? new Admission.Admitted(Optional.empty())
         : authorizer.judge(session, caller, NetworkHeader.of(headers));
+  }
+
+  private static boolean isAboutMembership(MethodDescriptor<?, ?> method) {
+    return PeerMembershipGrpc.SERVICE_NAME.equals(method.getServiceName());
   }
 
   /** Cached in the session, which has one certificate. */

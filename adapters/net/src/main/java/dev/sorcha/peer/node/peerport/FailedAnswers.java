@@ -15,7 +15,7 @@ final class FailedAnswers {
 
   private static final Logger log = LoggerFactory.getLogger(FailedAnswers.class);
 
-  private static final String DETAIL = "internal error; the node's log has the details";
+  static final String DETAIL = "internal error; the node's log has the details";
 
   /** Peers try again after UNKNOWN, whereas they treat INTERNAL as a malformed answer. */
   static final Status STATUS = Status.UNKNOWN.withDescription(DETAIL);
@@ -46,10 +46,5 @@ final class FailedAnswers {
   /** Ends a gRPC call that failed. */
   static void end(StreamObserver<?> call) {
     call.onError(STATUS.asException());
-  }
-
-  /** Returns the answer to an HTTP request that failed. */
-  static RestAnswer overRest() {
-    return RestAnswer.problem(500, "Internal Server Error", DETAIL);
   }
 }

@@ -22,7 +22,6 @@ import dev.sorcha.peer.wire.membership.RenewRequest;
 import dev.sorcha.peer.wire.membership.SyncRequest;
 import dev.sorcha.peer.wire.membership.SyncResponse;
 import dev.sorcha.peer.wire.tunnel.TunnelFrame;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -77,11 +76,6 @@ final class MembershipService extends PeerMembershipGrpc.PeerMembershipImplBase 
   /** The number of requests that are being served. */
   int served() {
     return MAX_AT_ONCE - free.availablePermits();
-  }
-
-  /** Whether a method belongs to this service. */
-  static boolean serves(MethodDescriptor<?, ?> method) {
-    return PeerMembershipGrpc.SERVICE_NAME.equals(method.getServiceName());
   }
 
   @Override

@@ -51,6 +51,11 @@ record RestAnswer(
     return new RestAnswer(206, OCTETS, bytes).with("content-range", contentRange);
   }
 
+  /** The answer to a request whose handler has failed. */
+  static RestAnswer internalError() {
+    return problem(500, "Internal Server Error", FailedAnswers.DETAIL);
+  }
+
   /** An error in the format of RFC 9457. */
   static RestAnswer problem(int status, String title, String detail) {
     Map<String, Object> problem = new LinkedHashMap<>();

@@ -177,7 +177,7 @@ final class RestHandler extends ChannelDuplexHandler {
           () -> onRequest(context, request),
           () -> {
             ending = true;
-            answer(context, FailedAnswers.overRest(), false);
+            answer(context, RestAnswer.internalError(), false);
           });
     } finally {
       request.release();

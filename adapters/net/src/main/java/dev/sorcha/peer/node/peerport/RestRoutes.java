@@ -73,7 +73,7 @@ final class RestRoutes {
     Executor verifier = task -> rules.verifier().execute(http.content().size(), task);
     return CompletableFuture.completedFuture(http)
         .thenComposeAsync(request -> route(caller, request), verifier)
-        .exceptionally(_ -> FailedAnswers.overRest());
+        .exceptionally(_ -> RestAnswer.internalError());
   }
 
   private CompletableFuture<RestAnswer> route(Caller caller, RestRequest http) {
@@ -99,7 +99,7 @@ final class RestRoutes {
               : RestAnswer.problem(400, "Bad Request", bad.detail()));
     }
     CompletableFuture<RestAnswer> answer = new CompletableFuture<>();
-    Runnable failed = () -> answer.complete(FailedAnswers.overRest());
+    Runnable failed = () -> answer.complete(RestAnswer.internalError());
     FailedAnswers.whenComplete(
         inbox.call(replyTo -> new Input.Received(caller, request, replyTo)),
         (response, problem) -> {

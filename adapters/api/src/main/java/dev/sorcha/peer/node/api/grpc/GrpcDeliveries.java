@@ -15,7 +15,7 @@ import dev.sorcha.peer.node.api.service.Feed;
 import dev.sorcha.peer.node.api.service.GapWatch;
 import dev.sorcha.peer.node.api.service.MessageReader;
 import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.SharedSubscription;
+import dev.sorcha.peer.node.api.service.SharingTerms;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.api.service.Subscriptions;
 import dev.sorcha.peer.wire.node.v1.GetResponse;
@@ -149,12 +149,10 @@ final class GrpcDeliveries {
         : subscriptions.begin(grant.shareOwner(), request.getSubscriber(), after);
   }
 
-  static SharedSubscription.Terms terms(Sharing shared) {
-    return SharedSubscription.Terms.of(
-        shared.getPrefetch() == 0 ? SharedSubscription.Terms.PREFETCH : shared.getPrefetch(),
-        shared.getAckSeconds() == 0
-            ? SharedSubscription.Terms.ACK_SECONDS
-            : shared.getAckSeconds());
+  static SharingTerms terms(Sharing shared) {
+    return SharingTerms.of(
+        shared.getPrefetch() == 0 ? SharingTerms.PREFETCH : shared.getPrefetch(),
+        shared.getAckSeconds() == 0 ? SharingTerms.ACK_SECONDS : shared.getAckSeconds());
   }
 
   private void write(

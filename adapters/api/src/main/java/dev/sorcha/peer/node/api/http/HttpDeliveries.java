@@ -16,7 +16,7 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.Feed;
 import dev.sorcha.peer.node.api.service.GapWatch;
 import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.SharedSubscription;
+import dev.sorcha.peer.node.api.service.SharingTerms;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.api.service.Subscriptions;
 import io.javalin.http.Context;
@@ -112,21 +112,12 @@ final class HttpDeliveries {
             ApiAuthorizer.callerOf(ctx).shareOwner(), name, OptionalLong.of(cursor));
   }
 
-  static SharedSubscription.Terms terms(Context ctx) {
-    return new SharedSubscription.Terms(
-        Parameter.number(
-            ctx,
-            "prefetch",
-            SharedSubscription.Terms.PREFETCH,
-            1,
-            SharedSubscription.Terms.MAX_PREFETCH),
+  static SharingTerms terms(Context ctx) {
+    return new SharingTerms(
+        Parameter.number(ctx, "prefetch", SharingTerms.PREFETCH, 1, SharingTerms.MAX_PREFETCH),
         Duration.ofSeconds(
             Parameter.number(
-                ctx,
-                "ackSeconds",
-                SharedSubscription.Terms.ACK_SECONDS,
-                1,
-                SharedSubscription.Terms.MAX_ACK_SECONDS)));
+                ctx, "ackSeconds", SharingTerms.ACK_SECONDS, 1, SharingTerms.MAX_ACK_SECONDS)));
   }
 
   /**

@@ -43,7 +43,7 @@ import dev.sorcha.peer.node.api.model.TraceJson;
 import dev.sorcha.peer.node.api.model.TransactionJson;
 import dev.sorcha.peer.node.api.service.PeerState;
 import dev.sorcha.peer.node.api.service.RowQuery;
-import dev.sorcha.peer.node.api.service.SharedSubscription;
+import dev.sorcha.peer.node.api.service.SharingTerms;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.exchange.SketchFile;
 import dev.sorcha.peer.node.facts.LoggedEvent;
@@ -271,12 +271,12 @@ final class Operations {
                 number(
                     "prefetch",
                     1,
-                    SharedSubscription.Terms.MAX_PREFETCH,
+                    SharingTerms.MAX_PREFETCH,
                     "Most transactions of a shared stream without acknowledgement"),
                 number(
                     "ackSeconds",
                     1,
-                    SharedSubscription.Terms.MAX_ACK_SECONDS,
+                    SharingTerms.MAX_ACK_SECONDS,
                     "Time for an acknowledgement on a shared stream"))
             .answers(DELIVERY_EVENTS),
         read(

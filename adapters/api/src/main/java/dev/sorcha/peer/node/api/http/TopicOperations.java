@@ -11,7 +11,7 @@ import dev.sorcha.peer.node.api.model.ProblemJson;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.api.model.WaitJson;
 import dev.sorcha.peer.node.api.service.MessageQuery;
-import dev.sorcha.peer.node.api.service.SharedSubscription;
+import dev.sorcha.peer.node.api.service.SharingTerms;
 import dev.sorcha.peer.node.api.service.StartPoint;
 import dev.sorcha.peer.node.api.service.TopicQuery;
 import dev.sorcha.peer.node.api.service.TopicWaits;
@@ -164,7 +164,7 @@ final class TopicOperations {
                       number(
                           "prefetch",
                           1,
-                          SharedSubscription.Terms.MAX_PREFETCH,
+                          SharingTerms.MAX_PREFETCH,
                           "Most messages of a shared stream without acknowledgement"),
                       number(
                           "window",
@@ -174,7 +174,7 @@ final class TopicOperations {
                       number(
                           "ackSeconds",
                           1,
-                          SharedSubscription.Terms.MAX_ACK_SECONDS,
+                          SharingTerms.MAX_ACK_SECONDS,
                           "Time for an acknowledgement on a shared stream")))
               .answers(
                   new Content.Events(

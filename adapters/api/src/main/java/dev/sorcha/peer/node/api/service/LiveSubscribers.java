@@ -117,7 +117,7 @@ public final class LiveSubscribers {
   }
 
   /** Adds a stream to those that share the rows. Empty if its cursor must be read again. */
-  Optional<Feed> attachShared(Opening opening, SharedSubscription.Terms terms) {
+  Optional<Feed> attachShared(Opening opening, SharingTerms terms) {
     return attach(
         opening,
         of -> {

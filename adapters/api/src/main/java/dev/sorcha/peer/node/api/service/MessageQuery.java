@@ -15,11 +15,14 @@ public record MessageQuery(
     MessageSelection selection,
     StartPoint start,
     Optional<String> subscriber,
-    Optional<SharedSubscription.Terms> sharing,
+    Optional<SharingTerms> sharing,
     int window) {
 
-  /** The default window, which is also the smallest. */
-  public static final int MIN_WINDOW = SubscriberFeed.WINDOW;
+  /**
+   * The default window, which is also the smallest, and the only one for transactions. It is the
+   * most rows that are repeated after a crash (guarantee D6).
+   */
+  public static final int MIN_WINDOW = 256;
 
   public static final int MAX_WINDOW = 16_384;
 
@@ -27,7 +30,7 @@ public record MessageQuery(
       MessageSelection selection,
       StartPoint start,
       Optional<String> subscriber,
-      Optional<SharedSubscription.Terms> sharing) {
+      Optional<SharingTerms> sharing) {
     this(selection, start, subscriber, sharing, MIN_WINDOW);
   }
 

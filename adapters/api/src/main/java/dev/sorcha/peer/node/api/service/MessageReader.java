@@ -54,9 +54,9 @@ public final class MessageReader {
   /**
    * Opens a feed.
    *
-   * @throws ApiException with CURSOR_TOO_OLD, CURSOR_AHEAD, or an error of {@link Subscriptions}
+   * @throws ApiException with CURSOR_TOO_OLD, CURSOR_AHEAD, or an error of {@link NamedFeeds}
    */
-  public Reading open(MessageQuery query, Subscriptions subscriptions, ShareOwner caller) {
+  public Reading open(MessageQuery query, NamedFeeds subscriptions, ShareOwner caller) {
     requireKnownSigners(query.selection());
     MessageRows rows = rows(query.selection());
     long start = rows.cursorOf(query.start());

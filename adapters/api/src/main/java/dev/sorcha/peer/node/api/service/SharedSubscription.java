@@ -118,7 +118,7 @@ public final class SharedSubscription {
    *
    * @param terms limits of this worker
    */
-  public Feed join(Terms terms) {
+  public Feed join(SharingTerms terms) {
     lock.lock();
     try {
       requireLive();
@@ -126,39 +126,6 @@ public final class SharedSubscription {
       return new Worker(terms);
     } finally {
       lock.unlock();
-    }
-  }
-
-  /**
-   * Limits of a worker.
-   *
-   * @param prefetch most rows that it may have without an acknowledgement
-   * @param ackTime time after which an unacknowledged row goes to another worker
-   */
-  public record Terms(int prefetch, Duration ackTime) {
-
-    public static final int MAX_PREFETCH = 1_024;
-    public static final int PREFETCH = 256;
-    public static final int MAX_ACK_SECONDS = 3_600;
-    public static final int ACK_SECONDS = 30;
-
-    /**
-     * Checks the values of a caller.
-     *
-     * @throws ApiException with BAD_PARAMETER
-     */
-    public static Terms of(int prefetch, int ackSeconds) {
-      return new Terms(
-          within("prefetch", prefetch, MAX_PREFETCH),
-          Duration.ofSeconds(within("ackSeconds", ackSeconds, MAX_ACK_SECONDS)));
-    }
-
-    private static int within(String name, int value, int max) {
-      if (value < 1 || value > max) {
-        throw new ApiException(
-            ErrorCode.BAD_PARAMETER, name + ": " + value + " (expected: 1.." + max + ")");
-      }
-      return value;
     }
   }
 
@@ -416,12 +383,12 @@ public final class SharedSubscription {
   /** Stream of one worker. */
   private final class Worker implements Feed {
 
-    private final Terms terms;
+    private final SharingTerms terms;
 
     /** Rows that it has and has not acknowledged; under the lock. */
     private int inFlight;
 
-    Worker(Terms terms) {
+    Worker(SharingTerms terms) {
       this.terms = terms;
     }
 

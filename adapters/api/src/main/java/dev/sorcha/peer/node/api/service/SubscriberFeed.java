@@ -21,9 +21,6 @@ import java.util.Optional;
  */
 final class SubscriberFeed implements Feed {
 
-  /** The default window, which is also the most rows repeated after a crash (guarantee D6). */
-  static final int WINDOW = 256;
-
   /** Longest wait between two checks whether a newer stream has replaced this one. */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 

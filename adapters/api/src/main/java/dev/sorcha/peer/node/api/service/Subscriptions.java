@@ -14,7 +14,7 @@ import java.util.function.Function;
  * stream usually comes from the same application after a crash, and the node may need seconds to
  * notice that the first connection is dead. A refusal would make the application wait for that.
  */
-public final class Subscriptions {
+public final class Subscriptions implements NamedFeeds {
 
   private final Backend backend;
   private final RowSource log;
@@ -38,10 +38,10 @@ public final class Subscriptions {
    *     CURSOR_TOO_OLD
    */
   public Feed begin(ShareOwner caller, String name, OptionalLong after) {
-    return begin(caller, log, name, after, SubscriberFeed.WINDOW);
+    return begin(caller, log, name, after, MessageQuery.MIN_WINDOW);
   }
 
-  /** Opens such a stream of any source. */
+  @Override
   public Feed begin(
       ShareOwner caller, RowSource source, String name, OptionalLong after, int window) {
     return attach(caller, source, name, after, opening -> live.attachExclusive(opening, window));
@@ -54,18 +54,13 @@ public final class Subscriptions {
    * @param after as for {@link #begin}
    * @throws ApiException as {@link #begin}
    */
-  public Feed join(
-      ShareOwner caller, String name, OptionalLong after, SharedSubscription.Terms terms) {
+  public Feed join(ShareOwner caller, String name, OptionalLong after, SharingTerms terms) {
     return join(caller, log, name, after, terms);
   }
 
-  /** Opens such a stream of any source. */
+  @Override
   public Feed join(
-      ShareOwner caller,
-      RowSource source,
-      String name,
-      OptionalLong after,
-      SharedSubscription.Terms terms) {
+      ShareOwner caller, RowSource source, String name, OptionalLong after, SharingTerms terms) {
     return attach(caller, source, name, after, opening -> live.attachShared(opening, terms));
   }
 

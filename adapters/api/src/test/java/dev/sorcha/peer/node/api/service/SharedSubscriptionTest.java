@@ -40,10 +40,7 @@ final class SharedSubscriptionTest {
 
   private Feed join(int prefetch, Duration ackTime) {
     return subscriptions.join(
-        ShareOwner.EMBEDDED,
-        "orders",
-        OptionalLong.of(0),
-        new SharedSubscription.Terms(prefetch, ackTime));
+        ShareOwner.EMBEDDED, "orders", OptionalLong.of(0), new SharingTerms(prefetch, ackTime));
   }
 
   private static List<Long> take(Feed worker) throws InterruptedException {
@@ -227,10 +224,7 @@ final class SharedSubscriptionTest {
         .isEqualTo(1);
     Feed worker =
         restarted.join(
-            ShareOwner.EMBEDDED,
-            "orders",
-            OptionalLong.empty(),
-            new SharedSubscription.Terms(256, LONG));
+            ShareOwner.EMBEDDED, "orders", OptionalLong.empty(), new SharingTerms(256, LONG));
 
     assertThat(take(worker, 2)).containsExactly(2L, 4L);
   }
@@ -240,7 +234,7 @@ final class SharedSubscriptionTest {
     deliver(SharedSubscription.MAX + 10);
     List<Feed> workers = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      workers.add(join(SharedSubscription.Terms.MAX_PREFETCH, LONG));
+      workers.add(join(SharingTerms.MAX_PREFETCH, LONG));
     }
     List<Long> lent = new ArrayList<>();
     for (Feed worker : workers) {
