@@ -53,11 +53,6 @@ final class FileSink implements Sink {
   private long number;
   private Instant lastWrite;
 
-  /** Opens a sink that rotates only by size. */
-  FileSink(Path folder, String prefix, long fileSizeBytes) throws IOException {
-    this(folder, prefix, fileSizeBytes, Optional.empty(), InstantSource.system());
-  }
-
   /**
    * @param prefix the word with which the names of the files begin
    * @param fileSizeBytes size from which a new file is begun

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.client.Delivery;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,11 +19,13 @@ final class RewindTest {
   @Test
   void sinkThatRestartsDuringAReplayKnowsOnlyWhatItHasWrittenAgain(@TempDir Path folder)
       throws Exception {
-    try (Sink sink = new FileSink(folder, "transactions", 1_000)) {
+    try (Sink sink =
+        new FileSink(folder, "transactions", 1_000, Optional.empty(), InstantSource.system())) {
       sink.write(Deliveries.items(first, second, first.withRewoundAt(7)), Written.NONE);
     }
 
-    try (Sink sink = new FileSink(folder, "transactions", 1_000)) {
+    try (Sink sink =
+        new FileSink(folder, "transactions", 1_000, Optional.empty(), InstantSource.system())) {
       Written written = sink.written().orElseThrow();
       assertThat(written.has(first)).isTrue();
       assertThat(written.has(second)).isFalse();
@@ -36,7 +39,8 @@ final class RewindTest {
     String name = "messages-00000001.jsonl";
     Files.copy(Path.of("../tests/data/c70fece", name), folder.resolve(name));
 
-    try (Sink sink = new FileSink(folder, "messages", 1 << 20)) {
+    try (Sink sink =
+        new FileSink(folder, "messages", 1 << 20, Optional.empty(), InstantSource.system())) {
       var marks =
           List.of(new Written.Mark(14, "7b36e9e027e8"), new Written.Mark(15, "d80a1aff10bf"));
       assertThat(sink.written()).contains(new Written(marks, 1_798_755_118_899L));

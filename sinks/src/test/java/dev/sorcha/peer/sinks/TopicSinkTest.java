@@ -33,6 +33,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -304,11 +305,13 @@ final class TopicSinkTest {
   @Test
   void restartedSinkFindsItsMessagesInTheFile() throws Exception {
     var message = Deliveries.message(1, Message.Order.NEXT, Map.of(), List.of());
-    try (Sink sink = new FileSink(root, "messages", 1_000)) {
+    try (Sink sink =
+        new FileSink(root, "messages", 1_000, Optional.empty(), InstantSource.system())) {
       sink.write(List.of(new Item(message, Optional.empty())), Written.NONE);
     }
 
-    try (Sink sink = new FileSink(root, "messages", 1_000)) {
+    try (Sink sink =
+        new FileSink(root, "messages", 1_000, Optional.empty(), InstantSource.system())) {
       assertThat(sink.written().orElseThrow().hasUnderItsSequence(message)).isTrue();
     }
   }

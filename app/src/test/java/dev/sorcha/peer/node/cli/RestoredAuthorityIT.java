@@ -97,7 +97,8 @@ final class RestoredAuthorityIT {
   private CommandRun join(String guest, CommandRun invited) {
     Invitation made = Invitation.parse(invited.out().strip());
     Invitation moved =
-        new Invitation(made.network(), made.issuer(), made.secret(), List.of(hub.peerAddress()));
+        new Invitation(
+            made.network(), made.issuer(), made.secret(), List.of(hub.peerAddress()), false);
     return nodes.run(guest, "network", "join", moved.text());
   }
 

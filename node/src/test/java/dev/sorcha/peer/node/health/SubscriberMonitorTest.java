@@ -30,7 +30,22 @@ final class SubscriberMonitorTest {
           found -> lags = found);
 
   private static Subscriber billing(long acknowledged, boolean suspended) {
-    return new Subscriber("billing", acknowledged, 0, 0, suspended, Optional.empty());
+    return billing(acknowledged, suspended, Subscriber.Handled.NONE);
+  }
+
+  private static Subscriber billing(
+      long acknowledged, boolean suspended, Subscriber.Handled handled) {
+    return new Subscriber(
+        "billing",
+        acknowledged,
+        0,
+        0,
+        suspended,
+        Optional.empty(),
+        handled,
+        0,
+        "",
+        Subscriber.Rewind.NONE);
   }
 
   private Facts.Backlog sample(int second, long last, Subscriber subscriber) {
@@ -88,8 +103,7 @@ final class SubscriberMonitorTest {
   void workersMakeProgressBeyondAnOpenTransaction() {
     sample(0, 100, billing(0, false));
     Subscriber.Handled allButOne = new Subscriber.Handled(51, List.of(1L));
-    Facts.Backlog backlog =
-        sample(10, 100, new Subscriber("billing", 0, 0, 0, false, Optional.empty(), allButOne));
+    Facts.Backlog backlog = sample(10, 100, billing(0, false, allButOne));
 
     assertThat(backlog.isStuck()).isFalse();
     assertThat(backlog.perSecond()).isEqualTo(5);

@@ -37,11 +37,6 @@ public record Apart(
         Duration keep)
     implements Script {
 
-  /** All nodes keep all bodies. */
-  public Apart(int nodes, long seed, Duration partition, int transactions, Duration within) {
-    this(nodes, seed, partition, transactions, within, Duration.ZERO);
-  }
-
   private static final Duration CUT_AT = Duration.ofSeconds(40);
 
   /** Time for the last transactions to reach all nodes of their side before the partition heals. */

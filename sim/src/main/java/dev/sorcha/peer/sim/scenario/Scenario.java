@@ -64,11 +64,6 @@ public record Scenario(
     }
   }
 
-  /** Honest nodes, 20 transactions of 1 KiB, and no faults. */
-  static Scenario calm(int nodes, long seed) {
-    return new Scenario(nodes, seed, 20, 1_024, 0, 0, Duration.ZERO, 0, 0, SETTLING);
-  }
-
   int hostile() {
     return silent + forgers;
   }

@@ -22,9 +22,4 @@ public record Cast(
   public Cast {
     members = List.copyOf(members);
   }
-
-  /** A network without packet loss and with default peer tables. */
-  static Cast of(long seed, String command, List<Participant> members) {
-    return new Cast(seed, command, 0, MembershipConfig.DEFAULT, members);
-  }
 }

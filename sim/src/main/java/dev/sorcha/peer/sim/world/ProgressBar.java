@@ -1,7 +1,6 @@
 package dev.sorcha.peer.sim.world;
 
 import java.io.PrintWriter;
-import java.io.Writer;
 
 /** Shows the progress of a run: a moving bar on a terminal, a line per tenth elsewhere. */
 public final class ProgressBar {
@@ -18,11 +17,6 @@ public final class ProgressBar {
   public ProgressBar(PrintWriter out, boolean terminal) {
     this.out = out;
     this.terminal = terminal;
-  }
-
-  /** Shows nothing. */
-  public static ProgressBar silent() {
-    return new ProgressBar(new PrintWriter(Writer.nullWriter()), false);
   }
 
   /**

@@ -13,13 +13,10 @@ import java.util.LinkedHashMap;
 public final class TrafficCounts {
 
   private long bodies;
-  private long chunks;
   private long announcements;
   private long gossipBytes;
   private long otherBytes;
-  private long reconBytes;
   private long historyBodies;
-  private long historyBytes;
   private long summaryBytes;
 
   /** Bytes in both directions, by the number of the link. */
@@ -58,20 +55,10 @@ public final class TrafficCounts {
           Frame.Goodbye _,
           Frame.Members _ ->
           otherBytes += bytes;
-      case Frame.Recon recon -> {
-        reconBytes += bytes;
-        reconByLink.merge(at.value() / 2, (long) bytes, Long::sum);
-      }
-      case Frame.Large.Piece piece -> {
-        chunks++;
-        gossipBytes += bytes;
-      }
+      case Frame.Recon recon -> reconByLink.merge(at.value() / 2, (long) bytes, Long::sum);
       case Frame.Large large -> gossipBytes += bytes;
-      case Frame.History.Bodies(var sent) -> {
-        historyBodies += sent.size();
-        historyBytes += bytes;
-      }
-      case Frame.History history -> historyBytes += bytes;
+      case Frame.History.Bodies(var sent) -> historyBodies += sent.size();
+      case Frame.History history -> {}
       case Frame.Linked _, Frame.Condition _, Frame.Tunnel _ -> otherBytes += bytes;
       case Frame.Summary summary -> summaryBytes += bytes;
       case Frame.Trace trace -> otherBytes += bytes;
@@ -86,11 +73,8 @@ public final class TrafficCounts {
         announcements++;
         gossipBytes += bytes;
       }
-      case Request.Get _, Request.Stream _, Request.GetPart _ -> gossipBytes += bytes;
-      case Request.PostPart part -> {
-        chunks++;
-        gossipBytes += bytes;
-      }
+      case Request.Get _, Request.Stream _, Request.GetPart _, Request.PostPart _ ->
+          gossipBytes += bytes;
       case Request.ListPeers _,
           Request.Register _,
           Request.Ping _,
@@ -114,11 +98,8 @@ public final class TrafficCounts {
         gossipBytes += bytes;
       }
       case Response.NotFound _, Response.Contents _ -> gossipBytes += bytes;
-      case Response.Part part -> {
-        chunks++;
-        gossipBytes += bytes;
-      }
-      case Response.NoPart _, Response.PartPosted _, Response.Later _ -> gossipBytes += bytes;
+      case Response.Part _, Response.NoPart _, Response.PartPosted _, Response.Later _ ->
+          gossipBytes += bytes;
       case Response.Peers _,
           Response.Registered _,
           Response.Pong _,
@@ -154,11 +135,6 @@ public final class TrafficCounts {
     return bodies;
   }
 
-  /** Chunks of large bodies received by all nodes. */
-  long chunks() {
-    return chunks;
-  }
-
   /** Announced ids received by all nodes. */
   public long announcements() {
     return announcements;
@@ -167,11 +143,6 @@ public final class TrafficCounts {
   /** Bytes of announcements, requests, bodies, refusals and custody received by all nodes. */
   public long gossipBytes() {
     return gossipBytes;
-  }
-
-  /** Bytes of reconciliation received by all nodes. */
-  long reconBytes() {
-    return reconBytes;
   }
 
   /** Most bytes of reconciliation on one link since the last {@link #forgetLinks}. */
@@ -192,11 +163,6 @@ public final class TrafficCounts {
   /** Bodies that archive nodes sent as a part of the history. */
   public long historyBodies() {
     return historyBodies;
-  }
-
-  /** Bytes of the transfer of history received by all nodes. */
-  public long historyBytes() {
-    return historyBytes;
   }
 
   /** Bytes of summaries received by all nodes. */

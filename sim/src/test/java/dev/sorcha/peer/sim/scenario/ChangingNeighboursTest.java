@@ -12,7 +12,6 @@ import dev.sorcha.peer.sim.world.Addresses;
 import dev.sorcha.peer.sim.world.Cast;
 import dev.sorcha.peer.sim.world.Certificates;
 import dev.sorcha.peer.sim.world.Participant;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimNode;
 import java.time.Duration;
@@ -124,6 +123,6 @@ final class ChangingNeighboursTest {
           }
         };
     Cast cast = new Cast(1, "changing neighbours", 0, MembershipConfig.DEFAULT, members);
-    return Stage.small("neighbours", cast, limits, ProgressBar.silent());
+    return Stage.small("neighbours", cast, limits, Runs.silent());
   }
 }

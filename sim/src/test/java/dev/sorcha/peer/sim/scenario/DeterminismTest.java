@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DeterminismTest {
 
   private static final Scenario EVENTFUL =
-      Scenario.calm(40, 11)
+      Runs.calm(40, 11)
           .withLossPercent(3)
           .withCrashes(6)
           .withPartition(Duration.ofSeconds(8))
@@ -41,7 +41,7 @@ class DeterminismTest {
   void givesAnotherDigestForEachSeed() {
     LinkedHashSet<String> digests = new LinkedHashSet<>();
     for (int seed = 0; seed < 10; seed++) {
-      digests.add(Runs.run(Scenario.calm(10, seed)).digest());
+      digests.add(Runs.run(Runs.calm(10, seed)).digest());
     }
 
     assertThat(digests).hasSize(10);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.sim.world.Cast;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -28,7 +27,7 @@ final class FalseAlarmsTest {
   @CsvSource({"12, 0, 120", "12, 5, 300", "40, 20, 120", "100, 1, 120"})
   void lossAndJitterRaiseNoAlarm(int nodes, double loss, int loadSeconds) {
     Cast cast = new Scenario(nodes, 3, 1, 1_024, loss, 0, Duration.ZERO, 0, 0, LINKED).cast();
-    Stage stage = new Stage("false-alarms", cast, 1, Sabotage.NONE, ProgressBar.silent());
+    Stage stage = new Stage("false-alarms", cast, 1, Sabotage.NONE, Runs.silent());
     Duration end = Duration.ofMinutes(5);
     Set<String> alarms = new LinkedHashSet<>();
     stage.join(stage.network().nodes(), Duration.ZERO, Duration.ofSeconds(5));

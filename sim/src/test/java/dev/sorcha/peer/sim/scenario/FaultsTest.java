@@ -15,7 +15,7 @@ class FaultsTest {
         seed -> {
           int nodes = Runs.someNodes(seed);
           Runs.complete(
-              Scenario.calm(nodes, seed)
+              Runs.calm(nodes, seed)
                   .withLossPercent(seed % 10)
                   .withCrashes(nodes / 5)
                   .withPartition(Duration.ofSeconds(3L * seed)));
@@ -30,7 +30,7 @@ class FaultsTest {
         8,
         seed -> {
           Runs.complete(
-              Scenario.calm(2, seed)
+              Runs.calm(2, seed)
                   .withLossPercent(5.0 * (seed % 4))
                   .withCrashes(seed % 2)
                   .withPartition(Duration.ofMillis(5_000 + 500L * seed)));
@@ -41,12 +41,12 @@ class FaultsTest {
   @Test
   @Tag("system")
   void longPartitionHeals() {
-    Runs.complete(Scenario.calm(150, 7).withTransactions(10).withPartition(Duration.ofMinutes(5)));
+    Runs.complete(Runs.calm(150, 7).withTransactions(10).withPartition(Duration.ofMinutes(5)));
   }
 
   @Test
   @Tag("system")
   void survivesTheCrashOfEveryNode() {
-    Runs.complete(Scenario.calm(20, 3).withCrashes(20));
+    Runs.complete(Runs.calm(20, 3).withCrashes(20));
   }
 }

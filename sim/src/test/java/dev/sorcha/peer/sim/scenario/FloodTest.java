@@ -3,9 +3,7 @@ package dev.sorcha.peer.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.guard.LimitsConfig;
-import dev.sorcha.peer.sim.hostile.Flooder;
 import dev.sorcha.peer.sim.world.Cast;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +27,7 @@ final class FloodTest {
             .honest(HONEST)
             .hostile(FLOODERS, Flooder.maker())
             .cast("flood", Duration.ofMinutes(15));
-    Stage stage = new Stage("flood", cast, 1, sabotage, ProgressBar.silent());
+    Stage stage = new Stage("flood", cast, 1, sabotage, Runs.silent());
     stage.join(stage.network().nodes(), Duration.ZERO, Duration.ofSeconds(5));
     stage.submitEverywhere(BEGIN, Duration.ofSeconds(1), 10, Duration.ofMinutes(1));
     long limited = stage.network().trace().published().getOrDefault("LimitReached", 0L);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.gossip.PushConfig;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimulationFailure;
 import java.time.Duration;
@@ -43,7 +42,7 @@ class HostileTest {
         4,
         seed -> {
           int nodes = Runs.someNodes(seed);
-          Runs.complete(Scenario.calm(nodes, seed).withSilent(nodes / 3));
+          Runs.complete(Runs.calm(nodes, seed).withSilent(nodes / 3));
         });
   }
 
@@ -66,7 +65,7 @@ class HostileTest {
 
   @Test
   void losesTransactionsWithoutRequestTimeouts() {
-    assertThatThrownBy(() -> Runs.run(Scenario.calm(30, 1).withSilent(10), PATIENT))
+    assertThatThrownBy(() -> Runs.run(Runs.calm(30, 1).withSilent(10), PATIENT))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("deliveries are missing");
   }
@@ -87,7 +86,7 @@ class HostileTest {
 
   @Test
   void sybilsStopTransactionsWithoutRequestTimeouts() {
-    assertThatThrownBy(() -> sybils(45, Duration.ZERO).run(PATIENT, ProgressBar.silent()))
+    assertThatThrownBy(() -> sybils(45, Duration.ZERO).run(PATIENT, Runs.silent()))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("deliveries are missing");
   }
@@ -100,8 +99,7 @@ class HostileTest {
         seed -> {
           // In a full mesh, no node requests anything from hostile ones.
           int nodes = 10 + Runs.someNodes(seed);
-          SimulationReport report =
-              Runs.complete(Scenario.calm(nodes, seed).withForgers(nodes / 5));
+          SimulationReport report = Runs.complete(Runs.calm(nodes, seed).withForgers(nodes / 5));
 
           // Proves that the attack took place.
           assertThat(report.notes()).containsKeys("Offended", "Banned");
@@ -112,6 +110,6 @@ class HostileTest {
   @ParameterizedTest
   @CsvSource({"60, 231", "52, 248", "48, 260", "54, 288", "54, 314", "54, 324"})
   void fetchesFromHonestPeersDespiteManyFalseAnnouncers(int nodes, int seed) {
-    Runs.complete(Scenario.calm(nodes, seed).withTransactions(10).withSilent(nodes / 3));
+    Runs.complete(Runs.calm(nodes, seed).withTransactions(10).withSilent(nodes / 3));
   }
 }

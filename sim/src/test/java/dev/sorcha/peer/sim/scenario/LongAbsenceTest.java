@@ -10,7 +10,6 @@ import dev.sorcha.peer.core.reconcile.ReconcileConfig;
 import dev.sorcha.peer.sim.world.Addresses;
 import dev.sorcha.peer.sim.world.Cast;
 import dev.sorcha.peer.sim.world.Participant;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimNode;
 import java.time.Duration;
@@ -145,6 +144,6 @@ final class LongAbsenceTest {
       members.add(Participant.honest(addresses.inPrivateNetwork()));
     }
     Cast cast = new Cast(seed, "long absence", 0, MembershipConfig.DEFAULT, members);
-    return Stage.small("absence", cast, SMALL_LIMITS, ProgressBar.silent());
+    return Stage.small("absence", cast, SMALL_LIMITS, Runs.silent());
   }
 }

@@ -17,7 +17,7 @@ class LongBatteryTest {
         seed -> {
           int nodes = Runs.someNodes(seed);
           Runs.complete(
-              Scenario.calm(nodes, seed)
+              Runs.calm(nodes, seed)
                   .withTransactions(10)
                   .withLossPercent(seed % 10)
                   .withCrashes(nodes / 4)
@@ -38,7 +38,7 @@ class LongBatteryTest {
         seed -> {
           int nodes = Runs.someNodes(seed);
           Runs.complete(
-              Scenario.calm(nodes, seed)
+              Runs.calm(nodes, seed)
                   .withTransactions(10)
                   .withLossPercent(seed % 10)
                   .withPartition(Duration.ofSeconds(seed % 3 == 0 ? seed % 90 : 0))
@@ -55,7 +55,7 @@ class LongBatteryTest {
         1_001,
         seed -> {
           Runs.complete(
-              Scenario.calm(2 + seed % 5, seed)
+              Runs.calm(2 + seed % 5, seed)
                   .withLossPercent(seed % 20)
                   .withCrashes(seed % 2)
                   .withPartition(Duration.ofMillis(4_000 + seed % 3_000)));
@@ -70,7 +70,7 @@ class LongBatteryTest {
         1_001,
         seed -> {
           int nodes = Runs.someNodes(seed);
-          Runs.complete(Scenario.calm(nodes, seed).withTransactions(10).withSilent(nodes / 2));
+          Runs.complete(Runs.calm(nodes, seed).withTransactions(10).withSilent(nodes / 2));
         });
   }
 
@@ -82,7 +82,7 @@ class LongBatteryTest {
         1_001,
         seed -> {
           Runs.complete(
-              Scenario.calm(100 + 10 * (seed % 20), seed)
+              Runs.calm(100 + 10 * (seed % 20), seed)
                   .withTransactions(10)
                   .withLossPercent(1)
                   .withCrashes(5)
@@ -93,7 +93,7 @@ class LongBatteryTest {
   @Test
   void reachesAThousandNodes() {
     Runs.complete(
-        Scenario.calm(1_000, 7)
+        Runs.calm(1_000, 7)
             .withLossPercent(2)
             .withCrashes(50)
             .withPartition(Duration.ofSeconds(30)));

@@ -21,7 +21,7 @@ class LongFixedSeedsTest {
         seed -> {
           int nodes = Runs.someNodes(seed);
           Runs.complete(
-              Scenario.calm(nodes, seed)
+              Runs.calm(nodes, seed)
                   .withLossPercent(seed % 10)
                   .withCrashes(nodes / 5)
                   .withPartition(Duration.ofSeconds(seed)));
@@ -35,7 +35,7 @@ class LongFixedSeedsTest {
         20,
         seed ->
             Runs.complete(
-                Scenario.calm(2, seed)
+                Runs.calm(2, seed)
                     .withLossPercent(5.0 * (seed % 4))
                     .withCrashes(seed % 2)
                     .withPartition(Duration.ofMillis(5_000 + 200L * seed))));
@@ -48,7 +48,7 @@ class LongFixedSeedsTest {
         10,
         seed -> {
           int nodes = Runs.someNodes(seed);
-          Runs.complete(Scenario.calm(nodes, seed).withSilent(nodes / 3));
+          Runs.complete(Runs.calm(nodes, seed).withSilent(nodes / 3));
         });
   }
 
@@ -59,7 +59,7 @@ class LongFixedSeedsTest {
         10,
         seed -> {
           int nodes = 10 + Runs.someNodes(seed);
-          assertThat(Runs.complete(Scenario.calm(nodes, seed).withForgers(nodes / 5)).notes())
+          assertThat(Runs.complete(Runs.calm(nodes, seed).withForgers(nodes / 5)).notes())
               .containsKeys("Offended", "Banned");
         });
   }

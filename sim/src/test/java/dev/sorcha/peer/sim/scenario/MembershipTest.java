@@ -2,7 +2,6 @@ package dev.sorcha.peer.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.sim.world.ProgressBar;
 import java.time.Duration;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
@@ -47,7 +46,7 @@ class MembershipTest {
         .parallel()
         .forEach(seed -> {
           Script script = new DiscoveryScript(100, seed, Duration.ofSeconds(10));
-          ScriptReport report = script.run(PlantedAttackTest.ONE_NETWORK, ProgressBar.silent());
+          ScriptReport report = script.run(PlantedAttackTest.ONE_NETWORK, Runs.silent());
 
           assertThat(report.number("ms until all know all others"))
               .as("seed " + seed)

@@ -20,7 +20,7 @@ final class NearLinksTest {
   @Test
   @Tag("system")
   void halfOfDialledLinksBecomeNearOnes() {
-    Network network = new Network(Scenario.calm(NODES, 7).cast(), Sabotage.NONE);
+    Network network = new Network(Runs.calm(NODES, 7).cast(), Sabotage.NONE);
     List<BootstrapNode> bootstrap =
         List.of(new BootstrapNode(network.nodes().getFirst().address(), Optional.empty()));
     for (SimNode node : network.nodes()) {

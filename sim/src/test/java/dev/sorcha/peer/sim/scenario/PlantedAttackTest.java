@@ -12,7 +12,6 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.sim.hostile.Slander;
 import dev.sorcha.peer.sim.world.Network;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimNode;
 import dev.sorcha.peer.sim.world.SimulationFailure;
@@ -55,8 +54,8 @@ class PlantedAttackTest {
           }
         };
 
-    assertThatThrownBy(() ->
-            new Killed(30, 1, 10, 0, Duration.ofMinutes(1)).run(faithful, ProgressBar.silent()))
+    assertThatThrownBy(
+            () -> new Killed(30, 1, 10, 0, Duration.ofMinutes(1)).run(faithful, Runs.silent()))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("still keeps")
         .hasMessageEndingWith(
@@ -142,7 +141,7 @@ class PlantedAttackTest {
   }
 
   private static void fails(Script script, Sabotage sabotage) {
-    assertThatThrownBy(() -> script.run(sabotage, ProgressBar.silent()))
+    assertThatThrownBy(() -> script.run(sabotage, Runs.silent()))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("has dialled no honest peer that it is linked to")
         .hasMessageEndingWith("Run again with: " + script.command());

@@ -6,7 +6,6 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.guard.LimitsConfig;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimulationFailure;
 import java.time.Duration;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 class PlantedBugTest {
 
-  private static final Scenario SCENARIO = Scenario.calm(20, 5);
+  private static final Scenario SCENARIO = Runs.calm(20, 5);
 
   @Test
   void detectsBodyCorruptedOnDisk() {
@@ -105,7 +104,7 @@ class PlantedBugTest {
             return frame instanceof Frame.Members ? Optional.empty() : Optional.of(frame);
           }
         };
-    assertThatThrownBy(() -> script.run(sabotage, ProgressBar.silent()))
+    assertThatThrownBy(() -> script.run(sabotage, Runs.silent()))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("removed member 16 has a link");
   }
@@ -123,7 +122,7 @@ class PlantedBugTest {
                 : Optional.of(frame);
           }
         };
-    assertThatThrownBy(() -> script.run(sabotage, ProgressBar.silent()))
+    assertThatThrownBy(() -> script.run(sabotage, Runs.silent()))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("removed member 18 has a link");
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimulationFailure;
 import java.time.Duration;
@@ -36,7 +35,7 @@ class ReconcileTest {
   /** The control: the same loss without reconciliation. */
   @Test
   void lostTransactionsStayLostWithoutReconciliation() {
-    assertThatThrownBy(() -> new Lost(16, 7, 100, 10).run(WITHOUT, ProgressBar.silent()))
+    assertThatThrownBy(() -> new Lost(16, 7, 100, 10).run(WITHOUT, Runs.silent()))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("deliveries are missing");
   }
@@ -66,9 +65,10 @@ class ReconcileTest {
   @Test
   @Tag("system")
   void partitionDoesNotHealWithoutReconciliation() {
-    Apart apart = new Apart(6, 7, Duration.ofSeconds(60), 2_500, Duration.ofSeconds(60));
+    Apart apart =
+        new Apart(6, 7, Duration.ofSeconds(60), 2_500, Duration.ofSeconds(60), Duration.ZERO);
 
-    assertThatThrownBy(() -> apart.run(WITHOUT, ProgressBar.silent()))
+    assertThatThrownBy(() -> apart.run(WITHOUT, Runs.silent()))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("deliveries are missing");
   }
@@ -107,6 +107,6 @@ class ReconcileTest {
   }
 
   private static ScriptReport apart(Duration cut, int transactions, int nodes) {
-    return Runs.run(new Apart(nodes, 7, cut, transactions, Duration.ofSeconds(60)));
+    return Runs.run(new Apart(nodes, 7, cut, transactions, Duration.ofSeconds(60), Duration.ZERO));
   }
 }

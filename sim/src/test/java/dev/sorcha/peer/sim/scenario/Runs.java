@@ -6,13 +6,26 @@ import dev.sorcha.peer.seeds.Seeds;
 import dev.sorcha.peer.sim.world.Digest;
 import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.time.Duration;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /** Runs simulations for tests. */
-final class Runs {
+public final class Runs {
 
   private Runs() {}
+
+  /** Returns a progress bar that shows nothing. */
+  public static ProgressBar silent() {
+    return new ProgressBar(new PrintWriter(Writer.nullWriter()), false);
+  }
+
+  /** Honest nodes, 20 transactions of 1 KiB, and no faults. */
+  static Scenario calm(int nodes, long seed) {
+    return new Scenario(nodes, seed, 20, 1_024, 0, 0, Duration.ZERO, 0, 0, Scenario.SETTLING);
+  }
 
   /** Runs a scenario without planted bugs. A failure names the seed and the command. */
   static SimulationReport run(Scenario scenario) {
@@ -20,12 +33,12 @@ final class Runs {
   }
 
   static SimulationReport run(Scenario scenario, Sabotage sabotage) {
-    return new Simulation(scenario, sabotage, ProgressBar.silent()).run();
+    return new Simulation(scenario, sabotage, silent()).run();
   }
 
   /** Runs a scenario without planted bugs. A failure names the seed and the command. */
   static ScriptReport run(Script script) {
-    return script.run(Sabotage.NONE, ProgressBar.silent());
+    return script.run(Sabotage.NONE, silent());
   }
 
   /** Runs several seeds in parallel, because runs share nothing. */

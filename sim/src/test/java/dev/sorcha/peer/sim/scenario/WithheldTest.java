@@ -6,7 +6,6 @@ import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
 import dev.sorcha.peer.sim.hostile.Withholder;
 import dev.sorcha.peer.sim.world.Cast;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import dev.sorcha.peer.sim.world.Sabotage;
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -63,7 +62,7 @@ final class WithheldTest {
             .hostile(7, Withholder.maker())
             .honest(3)
             .cast("WithheldTest", Duration.ofMinutes(15));
-    Stage stage = Stage.small("withheld", cast, sparse, ProgressBar.silent());
+    Stage stage = Stage.small("withheld", cast, sparse, Runs.silent());
     stage.join(stage.network().nodes(), Duration.ZERO, Duration.ofSeconds(1));
     stage.at(SUBMISSION, () -> stage.submit(stage.honestUp()));
     stage.runUntil(SUBMISSION, DEADLINE);

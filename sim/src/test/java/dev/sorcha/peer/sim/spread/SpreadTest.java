@@ -2,10 +2,10 @@ package dev.sorcha.peer.sim.spread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.sim.scenario.Runs;
 import dev.sorcha.peer.sim.spread.SpreadScenario.Kind;
 import dev.sorcha.peer.sim.spread.SpreadScenario.Links;
 import dev.sorcha.peer.sim.spread.SpreadScenario.Protocol;
-import dev.sorcha.peer.sim.world.ProgressBar;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ final class SpreadTest {
   private static SpreadReport run(
       Kind kind, Protocol protocol, Links links, int nodes, int transactions, int warmup) {
     return new SpreadScenario(kind, protocol, links, nodes, 7, transactions, warmup, 1_024, 0)
-        .run(ProgressBar.silent());
+        .run(Runs.silent());
   }
 
   @Test
@@ -73,7 +73,7 @@ final class SpreadTest {
     // Larger than the bodies that are pushed to all neighbours.
     SpreadReport report =
         new SpreadScenario(Kind.SIEGE, Protocol.OURS, Links.NEAR, 150, 7, 5, 0, 8 << 10, 0)
-            .run(ProgressBar.silent());
+            .run(Runs.silent());
     assertThat(report.coverage()).isEqualTo(1);
     assertThat(report.latencies().last()).isBetween(150.0, 1_000.0);
   }

@@ -32,52 +32,6 @@ public record Subscriber(
     String topics,
     Rewind rewind) {
 
-  /** Creates a subscriber of transactions. */
-  public Subscriber(
-      String name,
-      long acknowledged,
-      long createdAt,
-      long lastSeen,
-      boolean suspended,
-      Optional<Gap> gap,
-      Handled handled,
-      long prunedAtStart) {
-    this(
-        name,
-        acknowledged,
-        createdAt,
-        lastSeen,
-        suspended,
-        gap,
-        handled,
-        prunedAtStart,
-        "",
-        Rewind.NONE);
-  }
-
-  /** Creates a subscriber that did not start in a pruned range. */
-  public Subscriber(
-      String name,
-      long acknowledged,
-      long createdAt,
-      long lastSeen,
-      boolean suspended,
-      Optional<Gap> gap,
-      Handled handled) {
-    this(name, acknowledged, createdAt, lastSeen, suspended, gap, handled, 0);
-  }
-
-  /** Creates a subscriber that has acknowledged nothing beyond its cursor. */
-  public Subscriber(
-      String name,
-      long acknowledged,
-      long createdAt,
-      long lastSeen,
-      boolean suspended,
-      Optional<Gap> gap) {
-    this(name, acknowledged, createdAt, lastSeen, suspended, gap, Handled.NONE);
-  }
-
   /** Whether it reads messages instead of transactions. */
   public boolean readsTopics() {
     return !topics.isEmpty();

@@ -49,11 +49,6 @@ public record Invitation(
     addresses = addresses.stream().limit(MAX_ADDRESSES).toList();
   }
 
-  /** An invitation for a member that is not a leaf. */
-  public Invitation(String network, PeerId issuer, String secret, List<PeerAddress> addresses) {
-    this(network, issuer, secret, addresses, false);
-  }
-
   /** The line. */
   public String text() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

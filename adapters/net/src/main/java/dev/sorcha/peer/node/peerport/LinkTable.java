@@ -66,10 +66,6 @@ final class LinkTable {
         .filter(other -> other != link && other.peer().equals(link.peer()));
   }
 
-  int size() {
-    return links.size();
-  }
-
   /** The median offset from the clocks of peers that sent their time. */
   ClockOffset clockOffset() {
     long[] ahead =

@@ -314,11 +314,6 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
     return resources;
   }
 
-  /** Number of open links. */
-  public int links() {
-    return links.size();
-  }
-
   @Override
   public void dial(Effect.Dial dial) {
     if (dial.transport() == Protocol.REST && !dial.opensLink()) {

@@ -62,13 +62,6 @@ final class Authorities {
     return new Authorities(List.of(root), false);
   }
 
-  /** Returns why a chain is refused, without looking at revocation lists; empty if it is valid. */
-  Optional<Refused> problem(List<X509Certificate> chain, Instant now) {
-    return check(chain, Optional.empty(), now) instanceof Invalid(var refusal)
-        ? Optional.of(refusal)
-        : Optional.empty();
-  }
-
   /**
    * Checks a chain. One valid path is enough, and the one that lasts longest counts.
    *

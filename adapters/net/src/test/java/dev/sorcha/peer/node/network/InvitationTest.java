@@ -19,7 +19,8 @@ final class InvitationTest {
           "acme",
           new PeerId("a".repeat(64)),
           "0b".repeat(16),
-          List.of(PeerAddress.parse("192.0.2.7:5001")));
+          List.of(PeerAddress.parse("192.0.2.7:5001")),
+          false);
 
   @Test
   void lostCharacterIsNeverTakenForANewerVersion() {

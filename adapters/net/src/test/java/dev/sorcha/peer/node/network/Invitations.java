@@ -22,7 +22,8 @@ public final class Invitations implements FuzzTarget {
           "acme",
           new PeerId("a".repeat(64)),
           "0b".repeat(16),
-          List.of(PeerAddress.parse("192.0.2.7:5001"), PeerAddress.parse("[2001:db8::7]:5001")));
+          List.of(PeerAddress.parse("192.0.2.7:5001"), PeerAddress.parse("[2001:db8::7]:5001")),
+          false);
 
   @Override
   public List<byte[]> examples() {

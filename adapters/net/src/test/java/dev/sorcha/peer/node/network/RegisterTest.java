@@ -69,7 +69,7 @@ final class RegisterTest {
   }
 
   private Invitation invitation(String secret) {
-    return new Invitation("acme", first.id(), secret, List.of(first.address));
+    return new Invitation("acme", first.id(), secret, List.of(first.address), false);
   }
 
   private static void assertComplete(Roster roster, Node lab) {

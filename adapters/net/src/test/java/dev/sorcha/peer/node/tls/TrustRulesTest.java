@@ -176,8 +176,8 @@ final class TrustRulesTest {
     assertThat(verdict(trusting(old, root), laptop, issuing)).isEqualTo("full");
     assertThat(
             Authorities.ofNetwork(old.certificate())
-                .problem(certificates(List.of(node("CN=a").signedBy(root))), NOW))
-        .isEmpty();
+                .check(certificates(List.of(node("CN=a").signedBy(root))), Optional.empty(), NOW))
+        .isInstanceOf(Authorities.Valid.class);
   }
 
   @Test

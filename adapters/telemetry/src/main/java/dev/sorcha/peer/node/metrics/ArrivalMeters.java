@@ -150,11 +150,6 @@ final class ArrivalMeters {
     return copies.count();
   }
 
-  /** Returns the mean time of all measured copies. */
-  double meanMillis() {
-    return copies.mean(TimeUnit.MILLISECONDS);
-  }
-
   /** Returns a quantile of the last ten minutes; 0 if there are no measurements. */
   double quantileSeconds(double quantile) {
     return TransactionMeters.quantileSeconds(copies, quantile);

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.model.TxId;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class ArrivalMetersTest {
@@ -19,8 +20,8 @@ final class ArrivalMetersTest {
   private static final Frame OFFER = new Frame.Announce(List.of(new Announcement(TX, 1)), true);
 
   private long nanos = 1;
-  private final ArrivalMeters meters =
-      new ArrivalMeters(new Meters(new SimpleMeterRegistry()), () -> nanos);
+  private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+  private final ArrivalMeters meters = new ArrivalMeters(new Meters(registry), () -> nanos);
 
   private void offered() {
     meters.accepted(TX);
@@ -66,7 +67,8 @@ final class ArrivalMetersTest {
     meters.stored(BIRCH, stored(800));
 
     assertThat(meters.timed()).isEqualTo(1);
-    assertThat(meters.meanMillis()).isCloseTo(6, within(0.1));
+    assertThat(registry.get("transaction.arrival.latency").timer().mean(TimeUnit.MILLISECONDS))
+        .isCloseTo(6, within(0.1));
   }
 
   @Test

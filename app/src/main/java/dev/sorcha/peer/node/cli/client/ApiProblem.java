@@ -14,7 +14,6 @@ public final class ApiProblem extends Exception {
 
   private final int status;
   private final String code;
-  private final String detail;
   private final long retryAfterSeconds;
 
   /**
@@ -28,7 +27,6 @@ public final class ApiProblem extends Exception {
     super(Formats.sanitize(code + ": " + detail, MAX_MESSAGE_LENGTH));
     this.status = status;
     this.code = code;
-    this.detail = detail;
     this.retryAfterSeconds = retryAfterSeconds;
   }
 
@@ -38,10 +36,6 @@ public final class ApiProblem extends Exception {
 
   public String code() {
     return code;
-  }
-
-  String detail() {
-    return detail;
   }
 
   /** Time to wait before the next attempt; empty if the node gave none. */

@@ -45,12 +45,8 @@ final class OpenApi {
 
   private OpenApi() {}
 
-  /** Returns the document of a node without a path prefix, as indented JSON. */
-  static byte[] bytes() {
-    return bytes("");
-  }
-
-  private static byte[] bytes(String prefix) {
+  /** Returns the document of a node with this path prefix, as indented JSON. */
+  static byte[] bytes(String prefix) {
     return DOCUMENTS
         .computeIfAbsent(prefix, _ -> ApiJson.indented(new OpenApi().document(prefix)))
         .clone();

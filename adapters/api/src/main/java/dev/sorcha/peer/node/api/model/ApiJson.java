@@ -46,15 +46,6 @@ public final class ApiJson {
   }
 
   /**
-   * Parses a caller's JSON.
-   *
-   * @throws tools.jackson.core.JacksonException if it is not JSON
-   */
-  public static JsonNode parse(byte[] text) {
-    return MAPPER.readTree(text);
-  }
-
-  /**
    * Parses a caller's JSON and refuses duplicate members.
    *
    * @throws tools.jackson.core.JacksonException if it is not JSON

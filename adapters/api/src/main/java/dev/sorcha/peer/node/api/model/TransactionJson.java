@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.node.api.service.SubmitResult;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON documents about submissions. */
@@ -28,10 +27,6 @@ public final class TransactionJson {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean reached,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> nodes)
       implements BatchJson.Outcome {
-
-    public static Submitted of(Report.Accepted accepted) {
-      return of(new SubmitResult(accepted, Optional.empty()));
-    }
 
     public static Submitted of(SubmitResult result) {
       Report.Accepted accepted = result.accepted();

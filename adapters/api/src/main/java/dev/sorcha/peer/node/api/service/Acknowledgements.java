@@ -26,19 +26,12 @@ public final class Acknowledgements {
 
   /**
    * Acknowledges single rows of a shared subscriber. Rows that were not sent since the node's start
-   * are ignored: they come again. Returns after the fsync.
+   * are ignored: they come again. So are those that a rewind {@linkplain Subscriber.Rewind#outdates
+   * outdates}. Returns after the fsync.
    *
    * @return the cursor
    * @throws ApiException with BAD_PARAMETER if the open stream is not shared, BAD_SUBSCRIBER or
    *     NO_SUCH_SUBSCRIBER
-   */
-  public long acknowledge(String name, List<Long> sequences) {
-    return acknowledge(name, sequences, OptionalLong.empty());
-  }
-
-  /**
-   * Does the same, but ignores the rows that a rewind {@linkplain Subscriber.Rewind#outdates
-   * outdates}.
    */
   public long acknowledge(String name, List<Long> sequences, OptionalLong rewoundAt) {
     Optional<SharedSubscription> shared = sharedFor(name, sequences);

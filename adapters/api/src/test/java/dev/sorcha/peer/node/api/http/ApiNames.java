@@ -13,7 +13,7 @@ public final class ApiNames {
 
   /** Returns the OpenAPI document. */
   public static byte[] openApi() {
-    return OpenApi.bytes();
+    return OpenApi.bytes("");
   }
 
   /** Returns the method and path of each route, including those of telemetry and the dashboard. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class EventRoutesIT {
@@ -177,7 +177,8 @@ final class EventRoutesIT {
       while (line != null && codes.size() < max) {
         if (line.startsWith("data: ")) {
           codes.add(
-              ApiJson.parse(line.substring(6).getBytes(StandardCharsets.UTF_8))
+              JsonMapper.shared()
+                  .readTree(line.substring(6).getBytes(StandardCharsets.UTF_8))
                   .get("code")
                   .asString());
         }

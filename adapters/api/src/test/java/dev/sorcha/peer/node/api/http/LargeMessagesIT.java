@@ -12,7 +12,6 @@ import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
-import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.BodyQuota;
 import dev.sorcha.peer.node.api.service.Uploads;
@@ -62,6 +61,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Large messages over both APIs, beside a slow application. */
 @Tag("system")
@@ -116,10 +116,11 @@ final class LargeMessagesIT {
   }
 
   private JsonNode read(String query) throws Exception {
-    return ApiJson.parse(
-        CLIENT
-            .send(request(token, "/messages?" + query).build(), BodyHandlers.ofByteArray())
-            .body());
+    return JsonMapper.shared()
+        .readTree(
+            CLIENT
+                .send(request(token, "/messages?" + query).build(), BodyHandlers.ofByteArray())
+                .body());
   }
 
   private void publish(String topic, byte[] body) throws Exception {

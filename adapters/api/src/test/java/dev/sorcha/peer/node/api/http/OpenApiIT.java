@@ -14,7 +14,6 @@ import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.listener.Binding;
-import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
@@ -126,7 +125,7 @@ final class OpenApiIT {
         .publish("stock", new MessageBatch("", "", List.of(message)), false, new RequestChain())
         .join();
     await().pollInterval(Duration.ofMillis(10)).until(() -> node.topics.lastPosition() == 1);
-    document = new JsonMapper().readTree(OpenApi.bytes());
+    document = new JsonMapper().readTree(OpenApi.bytes(""));
   }
 
   @AfterEach
@@ -141,12 +140,12 @@ final class OpenApiIT {
     Path docs = Checkout.file("docs");
     Path page = docs.resolve("openapi.json");
     if (System.getProperty("update") != null) {
-      Files.write(page, OpenApi.bytes());
+      Files.write(page, OpenApi.bytes(""));
     }
 
     assertThat(page)
         .as("docs/openapi.json differs from Operations: run OpenApiIT with -Dupdate")
-        .hasBinaryContent(OpenApi.bytes());
+        .hasBinaryContent(OpenApi.bytes(""));
   }
 
   @Test
@@ -157,7 +156,7 @@ final class OpenApiIT {
             BodyHandlers.ofByteArray());
 
     assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.body()).isEqualTo(OpenApi.bytes());
+    assertThat(answer.body()).isEqualTo(OpenApi.bytes(""));
   }
 
   @Test
@@ -414,7 +413,8 @@ final class OpenApiIT {
   void publishingDeclaresItsIdempotencyKey() {
     for (String route : List.of("messages", "batch")) {
       JsonNode parameters =
-          ApiJson.parse(OpenApi.bytes())
+          JsonMapper.shared()
+              .readTree(OpenApi.bytes(""))
               .path("paths")
               .path("/api/v1/topics/{topic}/" + route)
               .at("/post/parameters");

@@ -8,7 +8,6 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.SubscriberVerdict;
 import dev.sorcha.peer.node.store.Delivery;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests how an operator looks at transactions, moves a subscriber and retries what it rejected. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -80,11 +80,11 @@ final class ReplayIT {
   }
 
   private JsonNode get(String path) throws Exception {
-    return ApiJson.parse(send("GET", path, ""));
+    return JsonMapper.shared().readTree(send("GET", path, ""));
   }
 
   private JsonNode post(String path, String body) throws Exception {
-    return ApiJson.parse(send("POST", path, body.replace('\'', '"')));
+    return JsonMapper.shared().readTree(send("POST", path, body.replace('\'', '"')));
   }
 
   private RawHttp stream(String route) throws IOException {
@@ -99,7 +99,7 @@ final class ReplayIT {
   private static List<String> read(RawHttp stream, int count) {
     return Stream.generate(() -> stream.lineFrom("data: ").substring(6))
         .limit(count)
-        .map(data -> ApiJson.parse(data.getBytes(UTF_8)))
+        .map(data -> JsonMapper.shared().readTree(data))
         .map(row -> row.path("text").asString("") + (row.has("retry") ? " again" : ""))
         .toList();
   }

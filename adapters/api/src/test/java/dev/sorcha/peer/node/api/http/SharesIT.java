@@ -13,7 +13,6 @@ import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
-import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.Delivery;
@@ -61,6 +60,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests that one application cannot harm another, and that limited tokens can do a whole task. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -137,7 +137,7 @@ final class SharesIT {
   }
 
   private static String member(HttpResponse<String> response, String name) {
-    return ApiJson.parse(response.body().getBytes(UTF_8)).path(name).asString();
+    return JsonMapper.shared().readTree(response.body()).path(name).asString();
   }
 
   private static String outcome(HttpResponse<String> response) {

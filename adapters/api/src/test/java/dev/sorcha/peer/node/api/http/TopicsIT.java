@@ -13,7 +13,6 @@ import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
-import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.Feed;
 import dev.sorcha.peer.node.api.service.MessageQuery;
@@ -86,6 +85,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests topics over both APIs, on a real store. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -137,11 +137,11 @@ final class TopicsIT {
   }
 
   private JsonNode post(String path, String body, String... headers) throws Exception {
-    return ApiJson.parse(send(path, body.getBytes(UTF_8), headers).body().getBytes(UTF_8));
+    return JsonMapper.shared().readTree(send(path, body.getBytes(UTF_8), headers).body());
   }
 
   private JsonNode get(String path) throws Exception {
-    return ApiJson.parse(send(path, null).body().getBytes(UTF_8));
+    return JsonMapper.shared().readTree(send(path, null).body());
   }
 
   private JsonNode publish(String topic, String text, String... headers) throws Exception {

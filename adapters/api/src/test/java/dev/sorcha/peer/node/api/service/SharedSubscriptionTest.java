@@ -66,6 +66,10 @@ final class SharedSubscriptionTest {
     return node.services().subscriberControl().views().getFirst().subscriber().acknowledged();
   }
 
+  private long acknowledge(List<Long> sequences) {
+    return acknowledgements.acknowledge("orders", sequences, OptionalLong.empty());
+  }
+
   @Test
   void eachTransactionGoesToOneWorker() throws Exception {
     deliver(600);
@@ -77,7 +81,7 @@ final class SharedSubscriptionTest {
       for (Feed worker : List.of(first, second)) {
         List<Long> taken = take(worker);
         taken.forEach(sequence -> seen.merge(sequence, 1, Integer::sum));
-        acknowledgements.acknowledge("orders", taken);
+        acknowledge(taken);
       }
     }
 
@@ -91,9 +95,9 @@ final class SharedSubscriptionTest {
     Feed worker = join(256, LONG);
     take(worker, 5);
 
-    assertThat(acknowledgements.acknowledge("orders", List.of(1L, 3L, 5L))).isEqualTo(1);
-    assertThat(acknowledgements.acknowledge("orders", List.of(2L))).isEqualTo(3);
-    assertThat(acknowledgements.acknowledge("orders", List.of(4L))).isEqualTo(5);
+    assertThat(acknowledge(List.of(1L, 3L, 5L))).isEqualTo(1);
+    assertThat(acknowledge(List.of(2L))).isEqualTo(3);
+    assertThat(acknowledge(List.of(4L))).isEqualTo(5);
     assertThat(cursor()).isEqualTo(5);
   }
 
@@ -103,7 +107,7 @@ final class SharedSubscriptionTest {
     Feed gone = join(256, LONG);
     List<Delivered> lent = gone.next(SOON);
     Feed other = join(256, LONG);
-    acknowledgements.acknowledge("orders", List.of(2L));
+    acknowledge(List.of(2L));
 
     gone.close();
     List<Delivered> again = other.next(SOON);
@@ -123,7 +127,7 @@ final class SharedSubscriptionTest {
     assertThat(take(other, 2)).containsExactly(1L, 2L);
     assertThat(silent.sending(lent.getFirst())).isFalse();
     // A late acknowledgement counts all the same.
-    assertThat(acknowledgements.acknowledge("orders", List.of(1L, 2L))).isEqualTo(2);
+    assertThat(acknowledge(List.of(1L, 2L))).isEqualTo(2);
   }
 
   /** How a worker gives up on a transaction. */
@@ -155,7 +159,7 @@ final class SharedSubscriptionTest {
       last = take(worker).getFirst();
       if (last != 1) {
         handled.add(last);
-        acknowledgements.acknowledge("orders", List.of(last));
+        acknowledge(List.of(last));
       }
     }
 
@@ -177,9 +181,9 @@ final class SharedSubscriptionTest {
 
     assertThat(again.sequence()).isEqualTo(2);
     assertThat(worker.deliveries(again)).isEqualTo(2);
-    assertThat(acknowledgements.acknowledge("orders", List.of(2L))).isZero();
+    assertThat(acknowledge(List.of(2L))).isZero();
     assertThat(worker.next(Duration.ofMillis(20))).isEmpty();
-    assertThat(acknowledgements.acknowledge("orders", List.of(1L))).isEqualTo(2);
+    assertThat(acknowledge(List.of(1L))).isEqualTo(2);
   }
 
   @Test
@@ -206,7 +210,7 @@ final class SharedSubscriptionTest {
 
     assertThat(take(worker, 3)).containsExactly(1L, 2L, 3L);
     assertThat(worker.next(Duration.ofMillis(20))).isEmpty();
-    acknowledgements.acknowledge("orders", List.of(2L));
+    acknowledge(List.of(2L));
     assertThat(take(worker)).containsExactly(4L);
   }
 
@@ -214,13 +218,15 @@ final class SharedSubscriptionTest {
   void restartRepeatsWhatWasNotAcknowledged() throws Exception {
     deliver(4);
     take(join(256, LONG), 4);
-    acknowledgements.acknowledge("orders", List.of(1L, 3L));
+    acknowledge(List.of(1L, 3L));
 
     var backend = new Backend(new Mailbox(), node.store, Waiter.BLOCKING);
     StoredSubscribers stored = node.services().subscribers();
     var live = new LiveSubscribers(backend);
     var restarted = new Subscriptions(backend, node.services().reader(), stored, live);
-    assertThat(new Acknowledgements(backend, stored, live).acknowledge("orders", List.of(2L)))
+    assertThat(
+            new Acknowledgements(backend, stored, live)
+                .acknowledge("orders", List.of(2L), OptionalLong.empty()))
         .isEqualTo(1);
     Feed worker =
         restarted.join(
@@ -257,7 +263,7 @@ final class SharedSubscriptionTest {
     Feed exclusive = subscriptions.begin(ShareOwner.EMBEDDED, "orders", OptionalLong.empty());
     assertTaken(worker);
 
-    assertThatThrownBy(() -> acknowledgements.acknowledge("orders", List.of(1L)))
+    assertThatThrownBy(() -> acknowledge(List.of(1L)))
         .hasMessageContaining("'orders' is not shared");
     join(256, LONG);
 
@@ -280,8 +286,7 @@ final class SharedSubscriptionTest {
     node.services().subscriberControl().remove("orders");
 
     assertThatThrownBy(() -> worker.next(SOON)).hasMessageContaining("was removed");
-    assertThatThrownBy(() -> acknowledgements.acknowledge("orders", List.of(1L)))
-        .hasMessageContaining("unknown");
+    assertThatThrownBy(() -> acknowledge(List.of(1L))).hasMessageContaining("unknown");
   }
 
   @Test

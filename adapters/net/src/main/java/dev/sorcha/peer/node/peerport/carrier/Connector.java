@@ -92,11 +92,6 @@ public final class Connector {
     return new Connector(sockets, carriers);
   }
 
-  /** Returns a new connector that also tries this carrier, after the others. */
-  public Connector with(Carrier last) {
-    return new Connector(sockets, Stream.concat(carriers.stream(), Stream.of(last)).toList());
-  }
-
   /**
    * Prepares the connections to one address.
    *

@@ -277,13 +277,6 @@ public final class LinkCodec {
     return rules.verifier();
   }
 
-  /** Decodes a message of a link, which may also hold certificates and removals. */
-  public Optional<Incoming> read(PeerMessage message, PeerId from)
-      throws MalformedMessageException {
-    Optional<LinkFrame> frame = parse(message, from);
-    return frame.isPresent() ? read(frame.get(), from) : decode(message, from);
-  }
-
   Optional<Incoming> read(LinkFrame frame, PeerId from) throws MalformedMessageException {
     return switch (frame.getFrameCase()) {
       case REMOVALS ->

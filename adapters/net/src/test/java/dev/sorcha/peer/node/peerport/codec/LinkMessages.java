@@ -154,7 +154,7 @@ public final class LinkMessages implements FuzzTarget {
   private void staysTheSame(Dialect dialect, Frame frame) throws MalformedMessageException {
     List<PeerMessage> written = codec.encode(dialect, frame);
     assertThat(written).hasSize(1);
-    Frame again = codec.read(written.getFirst(), PEER).orElseThrow().frame();
+    Frame again = new CompactFrames(codec).read(written.getFirst(), PEER).getFirst().frame();
     assertThat(codec.encode(dialect, again)).isEqualTo(written);
     if (!(frame instanceof Frame.Trace)) {
       assertThat(again).isEqualTo(frame);

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.sim.hostile;
+package dev.sorcha.peer.sim.scenario;
 
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effect;
@@ -17,7 +17,7 @@ import java.util.List;
  * A hostile node that sends chunks on all its links whenever a timer fires. Nobody asked for them.
  * Otherwise the node is honest.
  */
-public final class Flooder implements Party {
+final class Flooder implements Party {
 
   private static final int AT_ONCE = 100;
 
@@ -31,7 +31,7 @@ public final class Flooder implements Party {
     this.core = core;
   }
 
-  public static Party.Maker maker() {
+  static Party.Maker maker() {
     return (config, random) -> new Flooder(Party.HONEST.make(config, random));
   }
 
