@@ -18,6 +18,6 @@ final class CountingInterceptor implements ClientInterceptor {
   @Override
   public <Q, A> ClientCall<Q, A> interceptCall(
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-    return next.newCall(method, options.withStreamTracerFactory(traffic.forClient()));
+    return next.newCall(method, options.withStreamTracerFactory(TrafficMeters.forClient(traffic)));
   }
 }

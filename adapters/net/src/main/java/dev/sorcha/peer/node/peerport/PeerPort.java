@@ -216,7 +216,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
             .intercept(new CallerInterceptor(PeerIds::of, authorizer))
             .intercept(slow)
             .intercept(new InternalErrors(FailedAnswers.STATUS))
-            .addStreamTracerFactory(traffic.forServer())
+            .addStreamTracerFactory(TrafficMeters.forServer(traffic))
             .addStreamTracerFactory(WireBytes.forServer())
             .addStreamTracerFactory(guard)
             .addStreamTracerFactory(new MessageMeter(memory, guard::disconnect))

@@ -137,7 +137,7 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
                     channel
                         .pipeline()
                         .addLast(ssl)
-                        .addLast(traffic.ofRest())
+                        .addLast(TrafficMeters.ofRest(traffic))
                         .addLast(new IdleStateHandler(0, 0, IDLE_SECONDS))
                         .addLast(
                             new HttpClientCodec(
@@ -205,7 +205,7 @@ final class RestConnection extends ChannelInboundHandlerAdapter {
             : content;
     boolean compressed = Gzip.saves(content.length, smaller.length);
     if (compressed) {
-      traffic.countCompression(content.length, smaller.length);
+      TrafficMeters.countCompression(traffic, content.length, smaller.length);
       content = smaller;
     }
     FullHttpRequest request =

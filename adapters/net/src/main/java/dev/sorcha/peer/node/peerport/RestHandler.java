@@ -128,7 +128,7 @@ final class RestHandler extends ChannelDuplexHandler {
           new Caller(
               identify.apply(certificate),
               CallerInterceptor.host(session, pipeline.channel().remoteAddress()));
-      pipeline.addLast(traffic.ofRest());
+      pipeline.addLast(TrafficMeters.ofRest(traffic));
       install(
           pipeline, session, caller, authorizer, routes, limits, budget, memory, traffic, compress);
     } catch (SSLPeerUnverifiedException nobody) {
@@ -285,7 +285,7 @@ final class RestHandler extends ChannelDuplexHandler {
       byte[] smaller = Gzip.compressed(content.joined().toByteArray());
       compressed = Gzip.saves(content.size(), smaller.length);
       if (compressed) {
-        traffic.countCompression(content.size(), smaller.length);
+        TrafficMeters.countCompression(traffic, content.size(), smaller.length);
         content = RestContent.of(UnsafeByteOperations.unsafeWrap(smaller));
       }
     }
