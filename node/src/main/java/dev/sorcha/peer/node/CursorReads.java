@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.api.service.DeliveryReader;
-import dev.sorcha.peer.node.api.service.GapException;
+import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
+import dev.sorcha.peer.node.api.service.reading.GapException;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;

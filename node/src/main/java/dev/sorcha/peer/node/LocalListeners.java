@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
@@ -7,10 +8,9 @@ import dev.sorcha.peer.node.api.http.HttpApi;
 import dev.sorcha.peer.node.api.http.TelemetryApi;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.api.service.BodyQuota;
-import dev.sorcha.peer.node.api.service.HealthProbes;
-import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.Uploads;
+import dev.sorcha.peer.node.api.service.admin.HealthProbes;
+import dev.sorcha.peer.node.api.service.publishing.BodyQuota;
+import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import dev.sorcha.peer.node.config.ListenerSettings;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.facts.Resource;

@@ -2,7 +2,7 @@ package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.api.service.Submitter;
+import dev.sorcha.peer.node.api.service.publishing.Submitter;
 import dev.sorcha.peer.node.topics.publishing.EnvelopeOutbox;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

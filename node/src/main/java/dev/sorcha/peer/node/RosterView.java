@@ -3,7 +3,7 @@ package dev.sorcha.peer.node;
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.members.Roster;
-import dev.sorcha.peer.node.api.service.NetworkAdmin.NotPossibleException;
+import dev.sorcha.peer.node.api.service.admin.NetworkAdmin.NotPossibleException;
 import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.facts.MemberRow;

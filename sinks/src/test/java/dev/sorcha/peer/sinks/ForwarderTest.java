@@ -10,7 +10,7 @@ import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Verdict;
 import dev.sorcha.peer.client.internal.RetryAfter;
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.sinks.DestinationException.Kind;
 import dev.sorcha.peer.test.TestNetwork;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.PublishReceipt;
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;

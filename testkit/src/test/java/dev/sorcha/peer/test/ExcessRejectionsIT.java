@@ -8,7 +8,7 @@ import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.TopicSubscriber;
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.api.service.SubscriberControl;
+import dev.sorcha.peer.node.api.service.subscribers.SubscriberControl;
 import dev.sorcha.peer.node.local.LocalPeers;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
 import dev.sorcha.peer.node.store.sql.Sql;

@@ -15,7 +15,7 @@ import dev.sorcha.peer.client.RemovedSubscriber;
 import dev.sorcha.peer.client.Topic;
 import dev.sorcha.peer.client.TopicSubscriber;
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.node.local.LocalPeers;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.embed;
 
 import dev.sorcha.peer.client.Peer;
-import dev.sorcha.peer.node.api.service.DeliveryReader;
-import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.Uploads;
+import dev.sorcha.peer.node.api.Services;
+import dev.sorcha.peer.node.api.service.publishing.Uploads;
+import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.node.local.LocalNode;
 import java.util.Objects;
 import java.util.concurrent.Flow;

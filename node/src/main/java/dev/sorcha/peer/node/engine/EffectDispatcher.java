@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.node.history.HistoryService;
 import dev.sorcha.peer.node.logging.Journal;
 import dev.sorcha.peer.node.loop.EffectHandler;
-import dev.sorcha.peer.node.peerport.PeerTransport;
+import dev.sorcha.peer.node.peerport.wiring.PeerTransport;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.util.function.Consumer;
 

@@ -34,7 +34,7 @@ import dev.sorcha.peer.node.loop.EventLoop;
 import dev.sorcha.peer.node.loop.InputObserver;
 import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.loop.NodeClock;
-import dev.sorcha.peer.node.peerport.PeerTransport;
+import dev.sorcha.peer.node.peerport.wiring.PeerTransport;
 import dev.sorcha.peer.node.store.RetentionLimits;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;

@@ -9,7 +9,7 @@ import dev.sorcha.peer.core.health.OpenLosses;
 import dev.sorcha.peer.core.health.Shown;
 import dev.sorcha.peer.core.health.TopicRules;
 import dev.sorcha.peer.core.health.TransactionRules;
-import dev.sorcha.peer.node.api.service.HealthProbes;
+import dev.sorcha.peer.node.api.service.admin.HealthProbes;
 import dev.sorcha.peer.node.facts.StoreStatus;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.lifecycle.StartContext;

@@ -5,8 +5,8 @@ import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Transport;
 import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.PeerNode;
-import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.Uploads;
+import dev.sorcha.peer.node.api.Services;
+import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import java.util.concurrent.Callable;
 
 /** What a connection needs of a node in this process. */

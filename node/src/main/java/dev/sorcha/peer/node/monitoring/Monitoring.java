@@ -12,7 +12,7 @@ import dev.sorcha.peer.node.metrics.EventLog;
 import dev.sorcha.peer.node.metrics.Metrics;
 import dev.sorcha.peer.node.otlp.OtlpNode;
 import dev.sorcha.peer.node.peering.PeerNetwork;
-import dev.sorcha.peer.node.peerport.PeerPort;
+import dev.sorcha.peer.node.peerport.wiring.PeerPort;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.trail.Trails;
 import dev.sorcha.peer.node.trail.TxSteps;

@@ -14,7 +14,7 @@ import dev.sorcha.peer.node.logging.Journal;
 import dev.sorcha.peer.node.loop.InputObserver;
 import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.loop.NodeClock;
-import dev.sorcha.peer.node.peerport.PeerTransport;
+import dev.sorcha.peer.node.peerport.wiring.PeerTransport;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;

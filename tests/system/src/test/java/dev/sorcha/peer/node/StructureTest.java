@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,6 +35,9 @@ final class StructureTest {
 
   private static final int MAX_CLASSES_IN_A_CYCLE = 5;
 
+  /** About 40, so that a reader can take in a package at once. */
+  private static final int MAX_CLASSES_IN_A_PACKAGE = 42;
+
   /** Two releases have these types in different packages. */
   private static final Set<String> RELEASED_TWICE = Set.of("Traffic.java", "Wire.java");
 
@@ -52,6 +56,20 @@ final class StructureTest {
 
     assertThat(uses).hasSizeGreaterThan(50);
     assertThat(cycles(uses)).filteredOn(cycle -> cycle.size() > MAX_CLASSES_IN_A_CYCLE).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"adapters/net", "adapters/api"})
+  void noPackageHasTooManyClasses(String module) throws IOException {
+    Map<Path, Long> classes =
+        mainSources().stream()
+            .filter(file -> moduleOf(file).equals(module) && !file.endsWith("package-info.java"))
+            .collect(groupingBy(Path::getParent, counting()));
+
+    assertThat(classes.entrySet())
+        .isNotEmpty()
+        .filteredOn(it -> it.getValue() > MAX_CLASSES_IN_A_PACKAGE)
+        .isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 /**
- * The local interfaces for applications and operators. The arrows show what a package uses.
+ * The local interfaces for applications and operators. {@code Services} creates the services that
+ * they all call. The arrows show what a package uses.
  *
  * <pre>
  *   http ──► dashboard ──► httpserver ──┬──► listener ──► auth ──┬──► service ──► core, store

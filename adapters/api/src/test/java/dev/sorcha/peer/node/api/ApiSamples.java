@@ -14,7 +14,7 @@ import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.api.service.NodeFacts;
+import dev.sorcha.peer.node.api.service.admin.NodeFacts;
 import dev.sorcha.peer.node.facts.Measured;
 import dev.sorcha.peer.node.facts.Setting;
 import dev.sorcha.peer.node.facts.SubmissionStats;

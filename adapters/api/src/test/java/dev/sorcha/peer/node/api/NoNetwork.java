@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.RightsEdit;
-import dev.sorcha.peer.node.api.service.NetworkAdmin;
+import dev.sorcha.peer.node.api.service.admin.NetworkAdmin;
 import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Duration;

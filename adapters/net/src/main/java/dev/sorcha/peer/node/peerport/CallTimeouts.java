@@ -27,7 +27,7 @@ public record CallTimeouts(Duration notification, Duration ping) {
     return Duration.ofMillis(Math.clamp(time.toMillis(), minMillis, maxMillis));
   }
 
-  long millisFor(Request request) {
+  public long millisFor(Request request) {
     if (request instanceof Request.Notify) {
       return notification.toMillis();
     }

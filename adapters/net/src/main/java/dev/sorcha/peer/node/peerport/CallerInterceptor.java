@@ -25,7 +25,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses callers of other networks, and puts the others into the context of their call. */
-final class CallerInterceptor implements ServerInterceptor {
+public final class CallerInterceptor implements ServerInterceptor {
 
   private static final Context.Key<Caller> CALLER = Context.key("caller");
   private static final Context.Key<SSLSession> SESSION = Context.key("session");
@@ -42,38 +42,38 @@ final class CallerInterceptor implements ServerInterceptor {
   /**
    * @param identify derives the peer ID from a certificate
    */
-  CallerInterceptor(Function<X509Certificate, PeerId> identify, PeerAuthorizer authorizer) {
+  public CallerInterceptor(Function<X509Certificate, PeerId> identify, PeerAuthorizer authorizer) {
     this.identify = identify;
     this.authorizer = authorizer;
   }
 
   /** Records the peer's IP address, which differs from the socket's behind a front end. */
-  static void setHost(SSLSession session, String host) {
+  public static void setHost(SSLSession session, String host) {
     session.putValue(HOST, host);
   }
 
   /** The peer's IP address; empty if it is unknown. */
-  static String host(SSLSession session, @Nullable SocketAddress from) {
+  public static String host(SSLSession session, @Nullable SocketAddress from) {
     return session.getValue(HOST) instanceof String host ? host : SocketAddresses.host(from);
   }
 
   /** The caller of the call that this thread serves. */
-  static Caller current() {
+  public static Caller current() {
     return Objects.requireNonNull(CALLER.get(), "no caller: the interceptor is missing");
   }
 
   /** The TLS session of the call. */
-  static SSLSession session() {
+  public static SSLSession session() {
     return Objects.requireNonNull(SESSION.get(), "no session");
   }
 
   /** The remote address of the call's connection. */
-  static Optional<SocketAddress> address() {
+  public static Optional<SocketAddress> address() {
     return Optional.ofNullable(ADDRESS.get());
   }
 
   /** The certificate that the caller showed in its TLS handshake. */
-  static X509Certificate certificate() throws SSLPeerUnverifiedException {
+  public static X509Certificate certificate() throws SSLPeerUnverifiedException {
     return (X509Certificate) session().getPeerCertificates()[0];
   }
 

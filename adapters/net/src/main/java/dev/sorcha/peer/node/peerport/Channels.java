@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /** Opens the gRPC channels of this node's own dials and calls, all with the same limits. */
-final class Channels {
+public final class Channels {
 
   /**
    * Pause between two HTTP/2 pings on a silent connection. By default, a gRPC server permits one
@@ -41,7 +41,7 @@ final class Channels {
   private final Connector connector;
   private final EventLoopGroup sockets;
 
-  Channels(
+  public Channels(
       PeerTls tls,
       PortLimits limits,
       Traffic traffic,
@@ -59,38 +59,39 @@ final class Channels {
   }
 
   /** A channel, the TLS context that reveals the peer's key, its network check and its carriers. */
-  record Opened(
+  public record Opened(
       ManagedChannel channel,
       PeerTls.Dial tls,
       NetworkHeader.OfChannel network,
       Connector.Dial carriers) {}
 
-  GzipStreams gzip() {
+  public GzipStreams gzip() {
     return gzip;
   }
 
   /** The rules of this node's network. */
-  TrustRules rules() {
+  public TrustRules rules() {
     return tls.rules();
   }
 
   /** Opens a channel, which connects at its first call. */
-  Opened open(PeerAddress address, Optional<PeerId> expected) throws SSLException {
+  public Opened open(PeerAddress address, Optional<PeerId> expected) throws SSLException {
     return open(carriers(address, expected), expected);
   }
 
   /** Opens a channel by one of these carriers. */
-  Opened open(Connector.Dial carriers, Optional<PeerId> expected) throws SSLException {
+  public Opened open(Connector.Dial carriers, Optional<PeerId> expected) throws SSLException {
     return open(carriers, tls.dial(expected));
   }
 
   /** Opens a channel by a {@link LinkUpgrade}, for a network that rejects HTTP/2. */
-  Opened openUpgraded(Connector.Dial carriers, Optional<PeerId> expected) throws SSLException {
+  public Opened openUpgraded(Connector.Dial carriers, Optional<PeerId> expected)
+      throws SSLException {
     return open(carriers, tls.dialRest(expected));
   }
 
   /** Returns the carriers that may reach an address. */
-  Connector.Dial carriers(PeerAddress address, Optional<PeerId> expected) {
+  public Connector.Dial carriers(PeerAddress address, Optional<PeerId> expected) {
     return connector.to(address, expected);
   }
 
@@ -100,7 +101,7 @@ final class Channels {
   }
 
   /** Opens a channel, by an upgrade if the TLS context does not offer HTTP/2. */
-  Opened open(Connector.Dial carriers, PeerTls.Dial dial) {
+  public Opened open(Connector.Dial carriers, PeerTls.Dial dial) {
     PeerAddress address = carriers.address();
     NetworkHeader.OfChannel network = new NetworkHeader.OfChannel(tls.rules(), dial);
     ManagedChannel channel =

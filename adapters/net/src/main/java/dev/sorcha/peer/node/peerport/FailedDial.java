@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * Reports a failed dial to the core. If a name led to an unexpected key, the report also says
  * whether that name stands for several machines.
  */
-final class FailedDial {
+public final class FailedDial {
 
   private FailedDial() {}
 
@@ -26,7 +26,7 @@ final class FailedDial {
    *
    * @param redial starts a dial that gives its failure to the consumer
    */
-  static Consumer<Input.DialFailed> afterOtherRoutes(
+  public static Consumer<Input.DialFailed> afterOtherRoutes(
       Connector.Dial carriers,
       BooleanSupplier isStopping,
       BiConsumer<Connector.Dial, Consumer<Input.DialFailed>> redial,
@@ -49,7 +49,7 @@ final class FailedDial {
     return kind == Failure.Kind.EXCLUDED || kind == Failure.Kind.BUSY;
   }
 
-  static void report(CoreInbox inbox, Input.DialFailed failed) {
+  public static void report(CoreInbox inbox, Input.DialFailed failed) {
     report(inbox, failed, Machines::areSeveral);
   }
 

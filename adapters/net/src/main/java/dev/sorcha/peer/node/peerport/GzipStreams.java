@@ -17,7 +17,7 @@ import java.util.LinkedHashSet;
  * has said which ones it accepts. So every stream names gzip, and uses it only if the answer lists
  * it. Addresses whose peers refuse the name alone are remembered.
  */
-final class GzipStreams {
+public final class GzipStreams {
 
   /** Most addresses. The oldest is forgotten first, and then refuses another dial. A guess. */
   private static final int MAX = 1_024;
@@ -39,7 +39,7 @@ final class GzipStreams {
   }
 
   /** A dial has failed. Returns whether gzip was the reason, so that another one may succeed. */
-  synchronized boolean onFailed(PeerAddress address, Throwable error) {
+  public synchronized boolean onFailed(PeerAddress address, Throwable error) {
     Status status = Status.fromThrowable(error);
     if (status.getCode() != Status.Code.UNIMPLEMENTED
         || !String.valueOf(status.getDescription()).contains(GZIP)

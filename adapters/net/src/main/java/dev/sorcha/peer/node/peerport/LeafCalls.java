@@ -19,7 +19,7 @@ import javax.net.ssl.SSLSession;
  * The calls that the peer port serves if one end is a leaf. Whatever is not listed is refused, so a
  * new call is closed to leaves. The certificate decides, even if it is no longer valid.
  */
-final class LeafCalls {
+public final class LeafCalls {
   private static final Set<String> ALLOWED =
       Stream.of(
               PeerCommunicationGrpc.getStreamMethod(),
@@ -38,7 +38,7 @@ final class LeafCalls {
 
   private final boolean isSelfLeaf;
 
-  LeafCalls(boolean isSelfLeaf) {
+  public LeafCalls(boolean isSelfLeaf) {
     this.isSelfLeaf = isSelfLeaf;
   }
 
@@ -59,7 +59,7 @@ final class LeafCalls {
   }
 
   /** The same for REST, of which a leaf may use nothing. */
-  Optional<Admission> restRefusal(SSLSession session) throws SSLPeerUnverifiedException {
+  public Optional<Admission> restRefusal(SSLSession session) throws SSLPeerUnverifiedException {
     return refusal(session, false);
   }
 

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSession;
  *
  * <p>The request is a ping, which any other peer answers without an effect.
  */
-final class LinkUpgrade {
+public final class LinkUpgrade {
 
   static final String REQUEST_LINE = "GET /api/v1/peers/ping HTTP/1.1";
 
@@ -53,12 +53,12 @@ final class LinkUpgrade {
     return head.firstLine().startsWith("HTTP/1.1 101 ") && head.hasToken("Upgrade", PROTOCOL);
   }
 
-  static void markUpgraded(SSLSession session) {
+  public static void markUpgraded(SSLSession session) {
     session.putValue(UPGRADED, true);
   }
 
   /** Returns the transport with which an accepted connection began. */
-  static Protocol transportOf(SSLSession session) {
+  public static Protocol transportOf(SSLSession session) {
     return session.getValue(UPGRADED) == null ? Protocol.GRPC_STREAM : Protocol.REST;
   }
 

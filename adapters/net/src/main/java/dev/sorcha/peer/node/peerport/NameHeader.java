@@ -11,22 +11,22 @@ import java.util.Objects;
  * The header with which a peer tells its own name, in requests and answers of gRPC and REST. Its
  * value is URL-encoded, because headers carry only ASCII.
  */
-final class NameHeader {
+public final class NameHeader {
 
   /** Name of the header in HTTP. */
-  static final String NAME = "sorcha-name";
+  public static final String NAME = "sorcha-name";
 
   private static final Metadata.Key<String> KEY =
       Metadata.Key.of(NAME, Metadata.ASCII_STRING_MARSHALLER);
 
   private NameHeader() {}
 
-  static String encode(String name) {
+  public static String encode(String name) {
     return URLEncoder.encode(name, UTF_8);
   }
 
   /** Returns an empty text for a malformed value, which is no reason to refuse a call. */
-  static String decode(String value) {
+  public static String decode(String value) {
     try {
       return URLDecoder.decode(value, UTF_8);
     } catch (IllegalArgumentException malformed) {

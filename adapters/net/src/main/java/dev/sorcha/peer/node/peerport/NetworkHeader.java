@@ -21,16 +21,16 @@ import java.util.Optional;
  * The header with which peers name their network, in requests and answers of gRPC and REST. Nodes
  * of the unnamed network send none, like the original services.
  */
-final class NetworkHeader {
+public final class NetworkHeader {
 
   /** Name of the header in HTTP. */
-  static final String NAME = "sorcha-network";
+  public static final String NAME = "sorcha-network";
 
   /** Header with the word of an {@link Exclusion}, in a refusal. */
-  static final String REFUSAL = "sorcha-refusal";
+  public static final String REFUSAL = "sorcha-refusal";
 
   /** Header with the signed removal of the caller's key, in a refusal. */
-  static final String REMOVAL = "sorcha-removal";
+  public static final String REMOVAL = "sorcha-removal";
 
   private static final Metadata.Key<String> NETWORK_KEY =
       Metadata.Key.of(NAME, Metadata.ASCII_STRING_MARSHALLER);
@@ -91,19 +91,19 @@ final class NetworkHeader {
    * Names this node's network in every call on a channel, and ends a call whose answer comes from
    * another one before any of its messages is read.
    */
-  static final class OfChannel implements ClientInterceptor {
+  public static final class OfChannel implements ClientInterceptor {
 
     private final TrustRules rules;
     private final PeerTls.Dial tls;
     private volatile boolean admitted;
 
-    OfChannel(TrustRules rules, PeerTls.Dial tls) {
+    public OfChannel(TrustRules rules, PeerTls.Dial tls) {
       this.rules = rules;
       this.tls = tls;
     }
 
     /** Whether the peer is known to belong to this node's network. */
-    boolean isAdmitted() {
+    public boolean isAdmitted() {
       return admitted || rules.network().isEmpty();
     }
 

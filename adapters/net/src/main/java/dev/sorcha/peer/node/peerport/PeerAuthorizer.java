@@ -32,7 +32,7 @@ import javax.net.ssl.SSLSession;
  * reports each refused peer once in {@value #QUIET_MINUTES} minutes, and at most {@value
  * #MAX_REPORTED} peers in that time.
  */
-final class PeerAuthorizer {
+public final class PeerAuthorizer {
 
   private static final int QUIET_MINUTES = 10;
   private static final int MAX_REPORTED = 100;
@@ -63,7 +63,7 @@ final class PeerAuthorizer {
   /**
    * @param identify derives the peer ID from a certificate
    */
-  PeerAuthorizer(
+  public PeerAuthorizer(
       TrustRules rules,
       LeafCalls leaves,
       CoreInbox inbox,
@@ -77,16 +77,16 @@ final class PeerAuthorizer {
   }
 
   /** Returns the rules that this authorizer applies. */
-  TrustRules rules() {
+  public TrustRules rules() {
     return rules;
   }
 
-  LeafCalls leaves() {
+  public LeafCalls leaves() {
     return leaves;
   }
 
   /** The name that this node tells its peers. */
-  String network() {
+  public String network() {
     return rules.network();
   }
 
@@ -95,7 +95,8 @@ final class PeerAuthorizer {
    *
    * @param named the network that the peer names, or empty
    */
-  Admission judge(SSLSession session, PeerId peer, String named) throws SSLPeerUnverifiedException {
+  public Admission judge(SSLSession session, PeerId peer, String named)
+      throws SSLPeerUnverifiedException {
     Instant now = clock.instant();
     if (session.getValue(DECISION) instanceof Decision last
         && last.named().equals(named)
@@ -112,7 +113,7 @@ final class PeerAuthorizer {
     return !now.isBefore(at) && now.isBefore(at.plus(limit));
   }
 
-  static List<X509Certificate> chain(SSLSession session) throws SSLPeerUnverifiedException {
+  public static List<X509Certificate> chain(SSLSession session) throws SSLPeerUnverifiedException {
     List<X509Certificate> chain = new ArrayList<>();
     for (Certificate certificate : session.getPeerCertificates()) {
       chain.add((X509Certificate) certificate);
@@ -131,14 +132,14 @@ final class PeerAuthorizer {
   }
 
   /** A peer showed renewed certificates on its link. Those of another key are ignored. */
-  void onRenewed(PeerId peer, List<X509Certificate> chain) {
+  public void onRenewed(PeerId peer, List<X509Certificate> chain) {
     if (identify.apply(chain.getFirst()).equals(peer)) {
       var _ = judge(chain, peer, network());
     }
   }
 
   /** A peer has answered in a tunnel: tells the core what its certificate permits. */
-  void onAnsweredInTunnel(PeerId peer, PeerTls.Dial tls) {
+  public void onAnsweredInTunnel(PeerId peer, PeerTls.Dial tls) {
     if (tls.trust().admission(network()) instanceof Admitted(var member)) {
       member.ifPresent(one -> vouch(peer, one));
     }
@@ -149,7 +150,7 @@ final class PeerAuthorizer {
    * become unacceptable since the handshake, the core learns that last, so that it ends the new
    * connection too.
    */
-  void onDialled(PeerId peer, PeerTls.Dial tls, Input connected) {
+  public void onDialled(PeerId peer, PeerTls.Dial tls, Input connected) {
     switch (tls.trust().admission(network())) {
       case Admitted(var member) -> {
         member.ifPresent(one -> vouch(peer, one));
@@ -178,7 +179,7 @@ final class PeerAuthorizer {
   }
 
   /** Whether a peer has shown a certificate of a trusted authority. */
-  boolean hasVouched(PeerId peer) {
+  public boolean hasVouched(PeerId peer) {
     synchronized (vouched) {
       return vouched.contains(peer);
     }
@@ -190,7 +191,7 @@ final class PeerAuthorizer {
    *
    * @return whether the refusal was reported
    */
-  boolean onFailedDial(PeerId peer, Refusals.Found refusal) {
+  public boolean onFailedDial(PeerId peer, Refusals.Found refusal) {
     if (!refusal.removal().isEmpty()) {
       for (Removal removal : rules.acceptRemovals(List.of(refusal.removal()))) {
         inbox.put(new Input.StatementsKnown(List.of(Statement.of(removal))));
@@ -205,7 +206,7 @@ final class PeerAuthorizer {
    * @param byPeer whether the peer refuses this node
    * @return whether it was reported
    */
-  boolean report(PeerId peer, boolean byPeer, Exclusion why, String detail) {
+  public boolean report(PeerId peer, boolean byPeer, Exclusion why, String detail) {
     boolean reportable = shouldReport(peer);
     if (reportable) {
       inbox.put(new Input.Excluded(peer, byPeer, why, detail));

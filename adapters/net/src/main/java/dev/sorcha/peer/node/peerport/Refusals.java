@@ -20,7 +20,7 @@ import javax.net.ssl.SSLException;
  * Failed dials whose reason is a certificate or a network. This node reports them, and tells the
  * peer why it is refused: a TLS alert would not say it.
  */
-final class Refusals {
+public final class Refusals {
 
   private static final long NOTICE_SECONDS = 5;
 
@@ -33,15 +33,15 @@ final class Refusals {
    * @param byPeer whether the peer refuses this node
    * @param removal the unverified removal that the peer sent as its reason, or empty
    */
-  record Found(boolean byPeer, Exclusion why, String detail, String removal) {}
+  public record Found(boolean byPeer, Exclusion why, String detail, String removal) {}
 
-  Refusals(Channels channels, PeerAuthorizer authorizer) {
+  public Refusals(Channels channels, PeerAuthorizer authorizer) {
     this.channels = channels;
     this.authorizer = authorizer;
   }
 
   /** The refusal that made a call or connection fail, if there is one. */
-  static Optional<Found> in(Throwable error) {
+  public static Optional<Found> in(Throwable error) {
     for (Throwable at = error; at != null; at = at.getCause()) {
       if (at instanceof ExcludedException own) {
         return Optional.of(new Found(false, own.why(), String.valueOf(own.getMessage()), ""));
@@ -60,12 +60,12 @@ final class Refusals {
   }
 
   /** A dial succeeded with this result for the core. */
-  void onDialled(PeerId peer, PeerTls.Dial tls, Input connected) {
+  public void onDialled(PeerId peer, PeerTls.Dial tls, Input connected) {
     authorizer.onDialled(peer, tls, connected);
   }
 
   /** A dial failed. */
-  void onFailedDial(Connector.Dial carriers, Optional<PeerId> presented, Throwable error) {
+  public void onFailedDial(Connector.Dial carriers, Optional<PeerId> presented, Throwable error) {
     Optional<Found> found = in(error);
     if (found.isEmpty() || presented.isEmpty()) {
       return;

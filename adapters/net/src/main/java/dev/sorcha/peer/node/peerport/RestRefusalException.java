@@ -3,14 +3,14 @@ package dev.sorcha.peer.node.peerport;
 import dev.sorcha.peer.core.boundary.Exclusion;
 
 /** A peer refused this node's certificate or network over HTTP/1.1. Never leaves this package. */
-final class RestRefusalException extends Exception {
+public final class RestRefusalException extends Exception {
 
   private static final long serialVersionUID = 1L;
 
   private final Exclusion why;
   private final String removal;
 
-  RestRefusalException(Exclusion why, String detail, String removal) {
+  public RestRefusalException(Exclusion why, String detail, String removal) {
     super(detail, null, false, false);
     this.why = why;
     this.removal = removal;

@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import java.nio.charset.StandardCharsets;
 
 /** An HTTP answer with an error status. Never leaves this package. */
-final class RestStatusException extends Exception {
+public final class RestStatusException extends Exception {
 
   private static final long serialVersionUID = 1L;
 
@@ -12,11 +12,11 @@ final class RestStatusException extends Exception {
 
   private final int status;
 
-  RestStatusException(int status, byte[] content) {
+  public RestStatusException(int status, byte[] content) {
     this(status, shown(content));
   }
 
-  RestStatusException(int status, String detail) {
+  public RestStatusException(int status, String detail) {
     super("HTTP " + status + ": " + detail, null, false, false);
     this.status = status;
   }

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * The sockets of peers and their threads, shared by all nodes of a process. Uses Linux's epoll if
  * its library is present, otherwise the JDK's sockets (docs/adr/0019).
  */
-final class Sockets {
+public final class Sockets {
 
   /**
    * Fewest socket threads: more than the processors need. Rationale: if many nodes share a process
@@ -49,7 +49,7 @@ final class Sockets {
    * Silence after which TCP sends a keep-alive probe: below the 30 s after which many NATs forget a
    * connection.
    */
-  static final long SILENT_SECONDS = 25;
+  public static final long SILENT_SECONDS = 25;
 
   /** Pause between two unanswered probes. A guess. */
   private static final int ASK_AGAIN_SECONDS = 5;
@@ -57,7 +57,7 @@ final class Sockets {
   private static final boolean IS_EPOLL = Epoll.isAvailable();
 
   /** Options of every connection, dialled or accepted, as far as this system supports them. */
-  static final Map<ChannelOption<Integer>, Integer> OPTIONS = options();
+  public static final Map<ChannelOption<Integer>, Integer> OPTIONS = options();
 
   /** Created at the first access; ends with the process. */
   private static final class Many {
@@ -85,7 +85,7 @@ final class Sockets {
    * @param areFew whether the nodes of this process share threads: more would then only wake each
    *     other
    */
-  static EventLoopGroup threads(boolean areFew) {
+  public static EventLoopGroup threads(boolean areFew) {
     return areFew ? Few.GROUP : Many.GROUP;
   }
 
@@ -94,7 +94,7 @@ final class Sockets {
   }
 
   /** Returns new threads that can drive the sockets of this class. */
-  static EventLoopGroup group(int threads, String name) {
+  public static EventLoopGroup group(int threads, String name) {
     return new MultiThreadIoEventLoopGroup(
         threads,
         new DefaultThreadFactory(name, true),
@@ -102,7 +102,7 @@ final class Sockets {
   }
 
   /** A socket for a dial, with the options of every connection. */
-  static Channel dialling() {
+  public static Channel dialling() {
     Channel socket = IS_EPOLL ? new EpollSocketChannel() : new NioSocketChannel();
     OPTIONS.forEach(socket.config()::setOption);
     socket.config().setOption(ChannelOption.SO_KEEPALIVE, true);
@@ -112,7 +112,7 @@ final class Sockets {
   }
 
   /** A socket for the listener. */
-  static ServerChannel listening() {
+  public static ServerChannel listening() {
     ServerChannel listener =
         IS_EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
     listener

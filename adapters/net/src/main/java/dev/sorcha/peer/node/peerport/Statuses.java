@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts failures of gRPC, TLS and HTTP to data for the core, and violations to gRPC statuses.
  */
-final class Statuses {
+public final class Statuses {
 
   /** gRPC's text for a peer that chose another protocol in the TLS handshake, or none. */
   private static final String NO_HTTP2 = "Failed ALPN negotiation";
@@ -45,7 +45,7 @@ final class Statuses {
   private Statuses() {}
 
   /** Classifies a failed call or dial. */
-  static Failure failure(Throwable thrown) {
+  public static Failure failure(Throwable thrown) {
     Optional<Refusals.Found> refusal = Refusals.in(thrown);
     if (refusal.isPresent()) {
       return new Failure(Failure.Kind.EXCLUDED, ErrorText.oneLine(refusal.get().detail()));
@@ -73,7 +73,7 @@ final class Statuses {
    * Classifies a failed call on a working connection. Many servers answer UNKNOWN to any exception
    * of their own, so a retry may succeed.
    */
-  static Failure ofCall(Throwable thrown) {
+  public static Failure ofCall(Throwable thrown) {
     Failure failure = failure(thrown);
     return Status.fromThrowable(thrown).getCode() == Status.Code.UNKNOWN
         ? new Failure(Failure.Kind.BUSY, failure.detail())
@@ -85,7 +85,7 @@ final class Statuses {
    *
    * @param http2Ready whether both ends had begun HTTP/2
    */
-  static DialStage stage(boolean http2Ready, Throwable thrown) {
+  public static DialStage stage(boolean http2Ready, Throwable thrown) {
     if (http2Ready) {
       return DialStage.TALK;
     }
@@ -192,7 +192,7 @@ final class Statuses {
   }
 
   /** Classifies a failed request or connection over HTTP/1.1. */
-  static Failure ofConnection(Throwable thrown) {
+  public static Failure ofConnection(Throwable thrown) {
     Optional<Refusals.Found> refusal = Refusals.in(thrown);
     if (refusal.isPresent()) {
       return new Failure(Failure.Kind.EXCLUDED, ErrorText.oneLine(refusal.get().detail()));
@@ -224,7 +224,7 @@ final class Statuses {
   }
 
   /** The error for a peer whose message was refused. */
-  static StatusException refusal(MalformedMessageException bad) {
+  public static StatusException refusal(MalformedMessageException bad) {
     Status status =
         bad.offence().equals(Optional.of(Offence.FALSE_SENDER))
             ? Status.PERMISSION_DENIED

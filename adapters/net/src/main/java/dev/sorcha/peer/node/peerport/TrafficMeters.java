@@ -13,19 +13,19 @@ import io.netty.channel.ChannelPromise;
  * The handlers that count {@link Traffic}. They are kept out of that class, because applications
  * see its public methods.
  */
-final class TrafficMeters {
+public final class TrafficMeters {
 
   private TrafficMeters() {}
 
   /** Counts a sent message. gRPC reports an unknown size as -1. */
-  static void countCompression(Traffic traffic, long plainBytes, long wireBytes) {
+  public static void countCompression(Traffic traffic, long plainBytes, long wireBytes) {
     if (wireBytes >= 0 && plainBytes > wireBytes) {
       traffic.countSaved(plainBytes - wireBytes);
     }
   }
 
   /** Counts the bytes in a pipeline of HTTP/1.1, headers included. */
-  static ChannelHandler ofRest(Traffic traffic) {
+  public static ChannelHandler ofRest(Traffic traffic) {
     return new ChannelDuplexHandler() {
       @Override
       public void channelRead(ChannelHandlerContext context, Object message) {
@@ -45,7 +45,7 @@ final class TrafficMeters {
     };
   }
 
-  static ServerStreamTracer.Factory forServer(Traffic traffic) {
+  public static ServerStreamTracer.Factory forServer(Traffic traffic) {
     return new ServerStreamTracer.Factory() {
       @Override
       public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {

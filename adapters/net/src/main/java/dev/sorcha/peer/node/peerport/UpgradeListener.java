@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Looks at the first request of an HTTP/1.1 connection, and grants a {@link LinkUpgrade} if it asks
  * for one. It then removes itself, and the handlers behind it get every byte that it has not used.
  */
-final class UpgradeListener extends ByteToMessageDecoder {
+public final class UpgradeListener extends ByteToMessageDecoder {
 
   /** The request follows the TLS handshake at once, so this suffices on the slowest line. */
   private static final long TIMEOUT_SECONDS = 5;
@@ -26,7 +26,7 @@ final class UpgradeListener extends ByteToMessageDecoder {
   private @Nullable Future<?> timeout;
 
   /** One of the two is called, once, and puts its handlers behind the given place. */
-  UpgradeListener(
+  public UpgradeListener(
       Consumer<ChannelHandlerContext> serveGrpc, Consumer<ChannelHandlerContext> serveRest) {
     this.serveGrpc = serveGrpc;
     this.serveRest = serveRest;

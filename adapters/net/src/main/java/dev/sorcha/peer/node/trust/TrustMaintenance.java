@@ -20,7 +20,7 @@ import dev.sorcha.peer.node.network.authority.MemberCertificate;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.network.calls.PeerContacts;
 import dev.sorcha.peer.node.network.calls.ServedMember;
-import dev.sorcha.peer.node.peerport.PeerPort;
+import dev.sorcha.peer.node.peerport.wiring.PeerPort;
 import dev.sorcha.peer.node.tls.PeerTls;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -15,6 +15,8 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.node.peerport.wiring.LimitedPort;
+import dev.sorcha.peer.node.peerport.wiring.PeerPort;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.Socket;

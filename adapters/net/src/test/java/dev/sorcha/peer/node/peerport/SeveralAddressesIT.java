@@ -19,6 +19,8 @@ import dev.sorcha.peer.node.peerport.carrier.ProxyCarrier;
 import dev.sorcha.peer.node.peerport.proxy.NameLookUps;
 import dev.sorcha.peer.node.peerport.proxy.NoProxy;
 import dev.sorcha.peer.node.peerport.proxy.WebProxy;
+import dev.sorcha.peer.node.peerport.rest.RestCalls;
+import dev.sorcha.peer.node.peerport.wiring.PeerPort;
 import dev.sorcha.peer.ports.Ports;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;

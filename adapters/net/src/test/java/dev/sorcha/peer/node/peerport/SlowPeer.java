@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import com.google.protobuf.MessageLite;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.peerport.rest.RestRoutes;
 import dev.sorcha.peer.wire.transaction.TransactionRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -8,6 +8,8 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.peerport.limits.PortLimits;
+import dev.sorcha.peer.node.peerport.wiring.LimitedPort;
+import dev.sorcha.peer.node.peerport.wiring.PeerPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.peerport.carrier.FrontEnds;
 import dev.sorcha.peer.node.peerport.limits.PortLimits;
 import dev.sorcha.peer.node.peerport.proxy.NoProxy;
 import dev.sorcha.peer.node.peerport.proxy.WebProxy;
+import dev.sorcha.peer.node.peerport.wiring.PortOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

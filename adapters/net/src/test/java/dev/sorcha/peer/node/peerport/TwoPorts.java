@@ -14,6 +14,11 @@ import dev.sorcha.peer.node.peerport.carrier.Connector;
 import dev.sorcha.peer.node.peerport.carrier.FrontEnds;
 import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
 import dev.sorcha.peer.node.peerport.limits.PortLimits;
+import dev.sorcha.peer.node.peerport.membership.MembershipClient;
+import dev.sorcha.peer.node.peerport.rest.RestCalls;
+import dev.sorcha.peer.node.peerport.unary.UnaryCalls;
+import dev.sorcha.peer.node.peerport.wiring.PeerPort;
+import dev.sorcha.peer.node.peerport.wiring.PortOptions;
 import dev.sorcha.peer.node.tls.NoRules;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
@@ -37,38 +42,38 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Two peer ports, one calling the other; the test stands in for both cores. */
-final class TwoPorts implements AutoCloseable {
+public final class TwoPorts implements AutoCloseable {
 
   /** An incoming call that waits for the test's answer. */
-  record Asked(Input.Received call, CompletableFuture<Response> answer) {}
+  public record Asked(Input.Received call, CompletableFuture<Response> answer) {}
 
-  final BlockingQueue<Input> outcomes = new LinkedBlockingQueue<>();
-  final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+  public final BlockingQueue<Input> outcomes = new LinkedBlockingQueue<>();
+  public final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
 
   /** The chunks that the ports serve for any transaction, by position. */
-  final Map<Integer, Chunk> chunks = new ConcurrentHashMap<>();
+  public final Map<Integer, Chunk> chunks = new ConcurrentHashMap<>();
 
   /** Runs before an outcome is recorded, on the thread that reports it. */
   volatile Consumer<Input> beforeOutcome = _ -> {};
 
-  final PeerPort caller;
-  final PeerPort called;
-  final PeerId calledId;
-  final PeerId callerId;
+  public final PeerPort caller;
+  public final PeerPort called;
+  public final PeerId calledId;
+  public final PeerId callerId;
   private final PeerTls callerTls;
   private boolean calledIsClosed;
 
   private final PortOptions options;
 
-  TwoPorts(Path folder) throws IOException {
+  public TwoPorts(Path folder) throws IOException {
     this(folder, CallTimeouts.DEFAULT);
   }
 
-  TwoPorts(Path folder, CallTimeouts timeouts) throws IOException {
+  public TwoPorts(Path folder, CallTimeouts timeouts) throws IOException {
     this(folder, timeouts, FrontEnds.NONE);
   }
 
-  TwoPorts(Path folder, CallTimeouts timeouts, FrontEnds frontEnds) throws IOException {
+  public TwoPorts(Path folder, CallTimeouts timeouts, FrontEnds frontEnds) throws IOException {
     this(folder, timeouts, frontEnds, Wire.PLAIN, false);
   }
 
@@ -96,7 +101,7 @@ final class TwoPorts implements AutoCloseable {
     called.start();
   }
 
-  PeerAddress address() {
+  public PeerAddress address() {
     return new PeerAddress("127.0.0.1", called.port());
   }
 
@@ -146,7 +151,7 @@ final class TwoPorts implements AutoCloseable {
   }
 
   /** Unary calls of the caller, with their own limit of channels. */
-  UnaryCalls calls(ExecutorService owner, int maxChannels) {
+  public UnaryCalls calls(ExecutorService owner, int maxChannels) {
     return new UnaryCalls(
         new Channels(
             callerTls,
@@ -164,7 +169,7 @@ final class TwoPorts implements AutoCloseable {
   }
 
   /** REST calls of the caller. */
-  RestCalls rest(Connector connector) {
+  public RestCalls rest(Connector connector) {
     CoreInbox inbox = new TestInbox();
     return new RestCalls(
         callerTls,
@@ -181,7 +186,7 @@ final class TwoPorts implements AutoCloseable {
   }
 
   /** Requests certificates from the called port. */
-  MembershipClient members() {
+  public MembershipClient members() {
     return members(caller.connector(), address());
   }
 
@@ -191,7 +196,7 @@ final class TwoPorts implements AutoCloseable {
   }
 
   /** Stops the called port, so that nothing listens at its address. */
-  void closeCalled() {
+  public void closeCalled() {
     if (!calledIsClosed) {
       calledIsClosed = true;
       called.close();

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.cli.command;
 
-import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

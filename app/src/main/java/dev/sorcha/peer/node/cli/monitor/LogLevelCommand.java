@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.cli.monitor;
 
 import dev.sorcha.peer.node.api.model.LogLevelJson;
 import dev.sorcha.peer.node.api.model.RequestJson;
-import dev.sorcha.peer.node.api.service.LogLevel;
+import dev.sorcha.peer.node.api.service.admin.LogLevel;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;

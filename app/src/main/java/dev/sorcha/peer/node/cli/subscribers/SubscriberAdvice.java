@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.cli.subscribers;
 
 import dev.sorcha.peer.node.api.model.SubscriberJson;
-import dev.sorcha.peer.node.api.service.HandlerFailure;
+import dev.sorcha.peer.node.api.service.subscribers.HandlerFailure;
 import dev.sorcha.peer.node.cli.client.CommandHints;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.Counts;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.cli.topics;
 
 import dev.sorcha.peer.node.api.model.TopicJson;
-import dev.sorcha.peer.node.api.service.TopicQuery;
+import dev.sorcha.peer.node.api.service.reading.TopicQuery;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.ListOutput;

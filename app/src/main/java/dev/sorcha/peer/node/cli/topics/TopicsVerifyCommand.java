@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.cli.topics;
 
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.api.service.OpenedMessage;
+import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.node.cli.command.PathConverter;
 import dev.sorcha.peer.node.cli.command.Subcommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;

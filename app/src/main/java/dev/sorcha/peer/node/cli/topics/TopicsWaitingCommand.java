@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.cli.topics;
 
 import dev.sorcha.peer.node.api.model.WaitJson;
-import dev.sorcha.peer.node.api.service.TopicWaits;
+import dev.sorcha.peer.node.api.service.admin.TopicWaits;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.network.enrollment;
 
-import dev.sorcha.peer.node.peerport.MembershipClient;
+import dev.sorcha.peer.node.peerport.membership.MembershipClient;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

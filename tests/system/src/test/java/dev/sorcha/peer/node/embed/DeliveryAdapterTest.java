@@ -8,7 +8,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.api.service.Uploads;
+import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.api.service.Delivered;
 import dev.sorcha.peer.node.api.service.FeedReader;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
 import java.time.Duration;

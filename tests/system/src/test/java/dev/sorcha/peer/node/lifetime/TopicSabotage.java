@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.api.service.OpenedMessage;
+import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.FileNames;

@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.lifetime;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.api.service.CopyWait;
+import dev.sorcha.peer.node.api.service.publishing.CopyWait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,8 @@ import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartupLog;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.peerport.limits.PortLimits;
+import dev.sorcha.peer.node.peerport.wiring.LimitedPort;
+import dev.sorcha.peer.node.peerport.wiring.PeerPort;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;

@@ -9,7 +9,7 @@ import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.PrivateNetwork;
 import dev.sorcha.peer.node.network.authority.MemberCertificate;
-import dev.sorcha.peer.node.peerport.MembershipHandler;
+import dev.sorcha.peer.node.peerport.membership.MembershipHandler;
 import dev.sorcha.peer.wire.communication.PeerCommunicationGrpc;
 import dev.sorcha.peer.wire.discovery.PeerDiscoveryGrpc;
 import dev.sorcha.peer.wire.membership.PeerMembershipGrpc;

@@ -9,7 +9,7 @@ import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.network.PrivateNetwork;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.network.enrollment.Networks;
-import dev.sorcha.peer.node.peerport.MembershipClient;
+import dev.sorcha.peer.node.peerport.membership.MembershipClient;
 import dev.sorcha.peer.node.tls.OpenTrust;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;

@@ -12,7 +12,7 @@ import dev.sorcha.peer.node.cli.CliNames;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.config.ConfigNames;
 import dev.sorcha.peer.node.metrics.MetricReference;
-import dev.sorcha.peer.node.peerport.PeerRestPaths;
+import dev.sorcha.peer.node.peerport.rest.PeerRestPaths;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
 import java.lang.reflect.Field;

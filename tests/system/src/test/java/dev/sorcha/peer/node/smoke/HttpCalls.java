@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.smoke;
 
 import dev.sorcha.peer.node.Stranger;
 import dev.sorcha.peer.node.api.http.ApiNames;
-import dev.sorcha.peer.node.peerport.PeerRestPaths;
+import dev.sorcha.peer.node.peerport.rest.PeerRestPaths;
 import dev.sorcha.peer.node.released.Program;
 import java.io.BufferedReader;
 import java.io.IOException;

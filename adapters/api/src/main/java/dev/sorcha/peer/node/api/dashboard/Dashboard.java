@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api.dashboard;
 
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.auth.Sessions;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
@@ -10,8 +11,7 @@ import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.model.DashboardJson;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.NodeMonitor;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
 import io.javalin.http.Context;
 import java.net.URI;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.dashboard;
 
 import dev.sorcha.peer.core.model.PeerNames;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.HttpStreams;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
@@ -9,9 +10,8 @@ import dev.sorcha.peer.node.api.model.DeliveryJson;
 import dev.sorcha.peer.node.api.model.LiveJson;
 import dev.sorcha.peer.node.api.model.NodeJson;
 import dev.sorcha.peer.node.api.model.PeerJson;
-import dev.sorcha.peer.node.api.service.NodeMonitor;
-import dev.sorcha.peer.node.api.service.PeerPage;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
+import dev.sorcha.peer.node.api.service.admin.PeerPage;
 import dev.sorcha.peer.node.facts.LoggedEvent;
 import io.javalin.http.Context;
 import java.io.IOException;

@@ -2,11 +2,11 @@ package dev.sorcha.peer.node.api.dashboard;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.model.NetworkState;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.model.ScoreboardJson;
-import dev.sorcha.peer.node.api.service.Admin;
-import dev.sorcha.peer.node.api.service.NodeMonitor;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.Admin;
+import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
 import dev.sorcha.peer.node.facts.Measured;
 import io.javalin.http.Context;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package dev.sorcha.peer.node.api.grpc;
 
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.listener.BindErrors;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.listener.ListenerNames;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.Uploads;
+import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import dev.sorcha.peer.node.sockets.Buffers;
 import dev.sorcha.peer.node.sockets.InternalErrors;
 import io.grpc.BindableService;

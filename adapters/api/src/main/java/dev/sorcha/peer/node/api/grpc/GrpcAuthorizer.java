@@ -5,7 +5,7 @@ import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.listener.ListenerNames;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.SubmissionSource;
+import dev.sorcha.peer.node.api.service.publishing.SubmissionSource;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.Context;
 import io.grpc.Contexts;

@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.api.grpc;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.Publications;
+import dev.sorcha.peer.node.api.service.publishing.Publications;
 import dev.sorcha.peer.node.topics.publishing.RequestChain;
 import dev.sorcha.peer.wire.node.v1.PublishRequest;
 import dev.sorcha.peer.wire.node.v1.PublishResponse;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.api.grpc;
 
 import dev.sorcha.peer.node.api.service.ApiException;
-import dev.sorcha.peer.node.api.service.CopyWait;
-import dev.sorcha.peer.node.api.service.Upload;
+import dev.sorcha.peer.node.api.service.publishing.CopyWait;
+import dev.sorcha.peer.node.api.service.publishing.Upload;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import dev.sorcha.peer.wire.node.v1.SubmitResponse;
 import io.grpc.stub.StreamObserver;

@@ -2,12 +2,12 @@ package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.health.PeerRoute;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.model.AddressJson;
 import dev.sorcha.peer.node.api.model.ApiJson;
-import dev.sorcha.peer.node.api.service.Admin;
-import dev.sorcha.peer.node.api.service.NodeMonitor;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.Admin;
+import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
 import io.javalin.http.Context;
 
 /** The node's public address, and whether peers can dial it. */

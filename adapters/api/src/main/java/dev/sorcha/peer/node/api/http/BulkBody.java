@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.api.http;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.Publications;
+import dev.sorcha.peer.node.api.service.publishing.Publications;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.model.DeliveryJson;
-import dev.sorcha.peer.node.api.service.BodyPrefetcher;
-import dev.sorcha.peer.node.api.service.Delivered;
-import dev.sorcha.peer.node.api.service.DeliveryReader;
-import dev.sorcha.peer.node.api.service.MessageReader;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.reading.BodyPrefetcher;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
+import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
+import dev.sorcha.peer.node.api.service.reading.MessageReader;
 import io.javalin.http.Context;
 import java.util.Arrays;
 import java.util.List;

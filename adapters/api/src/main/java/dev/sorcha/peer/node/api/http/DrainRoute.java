@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
 import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.model.DrainJson;
-import dev.sorcha.peer.node.api.service.Admin;
-import dev.sorcha.peer.node.api.service.DrainTimeout;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.Admin;
+import dev.sorcha.peer.node.api.service.admin.DrainTimeout;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.model.PeerNames;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.HttpStreams;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
@@ -8,8 +9,7 @@ import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.model.EventJson;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.NodeMonitor;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
 import dev.sorcha.peer.node.facts.LoggedEvent;
 import io.javalin.http.Context;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.api.http;
 
-import dev.sorcha.peer.node.api.service.Admin;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
+import dev.sorcha.peer.node.api.service.admin.Admin;
 import dev.sorcha.peer.node.exchange.FileHead;
 
 /** Keeps the transactions of different networks apart, also in files. */

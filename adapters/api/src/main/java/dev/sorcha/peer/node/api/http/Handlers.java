@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.api.http;
 
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.dashboard.Dashboard;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.Uploads;
+import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import java.time.Duration;
 
 /** The objects that serve the routes of one server. {@code Operations} selects their methods. */

@@ -1,14 +1,14 @@
 package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.health.FindingCode;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
 import dev.sorcha.peer.node.api.model.HealthJson;
-import dev.sorcha.peer.node.api.service.Admin;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.NodeMonitor;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.Admin;
+import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.api.http;
 
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.dashboard.Dashboard;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.Uploads;
+import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

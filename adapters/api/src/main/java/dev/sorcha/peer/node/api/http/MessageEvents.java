@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.api.http;
 import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.model.TopicJson;
-import dev.sorcha.peer.node.api.service.OpenedMessage;
+import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.node.topics.envelope.Payload;
 import io.javalin.http.Context;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.model.RightsEdit;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.NetworkAdmin.NotPossibleException;
+import dev.sorcha.peer.node.api.service.admin.NetworkAdmin.NotPossibleException;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.api.http;
 
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.model.NodeJson;
 import dev.sorcha.peer.node.api.model.StorageJson;
-import dev.sorcha.peer.node.api.service.Admin;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.Admin;
 import io.javalin.http.Context;
 import java.time.Instant;
 

@@ -1,10 +1,12 @@
 package dev.sorcha.peer.node.api.http;
 
-import static dev.sorcha.peer.node.api.http.Schemas.schema;
+import static dev.sorcha.peer.node.api.schema.Schemas.schema;
 
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.model.ProblemJson;
+import dev.sorcha.peer.node.api.schema.Content;
+import dev.sorcha.peer.node.api.schema.Schemas;
 import io.javalin.http.Context;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

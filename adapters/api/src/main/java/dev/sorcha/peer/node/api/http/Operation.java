@@ -1,7 +1,9 @@
 package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.node.api.auth.Right;
-import dev.sorcha.peer.node.api.service.CopyWait;
+import dev.sorcha.peer.node.api.schema.Content;
+import dev.sorcha.peer.node.api.schema.Schemas;
+import dev.sorcha.peer.node.api.service.publishing.CopyWait;
 import io.javalin.http.Handler;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,15 +2,15 @@ package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.model.NameJson;
 import dev.sorcha.peer.node.api.model.PeerJson;
-import dev.sorcha.peer.node.api.service.Admin;
 import dev.sorcha.peer.node.api.service.Ids;
-import dev.sorcha.peer.node.api.service.NodeMonitor;
-import dev.sorcha.peer.node.api.service.PeerPage;
-import dev.sorcha.peer.node.api.service.PeerQuery;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.Admin;
+import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
+import dev.sorcha.peer.node.api.service.admin.PeerPage;
+import dev.sorcha.peer.node.api.service.admin.PeerQuery;
 import io.javalin.http.Context;
 import java.util.Objects;
 

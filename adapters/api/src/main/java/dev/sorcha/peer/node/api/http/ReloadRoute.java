@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.api.http;
 
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.model.ReloadJson;
-import dev.sorcha.peer.node.api.service.Admin;
-import dev.sorcha.peer.node.api.service.Services;
+import dev.sorcha.peer.node.api.service.admin.Admin;
 import dev.sorcha.peer.node.facts.Reloaded;
 import io.javalin.http.Context;
 

@@ -4,7 +4,7 @@ import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.HashPrefix;
-import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import io.javalin.http.Context;
 import java.util.Objects;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.api.auth.Right;
 import dev.sorcha.peer.node.api.http.Operation.Query;
 import dev.sorcha.peer.node.api.model.RejectionJson;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
+import dev.sorcha.peer.node.api.schema.Schemas;
 import java.util.List;
 
 /** The part of {@link Operations} about subscribers that are held up, and their rejections. */

@@ -11,7 +11,7 @@ import dev.sorcha.peer.node.api.model.FindingJson;
 import dev.sorcha.peer.node.api.model.ProbeJson;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.HealthProbes;
+import dev.sorcha.peer.node.api.service.admin.HealthProbes;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.net.URI;

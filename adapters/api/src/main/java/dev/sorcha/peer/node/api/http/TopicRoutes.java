@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api.http;
 
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
@@ -9,11 +10,10 @@ import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.api.model.WaitJson;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.MessageQuery;
-import dev.sorcha.peer.node.api.service.MessageReader;
-import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.TopicQuery;
-import dev.sorcha.peer.node.api.service.TopicWaits;
+import dev.sorcha.peer.node.api.service.admin.TopicWaits;
+import dev.sorcha.peer.node.api.service.reading.MessageQuery;
+import dev.sorcha.peer.node.api.service.reading.MessageReader;
+import dev.sorcha.peer.node.api.service.reading.TopicQuery;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import io.javalin.http.Context;
 import java.io.IOException;

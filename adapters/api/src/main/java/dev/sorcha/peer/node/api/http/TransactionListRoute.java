@@ -1,15 +1,15 @@
 package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.model.DeliveryJson;
 import dev.sorcha.peer.node.api.model.PreviewJson;
-import dev.sorcha.peer.node.api.service.Delivered;
-import dev.sorcha.peer.node.api.service.DeliveryFinder;
-import dev.sorcha.peer.node.api.service.MessageOpener;
-import dev.sorcha.peer.node.api.service.Services;
-import dev.sorcha.peer.node.api.service.StartPoint;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
+import dev.sorcha.peer.node.api.service.reading.DeliveryFinder;
+import dev.sorcha.peer.node.api.service.reading.MessageOpener;
+import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import io.javalin.http.Context;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import dev.sorcha.peer.node.api.auth.Sessions;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.listener.ListenerNames;
 import dev.sorcha.peer.node.api.service.ErrorCode;
-import dev.sorcha.peer.node.api.service.SubmissionSource;
+import dev.sorcha.peer.node.api.service.publishing.SubmissionSource;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import io.javalin.http.Context;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.api.httpserver;
 
 import dev.sorcha.peer.node.api.service.ApiException;
-import dev.sorcha.peer.node.api.service.CopyWait;
 import dev.sorcha.peer.node.api.service.ErrorCode;
+import dev.sorcha.peer.node.api.service.publishing.CopyWait;
 import io.javalin.http.Context;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.api.httpserver;
 
-import dev.sorcha.peer.node.api.service.CopyWait;
 import dev.sorcha.peer.node.api.service.SharedSlots;
+import dev.sorcha.peer.node.api.service.publishing.CopyWait;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.facts.SharedLimit;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.sorcha.peer.node.api.service.Delivered;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.api.model;
 
-import dev.sorcha.peer.node.api.service.TrafficTotals;
+import dev.sorcha.peer.node.api.service.admin.TrafficTotals;
 import dev.sorcha.peer.node.facts.LoggedEvent;
 import java.util.List;
 

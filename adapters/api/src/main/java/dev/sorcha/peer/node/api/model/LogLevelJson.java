@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.api.model;
 
-import dev.sorcha.peer.node.api.service.LogLevel;
+import dev.sorcha.peer.node.api.service.admin.LogLevel;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

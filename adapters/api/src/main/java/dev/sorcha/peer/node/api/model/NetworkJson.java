@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.api.model;
 
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.node.api.service.NetworkAdmin;
+import dev.sorcha.peer.node.api.service.admin.NetworkAdmin;
 import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.facts.MemberRow;
 import java.util.List;

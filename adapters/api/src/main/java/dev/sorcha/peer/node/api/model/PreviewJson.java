@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.sorcha.peer.node.api.service.MessageSearch;
-import dev.sorcha.peer.node.api.service.OpenedMessage;
+import dev.sorcha.peer.node.api.service.reading.MessageSearch;
+import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.node.topics.envelope.Payload;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;

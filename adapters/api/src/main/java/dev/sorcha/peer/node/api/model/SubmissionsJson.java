@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.api.model;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
-import dev.sorcha.peer.node.api.service.ContentCounter;
+import dev.sorcha.peer.node.api.service.admin.ContentCounter;
 import dev.sorcha.peer.node.facts.Contents;
 import dev.sorcha.peer.node.facts.SubmissionStats;
 import org.jspecify.annotations.Nullable;

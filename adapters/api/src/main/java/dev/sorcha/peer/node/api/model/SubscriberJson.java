@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.sorcha.peer.node.api.service.Delivered;
-import dev.sorcha.peer.node.api.service.HandlerFailure;
-import dev.sorcha.peer.node.api.service.MessageReader;
-import dev.sorcha.peer.node.api.service.SubscriberControl;
-import dev.sorcha.peer.node.api.service.SubscriberView;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
+import dev.sorcha.peer.node.api.service.reading.MessageReader;
+import dev.sorcha.peer.node.api.service.subscribers.HandlerFailure;
+import dev.sorcha.peer.node.api.service.subscribers.SubscriberControl;
+import dev.sorcha.peer.node.api.service.subscribers.SubscriberView;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.sorcha.peer.node.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.node.api.service.MessageReader;
-import dev.sorcha.peer.node.api.service.OpenedMessage;
-import dev.sorcha.peer.node.api.service.Publications;
-import dev.sorcha.peer.node.api.service.SubmitResult;
-import dev.sorcha.peer.node.api.service.TopicQuery;
+import dev.sorcha.peer.node.api.service.publishing.Publications;
+import dev.sorcha.peer.node.api.service.publishing.SubmitResult;
+import dev.sorcha.peer.node.api.service.reading.MessageReader;
+import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
+import dev.sorcha.peer.node.api.service.reading.TopicQuery;
 import dev.sorcha.peer.node.topics.envelope.Payload;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.MessageSelection;

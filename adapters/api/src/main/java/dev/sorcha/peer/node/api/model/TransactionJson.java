@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.core.boundary.Report;
-import dev.sorcha.peer.node.api.service.SubmitResult;
+import dev.sorcha.peer.node.api.service.publishing.SubmitResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -21,7 +21,7 @@ public final class Backend {
   /**
    * The longest wait for a result. A group commit takes milliseconds, and a stalled disk seconds.
    */
-  static final Duration TIMEOUT = Duration.ofSeconds(30);
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Mailbox mailbox;
   private final TransactionStore store;
@@ -33,26 +33,26 @@ public final class Backend {
     this.waiter = waiter;
   }
 
-  TransactionStore store() {
+  public TransactionStore store() {
     return store;
   }
 
   /** Sends a request to the core. The future fails if the node is overloaded or has stopped. */
-  <A> CompletableFuture<A> ask(Function<ReplyTo<A>, Input> request) {
+  public <A> CompletableFuture<A> ask(Function<ReplyTo<A>, Input> request) {
     return mailbox.ask(request);
   }
 
   /** Asks even a busy core. The caller must limit its open questions. */
-  <A> CompletableFuture<A> askInternally(Function<ReplyTo<A>, Input> request) {
+  public <A> CompletableFuture<A> askInternally(Function<ReplyTo<A>, Input> request) {
     return mailbox.askInternally(request);
   }
 
   /** Sends a request to the core and waits for the response. */
-  <A> A call(Function<ReplyTo<A>, Input> request) {
+  public <A> A call(Function<ReplyTo<A>, Input> request) {
     return await(mailbox.ask(request));
   }
 
-  <A> A await(CompletableFuture<A> result) {
+  public <A> A await(CompletableFuture<A> result) {
     return await(result, TIMEOUT.toNanos());
   }
 
@@ -61,7 +61,7 @@ public final class Backend {
    *
    * @throws ApiException with BUSY if the node is overloaded, cannot write, or takes too long
    */
-  <A> A await(CompletableFuture<A> result, long nanos) {
+  public <A> A await(CompletableFuture<A> result, long nanos) {
     try {
       return waiter.await(result, Math.max(0, nanos));
     } catch (TimeoutException slow) {
@@ -89,12 +89,12 @@ public final class Backend {
   }
 
   /** Waits a bounded time for the repair of a body, and returns whether to read it again. */
-  boolean awaitRepair(TxId id) {
+  public boolean awaitRepair(TxId id) {
     return read(() -> waiter.awaitRepair(store, id));
   }
 
   /** Makes a write of the store fail like a request to an overloaded core. */
-  static <T> CompletableFuture<T> write(CompletableFuture<T> write) {
+  public static <T> CompletableFuture<T> write(CompletableFuture<T> write) {
     return write.exceptionallyCompose(failure ->
         CompletableFuture.failedFuture(
             new IllegalStateException(Errors.messageOf(unwrap(failure)), failure)));
@@ -106,12 +106,12 @@ public final class Backend {
         : failure;
   }
 
-  interface Read<T> {
+  public interface Read<T> {
     T run() throws StoreException;
   }
 
   /** Runs a read of the store. The APIs report a lasting failure as an internal error. */
-  static <T> T read(Read<T> read) {
+  public static <T> T read(Read<T> read) {
     try {
       return read.run();
     } catch (StoreException failure) {
@@ -119,7 +119,7 @@ public final class Backend {
     }
   }
 
-  static RuntimeException readFailure(StoreException failure) {
+  public static RuntimeException readFailure(StoreException failure) {
     return failure.isTemporary()
         ? new ApiException(ErrorCode.BUSY, Errors.messageOf(failure))
         : new IllegalStateException(Errors.messageOf(failure), failure);

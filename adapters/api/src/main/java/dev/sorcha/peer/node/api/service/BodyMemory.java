@@ -11,7 +11,7 @@ public final class BodyMemory {
   public static final int SMALL = 16 << 10;
 
   /** The longest wait for memory, which is shorter than the timeout of an idle connection. */
-  static final Duration TIMEOUT = Duration.ofSeconds(10);
+  public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** Enough for two transactions of the default maximum size. */
   private static final int MIN_BYTES = 24 << 20;

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 public record HashPrefix(String digits) {
 
   /** There is no index by prefix, so a search scans from the newest item for at most this long. */
-  static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(8);
+  public static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(8);
 
   private static final int MAX_DIGITS = 2 * TxId.BYTES;
   private static final Pattern DIGITS = Pattern.compile("[0-9a-f]{6,64}");
@@ -32,28 +32,28 @@ public record HashPrefix(String digits) {
   }
 
   /** Returns the prefix that a text is, if it is one. */
-  static Optional<HashPrefix> parse(String text) {
+  public static Optional<HashPrefix> parse(String text) {
     return Optional.of(text.toLowerCase(Locale.ROOT))
         .filter(DIGITS.asMatchPredicate())
         .map(HashPrefix::new);
   }
 
   /** The hash, if all digits are known. */
-  Optional<TxId> whole() {
+  public Optional<TxId> whole() {
     return digits.length() == MAX_DIGITS ? Optional.of(TxId.parse(digits)) : Optional.empty();
   }
 
-  boolean matches(TxId id) {
+  public boolean matches(TxId id) {
     // Comparing the first three bytes spares almost every hash its text.
     return id.a() >>> 40 == HexFormat.fromHexDigits(digits, 0, 6) && id.hex().startsWith(digits);
   }
 
   /** Whether the ID of the message at a position, or the hash of its envelope, begins so. */
-  boolean matches(IndexEntry entry, long position) {
+  public boolean matches(IndexEntry entry, long position) {
     return matches(entry.hash()) || matches(entry.idAt(position));
   }
 
-  ApiException timedOut() {
+  public ApiException timedOut() {
     return new ApiException(
         ErrorCode.NOT_FOUND,
         "none of the newest items begins with %s, and the search has ended after %d s; give a transaction's whole hash, or list the items by time"

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.api.service.Delivered;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.api.service.DeliveryFeed;
+import dev.sorcha.peer.node.api.service.reading.DeliveryFeed;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

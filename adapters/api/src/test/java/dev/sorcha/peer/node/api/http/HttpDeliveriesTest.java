@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.model.DeliveryJson;
-import dev.sorcha.peer.node.api.service.Delivered;
-import dev.sorcha.peer.node.api.service.Feed;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
+import dev.sorcha.peer.node.api.service.reading.Feed;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.node.api.service.Uploads;
+import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import dev.sorcha.peer.wire.node.v1.GetRequest;
 import dev.sorcha.peer.wire.node.v1.GetResponse;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;

@@ -14,6 +14,8 @@ import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.listener.Binding;
+import dev.sorcha.peer.node.api.schema.Content;
+import dev.sorcha.peer.node.api.schema.KnownValues;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;

@@ -14,7 +14,7 @@ import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.health.TopicRules;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.service.HealthProbes;
+import dev.sorcha.peer.node.api.service.admin.HealthProbes;
 import java.io.IOException;
 import java.net.BindException;
 import java.time.Duration;

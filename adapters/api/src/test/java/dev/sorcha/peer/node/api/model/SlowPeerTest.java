@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.Presence;
 import dev.sorcha.peer.node.api.ApiSamples;
-import dev.sorcha.peer.node.api.service.PeerState;
+import dev.sorcha.peer.node.api.service.admin.PeerState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

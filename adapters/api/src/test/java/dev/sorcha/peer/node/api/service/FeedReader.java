@@ -1,6 +1,14 @@
 package dev.sorcha.peer.node.api.service;
 
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.api.service.reading.BodyPrefetcher;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
+import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
+import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.subscribers.Acknowledgements;
+import dev.sorcha.peer.node.api.service.subscribers.LiveSubscribers;
+import dev.sorcha.peer.node.api.service.subscribers.StoredSubscribers;
+import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.topics.Topics;

@@ -5,7 +5,7 @@ import dev.sorcha.peer.node.facts.AuthorityLocation;
 import dev.sorcha.peer.node.network.Issuer;
 import dev.sorcha.peer.node.network.LocalMember;
 import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.peerport.MembershipHandler;
+import dev.sorcha.peer.node.peerport.membership.MembershipHandler;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;

@@ -1,5 +1,6 @@
 /**
  * This node's own ends of tunnels, as Netty channels, and the streams that guests reach them by.
+ * {@code TunnelPort} makes and serves the calls in them.
  */
 @NullMarked
 package dev.sorcha.peer.node.peerport.tunnel;

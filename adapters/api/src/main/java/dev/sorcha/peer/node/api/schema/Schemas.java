@@ -1,0 +1,172 @@
+package dev.sorcha.peer.node.api.schema;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.sorcha.peer.node.api.model.ApiJson;
+import dev.sorcha.peer.node.api.model.NetworkJson;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Describes records in JSON Schema, as {@link ApiJson} writes them. Records of answers have names
+ * and are referred to; those of requests are described in place.
+ */
+public final class Schemas {
+
+  /** Released names of schemas, by their present names. Generated clients have types of both. */
+  private static final Map<String, String> FORMER_NAMES =
+      Map.of(
+          "Invitation", "NetworkInvitation",
+          "InvitationInvitations", "NetworkInvitations",
+          "InvitationInvited", "NetworkInvited");
+
+  /** Records that have replaced another as a call's answer, each with the one that it extends. */
+  private static final Map<Class<?>, Class<?>> BASES =
+      Map.of(NetworkJson.ChangedRights.class, NetworkJson.Members.class);
+
+  private final Map<String, Object> named = new TreeMap<>();
+  private final Map<String, Class<?>> owners = new LinkedHashMap<>();
+
+  /** Returns the schemas to which the others refer, by name. */
+  public Map<String, Object> named() {
+    return named;
+  }
+
+  /** Describes a document of a request. A nullable member may be absent. */
+  public Map<String, Object> request(Class<?> document) {
+    return object(document, true);
+  }
+
+  /** Describes a document of an answer. */
+  public Map<String, Object> answer(Class<?> document) {
+    return of(document);
+  }
+
+  private Map<String, Object> of(Type type) {
+    if (type instanceof ParameterizedType generic) {
+      Type last = generic.getActualTypeArguments()[generic.getActualTypeArguments().length - 1];
+      return Collection.class.isAssignableFrom((Class<?>) generic.getRawType())
+          ? schema("type", "array", "items", of(last))
+          : schema("type", "object", "additionalProperties", of(last));
+    }
+    Class<?> plain = (Class<?>) type;
+    if (plain == String.class) {
+      return schema("type", "string");
+    }
+    if (plain == boolean.class || plain == Boolean.class) {
+      return schema("type", "boolean");
+    }
+    if (plain == int.class || plain == Integer.class) {
+      return schema("type", "integer", "format", "int32");
+    }
+    if (plain == long.class || plain == Long.class) {
+      return schema("type", "integer", "format", "int64");
+    }
+    if (plain == double.class || plain == Double.class) {
+      return schema("type", "number");
+    }
+    if (plain == Map.class) {
+      return schema("type", "object");
+    }
+    if (plain.isRecord()) {
+      return reference(plain);
+    }
+    if (plain.isSealed()) {
+      return schema(
+          "oneOf", Stream.of(plain.getPermittedSubclasses()).map(this::reference).toList());
+    }
+    throw new IllegalStateException("no schema for " + plain);
+  }
+
+  private Map<String, Object> reference(Class<?> type) {
+    String name = name(type);
+    Class<?> owner = owners.putIfAbsent(name, type);
+    if (owner == null) {
+      Map<String, Object> schema = object(type, false);
+      named.put(name, schema);
+      // It is a copy, because some generators create no type for a mere reference.
+      Optional.ofNullable(FORMER_NAMES.get(name)).ifPresent(former -> named.put(former, schema));
+    } else if (owner != type) {
+      throw new IllegalStateException(type + " and " + owner + " have the same name");
+    }
+    return schema("$ref", "#/components/schemas/" + name);
+  }
+
+  /** Returns the name of the record, preceded by that of the class around it. */
+  private static String name(Class<?> type) {
+    Class<?> around = type.getEnclosingClass();
+    String name = (around == null ? "" : around.getSimpleName()) + type.getSimpleName();
+    return name.replaceAll("Json|Routes?", "").replaceAll("^(\\w+)\\1$", "$1");
+  }
+
+  private Map<String, Object> object(Class<?> type, boolean isRequest) {
+    Map<String, Object> properties = new LinkedHashMap<>();
+    List<String> required = new ArrayList<>();
+    Set<String> nullables = NullableComponents.of(type);
+    Optional<Class<?>> base = Optional.ofNullable(BASES.get(type));
+    List<String> inherited =
+        base.stream()
+            .flatMap(it -> Stream.of(it.getRecordComponents()))
+            .map(RecordComponent::getName)
+            .toList();
+    for (RecordComponent part : type.getRecordComponents()) {
+      if (inherited.contains(part.getName())) {
+        continue;
+      }
+      Map<String, Object> schema = of(part.getGenericType());
+      KnownValues.of(name(type), part.getName())
+          .ifPresent(values -> schema.put(KnownValues.KEYWORD, values));
+      boolean nullable = nullables.contains(part.getName());
+      boolean optional = nullable && (isRequest || isLeftOut(part, type));
+      if (!optional) {
+        required.add(part.getName());
+      }
+      properties.put(part.getName(), nullable && !optional ? orNull(schema) : schema);
+    }
+    Map<String, Object> object = schema("type", "object", "properties", properties);
+    if (!required.isEmpty()) {
+      object.put("required", required);
+    }
+    return base.map(it -> schema("allOf", List.of(reference(it), object))).orElse(object);
+  }
+
+  /** Whether the writer leaves out a null member. */
+  private static boolean isLeftOut(RecordComponent part, Class<?> type) {
+    return Stream.<AnnotatedElement>of(part.getAccessor(), type)
+        .map(element -> Optional.ofNullable(element.getAnnotation(JsonInclude.class)))
+        .flatMap(Optional::stream)
+        .anyMatch(include -> include.value() == JsonInclude.Include.NON_NULL);
+  }
+
+  private static Map<String, Object> orNull(Map<String, Object> schema) {
+    if (schema.get("type") instanceof String type) {
+      Map<String, Object> either = new LinkedHashMap<>(schema);
+      either.put("type", List.of(type, "null"));
+      return either;
+    }
+    return schema("oneOf", List.of(schema, schema("type", "null")));
+  }
+
+  public static Map<String, Object> schema(String key, Object value) {
+    Map<String, Object> schema = new LinkedHashMap<>();
+    schema.put(key, value);
+    return schema;
+  }
+
+  public static Map<String, Object> schema(
+      String key, Object value, String next, Object nextValue) {
+    Map<String, Object> schema = schema(key, value);
+    schema.put(next, nextValue);
+    return schema;
+  }
+}

@@ -1,0 +1,62 @@
+package dev.sorcha.peer.node.api.service.reading;
+
+import dev.sorcha.peer.node.facts.Gap;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Source of the rows of a stream. Only the stream's thread uses it. */
+public interface Feed extends AutoCloseable {
+
+  /**
+   * Returns the next rows; none after the time-out.
+   *
+   * @throws ApiException with the reason if the stream must end
+   */
+  List<Delivered> next(Duration time) throws InterruptedException;
+
+  /**
+   * Checks that the stream may continue, without taking rows.
+   *
+   * @throws ApiException with the reason if the stream must end
+   */
+  default void requireOpen() {}
+
+  /**
+   * Returns the gap that follows the last row, and that the next one will report. Any thread may
+   * call it.
+   */
+  default Optional<Gap> pendingGap() {
+    return Optional.empty();
+  }
+
+  /**
+   * Called before each row of the last batch is written.
+   *
+   * @return whether to write it
+   * @throws ApiException with the reason if the stream must end; the row is not written
+   */
+  boolean sending(Delivered row);
+
+  /**
+   * Returns how often a shared subscriber's row was given to workers since the node's start, this
+   * time included; 0 if the rows are not shared.
+   */
+  default int deliveries(Delivered row) {
+    return 0;
+  }
+
+  /**
+   * Called before a row is written without its bytes, which is right only if they were pruned.
+   *
+   * @throws ApiException with the gap if reading them has revealed damage
+   */
+  default void requireUndamaged(Delivered row) {}
+
+  /** Called after a row of the last batch was written. */
+  void written(Delivered row);
+
+  /** Called at the end of the stream. */
+  @Override
+  void close();
+}

@@ -1,0 +1,165 @@
+package dev.sorcha.peer.node.api.service.reading;
+
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.api.service.Backend;
+import dev.sorcha.peer.node.store.large.OpenBody;
+import dev.sorcha.peer.node.topics.Topics;
+import dev.sorcha.peer.node.topics.envelope.Envelope;
+import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.node.topics.envelope.EnvelopeOutline;
+import dev.sorcha.peer.node.topics.envelope.EnvelopeOutline.Body;
+import dev.sorcha.peer.node.topics.envelope.EnvelopeOutline.Slot;
+import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
+import dev.sorcha.peer.node.topics.envelope.Payload;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
+import dev.sorcha.peer.node.topics.order.Origin;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the content of rows. It keeps one envelope in memory, and a few small ones after it. An
+ * envelope above 1 MiB stays on the disk, so read its payloads before opening the next one. One
+ * thread uses it.
+ */
+public final class MessageOpener implements AutoCloseable {
+
+  private static final int MAX_READ_AHEAD_BYTES = 32 << 10;
+
+  private final DeliveryReader reader;
+  private final Topics topics;
+  private final int maxLoadedBytes;
+
+  private final Map<TxId, Transaction> ahead = new HashMap<>();
+  private @Nullable Opened current;
+  private Optional<OpenBody> file = Optional.empty();
+
+  private record Opened(TxId hash, Origin origin, EnvelopeHeader header, List<Slot> slots) {}
+
+  MessageOpener(DeliveryReader reader, Topics topics, int maxLoadedBytes) {
+    this.reader = reader;
+    this.topics = topics;
+    this.maxLoadedBytes = maxLoadedBytes;
+  }
+
+  /**
+   * Reads the first envelopes of these rows at once, while they are small and follow each other in
+   * the log. Each would otherwise cost a search and a turn of the store's thread.
+   */
+  public void readAhead(List<Delivered> rows) {
+    List<TxId> ids = new ArrayList<>();
+    long sequence = 0;
+    long bytes = 0;
+    for (Delivered row : rows) {
+      IndexEntry entry = row.message().orElseThrow();
+      if (entry.sequence() != sequence) {
+        bytes += entry.sizeBytes();
+        if (bytes > MAX_READ_AHEAD_BYTES || (!ids.isEmpty() && entry.sequence() != sequence + 1)) {
+          break;
+        }
+        ids.add(entry.hash());
+        sequence = entry.sequence();
+      }
+    }
+    ahead.clear();
+    reader.findStored(ids).forEach(body -> ahead.put(body.id(), body));
+  }
+
+  /**
+   * Returns the message of a row that is about to be written; empty if the feed has taken it back.
+   *
+   * @throws ApiException with the reason if the stream must end
+   */
+  public Optional<OpenedMessage> next(Feed feed, Delivered row) {
+    Optional<OpenedMessage> message = open(row, feed.deliveries(row));
+    if (message.isEmpty()) {
+      feed.requireUndamaged(row);
+    }
+    return message.filter(_ -> feed.sending(row));
+  }
+
+  /** Returns the message of a row; empty if neither this node nor a linked peer has its bytes. */
+  public Optional<OpenedMessage> open(Delivered row, int deliveries) {
+    return LargeEnvelope.unlessGone(() -> read(row, deliveries, true));
+  }
+
+  /** Like {@link #open}, but it neither asks peers nor waits for a body that is missing. */
+  public Optional<OpenedMessage> openStored(IndexEntry entry, long position) {
+    return LargeEnvelope.unlessGone(() -> read(Delivered.of(entry, position), 0, false));
+  }
+
+  private Optional<OpenedMessage> read(Delivered row, int deliveries, boolean mayRecover) {
+    IndexEntry entry = row.message().orElseThrow();
+    Opened envelope =
+        current != null && current.hash().equals(entry.hash()) ? current : load(entry, mayRecover);
+    if (envelope == null) {
+      return Optional.empty();
+    }
+    int index = (int) (row.sequence() - entry.first());
+    Slot slot = envelope.slots().get(index);
+    Body body = slot.body().get();
+    if (entry.sizeBytes() > Frame.MAX_WHOLE && body.payload().size() <= maxLoadedBytes) {
+      body = new Body(body.headers(), Payload.of(body.payload().readAll()), body.sizeBytes());
+    }
+    return Optional.of(
+        new OpenedMessage(
+            row,
+            entry,
+            envelope.origin(),
+            envelope.header(),
+            index,
+            slot.application(),
+            slot.requestId(),
+            slot.requestIndex(),
+            body,
+            deliveries));
+  }
+
+  private @Nullable Opened load(IndexEntry entry, boolean mayRecover) {
+    close();
+    if (entry.sizeBytes() > Frame.MAX_WHOLE) {
+      file = reader.openBody(entry.hash());
+      current =
+          LargeEnvelope.open(entry, file, reader, topics, mayRecover)
+              .map(bytes -> unpack(entry, EnvelopeOutline.scan(bytes)))
+              .orElse(null);
+      return current;
+    }
+    Optional<Transaction> body =
+        Optional.ofNullable(ahead.remove(entry.hash()))
+            .or(() -> reader.findStored(entry.hash()))
+            .or(() -> Backend.read(() -> topics.copyOf(entry)))
+            .or(() -> mayRecover ? reader.recover(entry.hash()) : Optional.empty());
+    try {
+      // The hash proves that these are the bytes whose signature the indexer has checked.
+      current =
+          body.isEmpty()
+              ? null
+              : unpack(entry, EnvelopeOutline.of(Envelope.parse(body.get().bytes())));
+      return current;
+    } catch (InvalidEnvelopeException mismatch) {
+      throw new IllegalStateException("the topic index names no envelope: " + entry, mismatch);
+    }
+  }
+
+  private Opened unpack(IndexEntry entry, EnvelopeOutline envelope) {
+    return new Opened(
+        entry.hash(),
+        topics.originOf(envelope.key()).in(envelope.header().topic()),
+        envelope.header(),
+        envelope.slots());
+  }
+
+  /** Frees the envelope. The opener can be used again. */
+  @Override
+  public void close() {
+    current = null;
+    file.ifPresent(OpenBody::close);
+    file = Optional.empty();
+  }
+}

@@ -1,0 +1,133 @@
+package dev.sorcha.peer.node.api.service.subscribers;
+
+import dev.sorcha.peer.node.api.service.ApiException;
+import dev.sorcha.peer.node.api.service.Backend;
+import dev.sorcha.peer.node.api.service.ErrorCode;
+import dev.sorcha.peer.node.api.service.reading.CursorFeed;
+import dev.sorcha.peer.node.api.service.reading.Delivered;
+import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
+import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.reading.LogRows;
+import dev.sorcha.peer.node.api.service.reading.MessageQuery;
+import dev.sorcha.peer.node.api.service.reading.NamedFeeds;
+import dev.sorcha.peer.node.api.service.reading.RowSource;
+import dev.sorcha.peer.node.api.service.reading.SharingTerms;
+import dev.sorcha.peer.node.facts.ShareOwner;
+import dev.sorcha.peer.node.facts.Subscriber;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Opens the streams of named subscribers, and creates a subscriber with its first stream.
+ *
+ * <p>A name has one live stream, the newest, unless its streams share the rows. Rationale: a second
+ * stream usually comes from the same application after a crash, and the node may need seconds to
+ * notice that the first connection is dead. A refusal would make the application wait for that.
+ */
+public final class Subscriptions implements NamedFeeds {
+
+  private final Backend backend;
+  private final RowSource log;
+  private final StoredSubscribers stored;
+  private final LiveSubscribers live;
+
+  public Subscriptions(
+      Backend backend, DeliveryReader reader, StoredSubscribers stored, LiveSubscribers live) {
+    this.backend = backend;
+    this.log = new LogRows(reader);
+    this.stored = stored;
+    this.live = live;
+  }
+
+  /**
+   * Opens a stream after the subscriber's cursor and ends its previous one.
+   *
+   * @param after cursor of a new subscriber; 0 for the oldest stored transaction, or empty to start
+   *     with new deliveries. Ignored for an existing one
+   * @throws ApiException with BAD_SUBSCRIBER, TOO_MANY_SUBSCRIBERS, SUBSCRIBER_SUSPENDED or
+   *     CURSOR_TOO_OLD
+   */
+  public Feed begin(ShareOwner caller, String name, OptionalLong after) {
+    return begin(caller, log, name, after, MessageQuery.MIN_WINDOW);
+  }
+
+  @Override
+  public Feed begin(
+      ShareOwner caller, RowSource source, String name, OptionalLong after, int window) {
+    return attach(caller, source, name, after, opening -> live.attachExclusive(opening, window));
+  }
+
+  /**
+   * Opens a stream that shares the rows after the subscriber's cursor with other such streams. Ends
+   * a stream that does not share them.
+   *
+   * @param after as for {@link #begin}
+   * @throws ApiException as {@link #begin}
+   */
+  public Feed join(ShareOwner caller, String name, OptionalLong after, SharingTerms terms) {
+    return join(caller, log, name, after, terms);
+  }
+
+  @Override
+  public Feed join(
+      ShareOwner caller, RowSource source, String name, OptionalLong after, SharingTerms terms) {
+    return attach(caller, source, name, after, opening -> live.attachShared(opening, terms));
+  }
+
+  private Feed attach(
+      ShareOwner caller,
+      RowSource source,
+      String name,
+      OptionalLong after,
+      Function<LiveSubscribers.Opening, Optional<Feed>> attachment) {
+    while (true) {
+      long restarts = live.restarts();
+      Subscriber kept = open(caller, source, name, after);
+      CursorFeed rows = stored.rowsOf(source, kept);
+      Optional<Feed> feed =
+          attachment.apply(
+              new LiveSubscribers.Opening(restarts, kept, source, rows, row -> marked(kept, row)));
+      if (feed.isPresent()) {
+        return feed.get();
+      }
+    }
+  }
+
+  private Delivered marked(Subscriber kept, Delivered row) {
+    if (!row.isRetry()) {
+      return row.after(kept.rewind());
+    }
+    long sentThrough = live.sentThrough(kept.name());
+    return stored.isOvertaken(kept.name(), row, sentThrough) ? row.asOvertaken() : row;
+  }
+
+  /** Returns the subscriber, which may be a new one, unless it is suspended. */
+  private Subscriber open(ShareOwner caller, RowSource source, String name, OptionalLong after) {
+    StoredSubscribers.requireName(name);
+    long start = after.orElseGet(source::newest);
+    if (stored.find(name).isEmpty()) {
+      // Checked before the subscriber is created: with an invalid cursor it could never start.
+      source.requireStart(start);
+      if (!source.topics().isEmpty()) {
+        stored.awaitSaved(start);
+      }
+    }
+    long pruned = source.prunedAtStart(start);
+    CompletableFuture<Optional<Subscriber>> opening =
+        live.write(
+            () -> backend.store().subscribers().open(caller, name, start, pruned, source.topics()));
+    Subscriber kept =
+        backend
+            .await(opening)
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorCode.TOO_MANY_SUBSCRIBERS,
+                    "the node has no room for another subscriber of this application; remove an"
+                        + " unused one"));
+    StoredSubscribers.requireSource(kept, source);
+    stored.requireNotSuspended(kept);
+    return kept;
+  }
+}

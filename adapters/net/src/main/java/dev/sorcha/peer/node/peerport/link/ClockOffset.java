@@ -1,0 +1,12 @@
+package dev.sorcha.peer.node.peerport.link;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The difference between this machine's clock and those of linked peers.
+ *
+ * @param ahead how far this clock is ahead of the peers' median; empty if no peer sent its time
+ * @param peers number of peers in the median
+ */
+public record ClockOffset(Optional<Duration> ahead, int peers) {}
