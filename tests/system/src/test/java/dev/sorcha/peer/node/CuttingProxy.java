@@ -1,64 +1,34 @@
 package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.support.TcpRelay;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** A proxy that cuts every connection after some time. */
-final class CuttingProxy implements AutoCloseable {
+final class CuttingProxy extends TcpRelay {
 
-  private final ServerSocket listener;
   private final PeerAddress target;
   private final Duration life;
 
   CuttingProxy(PeerAddress target, Duration life) throws IOException {
-    this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     this.target = target;
     this.life = life;
-    Thread.ofVirtual().start(this::accept);
+    start();
   }
 
   PeerAddress address() {
-    return new PeerAddress("127.0.0.1", listener.getLocalPort());
-  }
-
-  private void accept() {
-    while (!listener.isClosed()) {
-      try {
-        Socket near = listener.accept();
-        Socket far = new Socket(target.host(), target.port());
-        Thread.ofVirtual().start(() -> copy(near, far));
-        Thread.ofVirtual().start(() -> copy(far, near));
-        Thread.ofVirtual().start(() -> cut(near, far));
-      } catch (IOException closed) {
-        // The test has ended, or the target closed the connection.
-      }
-    }
-  }
-
-  private static void copy(Socket from, Socket to) {
-    try (from;
-        to) {
-      from.getInputStream().transferTo(to.getOutputStream());
-    } catch (IOException cut) {
-      // The expected cut.
-    }
-  }
-
-  private void cut(Socket near, Socket far) {
-    try (near;
-        far) {
-      Thread.sleep(life);
-    } catch (IOException | InterruptedException over) {
-      Thread.currentThread().interrupt();
-    }
+    return new PeerAddress("127.0.0.1", port());
   }
 
   @Override
-  public void close() throws IOException {
-    listener.close();
+  protected void connect(Socket near, Socket far) throws IOException {
+    far.connect(new InetSocketAddress(target.host(), target.port()));
+    CompletableFuture.delayedExecutor(life.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> closeBoth(near, far));
   }
 }

@@ -1,10 +1,11 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.support.TcpRelay;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -15,9 +16,8 @@ import java.util.function.IntUnaryOperator;
 /**
  * A SOCKS proxy (versions 4, 4a and 5, without credentials) that records the requested addresses.
  */
-final class SocksProxy implements AutoCloseable {
+final class SocksProxy extends TcpRelay {
 
-  private final ServerSocket listener;
   private final Queue<String> asked = new ConcurrentLinkedQueue<>();
   private final IntUnaryOperator ports;
 
@@ -30,12 +30,7 @@ final class SocksProxy implements AutoCloseable {
    */
   SocksProxy(IntUnaryOperator ports) throws IOException {
     this.ports = ports;
-    this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    Thread.ofVirtual().start(this::accept);
-  }
-
-  int port() {
-    return listener.getLocalPort();
+    start();
   }
 
   /** Returns the requested addresses as HOST:PORT. */
@@ -43,55 +38,35 @@ final class SocksProxy implements AutoCloseable {
     return List.copyOf(asked);
   }
 
-  private void accept() {
-    while (!listener.isClosed()) {
-      try {
-        Socket near = listener.accept();
-        Thread.ofVirtual().start(() -> serve(near));
-      } catch (IOException closed) {
-        // The test has ended.
-      }
+  @Override
+  protected void connect(Socket near, Socket far) throws IOException {
+    DataInputStream in = new DataInputStream(near.getInputStream());
+    OutputStream out = near.getOutputStream();
+    byte[] granted;
+    String host;
+    int port;
+    if (in.readByte() == 4) {
+      in.readByte();
+      port = in.readUnsignedShort();
+      byte[] address = in.readNBytes(4);
+      text(in);
+      boolean named = address[0] == 0 && address[1] == 0 && address[2] == 0;
+      host = named ? text(in) : InetAddress.getByAddress(address).getHostAddress();
+      granted = new byte[] {0, 90, 0, 0, 0, 0, 0, 0};
+    } else {
+      in.readNBytes(in.readUnsignedByte());
+      out.write(new byte[] {5, 0});
+      in.readNBytes(3);
+      host =
+          in.readByte() == 1
+              ? InetAddress.getByAddress(in.readNBytes(4)).getHostAddress()
+              : new String(in.readNBytes(in.readUnsignedByte()), StandardCharsets.US_ASCII);
+      port = in.readUnsignedShort();
+      granted = new byte[] {5, 0, 0, 1, 0, 0, 0, 0, 0, 0};
     }
-  }
-
-  private void serve(Socket near) {
-    try (near) {
-      DataInputStream in = new DataInputStream(near.getInputStream());
-      OutputStream out = near.getOutputStream();
-      byte[] granted;
-      String host;
-      int port;
-      if (in.readByte() == 4) {
-        in.readByte();
-        port = in.readUnsignedShort();
-        byte[] address = in.readNBytes(4);
-        text(in);
-        boolean named = address[0] == 0 && address[1] == 0 && address[2] == 0;
-        host = named ? text(in) : InetAddress.getByAddress(address).getHostAddress();
-        granted = new byte[] {0, 90, 0, 0, 0, 0, 0, 0};
-      } else {
-        in.readNBytes(in.readUnsignedByte());
-        out.write(new byte[] {5, 0});
-        in.readNBytes(3);
-        host =
-            in.readByte() == 1
-                ? InetAddress.getByAddress(in.readNBytes(4)).getHostAddress()
-                : new String(in.readNBytes(in.readUnsignedByte()), StandardCharsets.US_ASCII);
-        port = in.readUnsignedShort();
-        granted = new byte[] {5, 0, 0, 1, 0, 0, 0, 0, 0, 0};
-      }
-      asked.add(host + ":" + port);
-      try (Socket far = new Socket(host, ports.applyAsInt(port))) {
-        out.write(granted);
-        Thread back = Thread.ofVirtual().start(() -> copy(far, near));
-        copy(near, far);
-        back.join();
-      }
-    } catch (IOException over) {
-      // A normal end of a connection.
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-    }
+    asked.add(host + ":" + port);
+    far.connect(new InetSocketAddress(host, ports.applyAsInt(port)));
+    out.write(granted);
   }
 
   /** Reads a text up to a zero byte. */
@@ -101,19 +76,5 @@ final class SocksProxy implements AutoCloseable {
       text.append((char) next);
     }
     return text.toString();
-  }
-
-  private static void copy(Socket from, Socket to) {
-    try {
-      from.getInputStream().transferTo(to.getOutputStream());
-      to.shutdownOutput();
-    } catch (IOException over) {
-      // A normal end of a connection.
-    }
-  }
-
-  @Override
-  public void close() throws IOException {
-    listener.close();
   }
 }
