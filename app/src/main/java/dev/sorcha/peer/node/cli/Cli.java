@@ -138,15 +138,7 @@ public final class Cli {
       console.out().print(RootHelp.text(console.colour()));
       return ExitCode.OK;
     }
-    Optional<PlainCall> plain = PlainCall.of(console, arguments);
-    if (plain.isEmpty()) {
-      return commandLine(console, arguments).execute(arguments);
-    }
-    try {
-      return plain.get().command().call();
-    } catch (Exception failure) {
-      return failed(console, failure, plain.get().hints(), arguments);
-    }
+    return commandLine(console, arguments).execute(arguments);
   }
 
   /** Returns the parser for these arguments. Without arguments, it knows every command. */

@@ -27,7 +27,6 @@ final class CommandTraining {
             List.of("health"),
             List.of("health", "--probe"),
             List.of("submit", folder + "/node.json"),
-            // These need picocli.
             List.of("peers"),
             List.of("outbox"),
             List.of("events"))) {

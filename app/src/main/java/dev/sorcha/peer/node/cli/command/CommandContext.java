@@ -7,4 +7,4 @@ import dev.sorcha.peer.node.cli.terminal.Console;
  *
  * @param node the options that select a node; they keep their defaults if the command has none
  */
-public record CommandContext(Console console, NodeOptions node) {}
+record CommandContext(Console console, NodeOptions node) {}

@@ -10,7 +10,6 @@ import dev.sorcha.peer.node.cli.client.RunningNodes;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
-import dev.sorcha.peer.node.config.PathText;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,27 +69,6 @@ public final class NodeOptions {
     NodeOptions options = new NodeOptions();
     options.dataDir = folder;
     return options;
-  }
-
-  /**
-   * Reads the options without picocli.
-   *
-   * @param given values by the names of their options
-   * @throws IllegalArgumentException if one is not a path
-   */
-  public static NodeOptions of(Map<String, String> environment, Map<String, String> given) {
-    NodeOptions options = new NodeOptions();
-    options.dataDir = path("--data-dir", given, environment).orElse(options.dataDir);
-    options.api = given.get("--api");
-    options.apiCa = path("--api-ca", given, environment).orElse(null);
-    options.tokenFile = path("--token-file", given, environment).orElse(null);
-    return options;
-  }
-
-  private static Optional<Path> path(
-      String option, Map<String, String> given, Map<String, String> environment) {
-    return Optional.ofNullable(given.getOrDefault(option, variable(option, environment)))
-        .map(PathText::parse);
   }
 
   /** Returns the value that the environment has for an option, or null. */

@@ -33,7 +33,7 @@ public abstract class Subcommand implements Callable<Integer> {
     // The help of a subcommand lists its own options before those that it inherits.
     parser.getSubcommands().values().forEach(child -> setUp(child, context));
     if (parser.getCommand() instanceof Subcommand command) {
-      command.setContext(context);
+      command.context = context;
       command.configure(parser);
     }
   }
@@ -57,10 +57,6 @@ public abstract class Subcommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     return run();
-  }
-
-  protected final void setContext(CommandContext context) {
-    this.context = context;
   }
 
   final CommandContext context() {

@@ -11,12 +11,6 @@ public final class TableOutput {
       description = "Output format (default: table).")
   private TableOrJson format = TableOrJson.TABLE;
 
-  public static TableOutput of(TableOrJson format) {
-    TableOutput output = new TableOutput();
-    output.format = format;
-    return output;
-  }
-
   public TableOrJson format() {
     return format;
   }

@@ -13,12 +13,6 @@ public final class TextOutput {
       description = "Output format (default: text).")
   private TextOrJson format = TextOrJson.TEXT;
 
-  public static TextOutput of(TextOrJson format) {
-    TextOutput output = new TextOutput();
-    output.format = format;
-    return output;
-  }
-
   /**
    * Returns a result in the chosen format.
    *

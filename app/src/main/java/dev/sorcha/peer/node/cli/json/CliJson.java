@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Reads JSON, and prints it on one line.
  *
- * <p>Trees are read and written token by token, because starting a mapper costs a command 0.1 s of
+ * <p>Trees are read and written token by token, because starting a mapper costs a command 0.2 s of
  * CPU time. Only unusual values need the mapper.
  */
 public final class CliJson {

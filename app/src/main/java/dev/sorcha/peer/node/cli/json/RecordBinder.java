@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts between JSON trees and the records of the API. It replaces Jackson's mapper, whose start
- * would cost every command 0.1 s of CPU time.
+ * would cost a command 0.2 to 0.5 s of CPU time, even with the start-up cache.
  *
  * <p>Reading is lenient, because the node may be older or newer than the command. Unknown members
  * are ignored. A missing or null member becomes zero, false, or an empty string, list or map; a

@@ -4,7 +4,6 @@ import dev.sorcha.peer.node.api.model.HealthJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
-import dev.sorcha.peer.node.cli.command.CommandContext;
 import dev.sorcha.peer.node.cli.command.TextOrJson;
 import dev.sorcha.peer.node.cli.command.WatchableCommand;
 import dev.sorcha.peer.node.cli.json.Document;
@@ -16,8 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -65,31 +62,6 @@ public final class HealthCommand extends WatchableCommand {
       paramLabel = "SECONDS",
       description = "Wait until the node is healthy, 0..3600 (default: 0, check once).")
   private int wait;
-
-  /**
-   * Creates the command without picocli. It is empty unless the options select exactly one format
-   * or none.
-   */
-  public static Optional<HealthCommand> plain(
-      CommandContext context, String format, Set<String> flags) {
-    HealthCommand command = new HealthCommand();
-    command.setContext(context);
-    Format form = new Format();
-    switch (format + String.join("", flags)) {
-      case "" -> {
-        return Optional.of(command);
-      }
-      case "text" -> form.output = TextOrJson.TEXT;
-      case "json" -> form.output = TextOrJson.JSON;
-      case "--probe" -> form.probe = true;
-      case "--nagios" -> form.nagios = true;
-      default -> {
-        return Optional.empty();
-      }
-    }
-    command.form = form;
-    return Optional.of(command);
-  }
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {

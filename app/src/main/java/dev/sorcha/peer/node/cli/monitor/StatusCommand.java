@@ -8,8 +8,6 @@ import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.client.OptionalDetails;
-import dev.sorcha.peer.node.cli.command.CommandContext;
-import dev.sorcha.peer.node.cli.command.TableOrJson;
 import dev.sorcha.peer.node.cli.command.TableOutput;
 import dev.sorcha.peer.node.cli.command.WatchableCommand;
 import dev.sorcha.peer.node.cli.json.Document;
@@ -18,7 +16,6 @@ import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Layout;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -29,20 +26,6 @@ import picocli.CommandLine.Mixin;
 public final class StatusCommand extends WatchableCommand {
 
   @Mixin private TableOutput output = new TableOutput();
-
-  /** Returns the command without picocli; empty for an unknown format. */
-  public static Optional<StatusCommand> plain(CommandContext context, String format) {
-    StatusCommand command = new StatusCommand();
-    command.setContext(context);
-    switch (format) {
-      case "", "table" -> {}
-      case "json" -> command.output = TableOutput.of(TableOrJson.JSON);
-      default -> {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(command);
-  }
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {

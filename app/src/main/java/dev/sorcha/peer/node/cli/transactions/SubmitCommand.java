@@ -4,11 +4,9 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
-import dev.sorcha.peer.node.cli.command.CommandContext;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.PayloadInput;
 import dev.sorcha.peer.node.cli.command.Sender;
-import dev.sorcha.peer.node.cli.command.TextOrJson;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.command.TimeConverter;
 import dev.sorcha.peer.node.cli.command.UsageException;
@@ -25,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,22 +127,6 @@ public final class SubmitCommand extends NodeCommand {
       paramLabel = "FILE",
       description = "Files to read, - for standard input.")
   private List<Path> files = new ArrayList<>();
-
-  /** Returns the command without picocli; empty for an unknown format. */
-  public static Optional<SubmitCommand> plain(
-      CommandContext context, String format, List<Path> files) {
-    SubmitCommand command = new SubmitCommand();
-    command.setContext(context);
-    command.files = files;
-    switch (format) {
-      case "", "text" -> {}
-      case "json" -> command.output = TextOutput.of(TextOrJson.JSON);
-      default -> {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(command);
-  }
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
