@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.support.TcpRelay;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.ExecutorService;
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A TCP relay on loopback with a delay, and with a rate that all its connections share. */
-public final class EmulatedLine implements AutoCloseable {
+public final class EmulatedLine extends TcpRelay {
 
   /** The address from which the far end sees the connections come. */
   static final String SOURCE = "127.0.0.9";
@@ -34,7 +34,6 @@ public final class EmulatedLine implements AutoCloseable {
     }
   }
 
-  private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Direction up = new Direction();
   private final Direction down = new Direction();
   private final Speed speed;
@@ -43,11 +42,7 @@ public final class EmulatedLine implements AutoCloseable {
   public EmulatedLine(Speed speed, int target) throws IOException {
     this.speed = speed;
     this.target = target;
-    Thread.ofVirtual().start(this::accept);
-  }
-
-  public int port() {
-    return listener.getLocalPort();
+    start();
   }
 
   /** Returns the bytes of the direction that has carried fewer. */
@@ -55,29 +50,17 @@ public final class EmulatedLine implements AutoCloseable {
     return Math.min(up.bytes.get(), down.bytes.get());
   }
 
-  private void accept() {
-    try {
-      while (true) {
-        Socket near = listener.accept();
-        Thread.ofVirtual().start(() -> serve(near));
-      }
-    } catch (IOException closed) {
-      // The test has ended.
-    }
+  @Override
+  protected void connect(Socket near, Socket far) throws IOException, InterruptedException {
+    // TCP's own handshake takes a round trip.
+    TimeUnit.NANOSECONDS.sleep(2 * speed.oneWayNanos);
+    far.bind(new InetSocketAddress(InetAddress.ofLiteral(SOURCE), 0));
+    far.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
   }
 
-  private void serve(Socket near) {
-    try (near;
-        Socket far = new Socket()) {
-      // TCP's own handshake takes a round trip.
-      TimeUnit.NANOSECONDS.sleep(2 * speed.oneWayNanos);
-      far.bind(new InetSocketAddress(InetAddress.ofLiteral(SOURCE), 0));
-      far.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
-      Thread.ofVirtual().start(() -> up.carry(near, far));
-      down.carry(far, near);
-    } catch (IOException | InterruptedException ended) {
-      // The dialler sees a closed connection.
-    }
+  @Override
+  protected void carry(Socket from, Socket to) throws IOException {
+    (from.getLocalPort() == port() ? up : down).carry(from, to);
   }
 
   private final class Direction {
@@ -85,7 +68,7 @@ public final class EmulatedLine implements AutoCloseable {
     final AtomicLong bytes = new AtomicLong();
     private long freeAt = System.nanoTime();
 
-    void carry(Socket from, Socket to) {
+    void carry(Socket from, Socket to) throws IOException {
       byte[] buffer = new byte[SEGMENT_BYTES];
       try (to;
           ExecutorService inOrder =
@@ -96,8 +79,6 @@ public final class EmulatedLine implements AutoCloseable {
           long arrival = reserve(read);
           var _ = inOrder.submit(() -> deliver(segment, arrival, to));
         }
-      } catch (IOException ended) {
-        // Closing the other socket passes this on.
       }
     }
 
@@ -116,10 +97,5 @@ public final class EmulatedLine implements AutoCloseable {
       to.getOutputStream().write(segment);
       return bytes.addAndGet(segment.length);
     }
-  }
-
-  @Override
-  public void close() throws IOException {
-    listener.close();
   }
 }

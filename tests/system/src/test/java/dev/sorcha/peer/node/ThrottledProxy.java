@@ -1,17 +1,17 @@
 package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.support.TcpRelay;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /** A proxy with limited bytes per second in each direction and small buffers. */
-public final class ThrottledProxy implements AutoCloseable {
+public final class ThrottledProxy extends TcpRelay {
 
   private static final int BUFFER = 16 << 10;
 
@@ -20,22 +20,19 @@ public final class ThrottledProxy implements AutoCloseable {
    */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  private final ServerSocket listener;
   private final PeerAddress target;
   private final long bytesPerSecond;
   private final LongAdder carried = new LongAdder();
 
   public ThrottledProxy(PeerAddress target, long bytesPerSecond) throws IOException {
-    this.listener = new ServerSocket();
-    this.listener.setReceiveBufferSize(BUFFER);
-    this.listener.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
+    listener.setReceiveBufferSize(BUFFER);
     this.target = target;
     this.bytesPerSecond = bytesPerSecond;
-    Thread.ofPlatform().daemon().start(this::accept);
+    start();
   }
 
   public PeerAddress address() {
-    return new PeerAddress("127.0.0.1", listener.getLocalPort());
+    return new PeerAddress("127.0.0.1", port());
   }
 
   /** The bytes so far, in both directions. */
@@ -43,25 +40,17 @@ public final class ThrottledProxy implements AutoCloseable {
     return carried.sum();
   }
 
-  private void accept() {
-    while (!listener.isClosed()) {
-      try {
-        Socket near = listener.accept();
-        Socket far = new Socket();
-        far.setReceiveBufferSize(BUFFER);
-        // A line does not hold back small packets until earlier ones are acknowledged.
-        near.setTcpNoDelay(true);
-        far.setTcpNoDelay(true);
-        far.connect(new java.net.InetSocketAddress(target.host(), target.port()));
-        Thread.ofPlatform().daemon().start(() -> copy(near, far));
-        Thread.ofPlatform().daemon().start(() -> copy(far, near));
-      } catch (IOException closed) {
-        // The test has ended, or the target closed the connection.
-      }
-    }
+  @Override
+  protected void connect(Socket near, Socket far) throws IOException {
+    far.setReceiveBufferSize(BUFFER);
+    // A line does not hold back small packets until earlier ones are acknowledged.
+    near.setTcpNoDelay(true);
+    far.setTcpNoDelay(true);
+    far.connect(new InetSocketAddress(target.host(), target.port()));
   }
 
-  private void copy(Socket from, Socket to) {
+  @Override
+  protected void carry(Socket from, Socket to) throws IOException, InterruptedException {
     byte[] bytes = new byte[BUFFER];
     try (from;
         to) {
@@ -76,15 +65,6 @@ public final class ThrottledProxy implements AutoCloseable {
         carried.add(read);
         out.write(bytes, 0, read);
       }
-    } catch (IOException gone) {
-      // The connection has ended.
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
     }
-  }
-
-  @Override
-  public void close() throws IOException {
-    listener.close();
   }
 }
