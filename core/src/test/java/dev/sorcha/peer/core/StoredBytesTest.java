@@ -64,7 +64,8 @@ final class StoredBytesTest {
     node.serves(origin, T);
     node.happens(new Input.Kept(T.id(), false, false));
     List<Effect> saved = node.written();
-    assertThat(saved).contains(new Effect.Save(new Change.Keep(T, origin, false, Change.Purpose.COPY)));
+    assertThat(saved)
+        .contains(new Effect.Save(new Change.Keep(T, origin, false, Change.Purpose.COPY)));
     assertThat(events(NodeEvent.Learned.class, saved)).isEmpty();
     assertThat(node.framesTo(origin, saved)).isEmpty();
     assertThat(node.framesTo(other, saved)).isEmpty();

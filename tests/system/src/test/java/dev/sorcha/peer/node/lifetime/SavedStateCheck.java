@@ -46,6 +46,11 @@ final class SavedStateCheck {
     }
   }
 
+  /** A script has deleted the file. */
+  void onFileDeleted() {
+    isAnyConfirmed = false;
+  }
+
   private void check(Node node, Transcript transcript, Facts found) {
     if (isAnyConfirmed && rollbacks == node.history.rollbacks && !possible.contains(found)) {
       transcript.violated(

@@ -64,6 +64,7 @@ final class SkippedRangesTest {
       script.pass(Script.EXCHANGE);
       script.stop(member);
       Folders.delete(member.disk.folder.resolve("history.json"));
+      member.savedState.onFileDeleted();
       script.restart(member);
     });
   }
