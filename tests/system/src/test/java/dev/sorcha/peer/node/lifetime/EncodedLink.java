@@ -15,7 +15,6 @@ import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The real codec at one end of a link. A frame is encoded when it is sent and decoded when it
@@ -29,7 +28,7 @@ final class EncodedLink {
   private final CompactFrames compact;
 
   /** The bytes of the frames that are on their way to this end. */
-  private final Map<Input, byte[]> incoming = new IdentityHashMap<>();
+  private final IdentityHashMap<Input, byte[]> incoming = new IdentityHashMap<>();
 
   EncodedLink(World world, NodeRun run, PeerId peer) {
     this.world = world;
