@@ -191,13 +191,15 @@ final class GapCauses {
         : copy.fate != Fate.EXPIRED || !mustKeepFor(node, copy);
   }
 
-  /** A leaf accounts for a topic from its first grant on, which only right clocks can date. */
+  /**
+   * A leaf accounts for a topic from its first grant on, which is dated as well as the clocks go.
+   */
   private boolean concerns(Copy copy, Node node) {
     long granted = node.isLeaf ? node.rights.firstGrantOf(copy.tracked) : RightsHistory.ALWAYS;
     return copy.storedAt >= granted
-        || (granted != Holdings.NEVER
-            && world.everyNode.stream()
-                .anyMatch(it -> (it == node || !it.isLeaf) && it.clock.wasEverWrong()));
+        || copy.storedAt
+                + clockErrors(world.everyNode.stream().filter(it -> it == node || !it.isLeaf))
+            >= granted;
   }
 
   /** A hub neither lists nor keeps a message for a leaf while that lacks the right. */
@@ -212,11 +214,16 @@ final class GapCauses {
         || world.holdings.copies(node, tracked).stream().allMatch(Copy::isDestroyed);
   }
 
-  /** Time decides where a new node begins, so this needs right clocks. */
+  /**
+   * Time decides where a new node begins, so a copy must be older by more than the clocks' errors.
+   */
   private static boolean predates(Copy copy, Node node) {
-    return copy.storedAt < node.history.joinedAt
-        && !node.clock.wasEverWrong()
-        && !copy.node.clock.wasEverWrong();
+    return copy.storedAt + clockErrors(Stream.of(node, copy.node)) < node.history.joinedAt;
+  }
+
+  /** The most by which the clocks of these nodes together can misdate an event, in nanoseconds. */
+  private static long clockErrors(Stream<Node> nodes) {
+    return nodes.mapToLong(it -> it.clock.changeSince(0).toNanos()).sum();
   }
 
   /** A member keeps what a neighbour has not read beyond its age. */

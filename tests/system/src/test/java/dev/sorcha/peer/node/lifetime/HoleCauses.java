@@ -295,7 +295,8 @@ final class HoleCauses {
         .envelopes()
         .anyMatch(other ->
             isFork(envelope, other)
-                || (envelope.origin().clock.wasEverWrong() && isFork(other, envelope)));
+                || (isFork(other, envelope)
+                    && envelope.origin().clock.changeSince(other.signedAt).isPositive()));
   }
 
   private boolean isFork(SignedEnvelope older, SignedEnvelope newer) {
