@@ -12,6 +12,8 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.disk.FileNames;
+import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.indexing.IndexLimits;
@@ -98,6 +100,33 @@ final class StreamComparisonTest {
     hub.resultOf(hub.topics.release(IndexedNode.ALL, Optional.empty()));
 
     assertThat(hub.delivered()).containsExactly("1:2 began earlier");
+    assertThat(ends("").ends()).isEmpty();
+  }
+
+  @Test
+  void rebuiltIndexAsksOnceForWhatPrecedesItsOldestMessageAndReportsNothing() throws Exception {
+    hub.arrive("1:1");
+    hub.pruneThrough(1);
+    leaf.arrive("1:1 1:2");
+    long now = System.currentTimeMillis();
+    var third = new EnvelopeHeader("stock", 1, 3, 0, 0, now, now);
+    leaf.arrive(IndexedNode.MILL, third);
+    hub.store(IndexedNode.MILL, third);
+    hub.stop();
+    Database.delete(hub.folder.resolve(FileNames.TOPICS));
+    hub.start();
+    connect(hub);
+    hub.pass(1);
+    hub.restart();
+    connect(hub);
+
+    assertThat(offered(3)).containsExactly("1:1", "1:2");
+
+    hub.pass(1);
+    assertThat(hub.topics.facts().unrecovered()).isEmpty();
+    hub.restart();
+    connect(hub);
+
     assertThat(ends("").ends()).isEmpty();
   }
 
@@ -220,7 +249,7 @@ final class StreamComparisonTest {
     }
     List<String> offered = new ArrayList<>();
     for (var lack :
-        ((Comparison.Lacks) perform(hub, new Comparison.FindLacks(targets, true))).lacks()) {
+        ((Comparison.Lacks) perform(hub, new Comparison.FindLacks(targets, false))).lacks()) {
       long after = 0;
       do {
         var offer = (Comparison.Offer) perform(leaf, new Comparison.AskOffer(lack, after));
@@ -229,6 +258,7 @@ final class StreamComparisonTest {
         after = offer.nextAfter();
       } while (after > 0);
     }
+    perform(hub, new Comparison.FindLacks(targets, true));
     return offered;
   }
 

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,34 @@ final class LeafFaultsTest {
           script.pass(Script.EVICTION);
 
           assertThat(readerOf(script, survivor).deliveries.values()).containsExactly("0", "1", "2");
+        });
+  }
+
+  @Test
+  void saleOfALostHubComesBackAlthoughTheSurvivorLosesItsIndexFirst() {
+    check(
+        CHAIN,
+        script -> {
+          Node survivor = script.start();
+          Node lost = script.start();
+          Node shop = script.startLeaf(null);
+          script.publish(shop, 1);
+          script.skip(CHAIN.ownAge().multipliedBy(2));
+          script.stop(survivor);
+          script.publish(shop, 1);
+          script.pass(Script.EVICTION);
+          script.stop(lost);
+          World world = script.lifetime.world;
+          world.remove(lost);
+          script.publish(shop, 1);
+          Tracked newest = script.envelopes().getLast();
+          world.start(survivor);
+          script.awaitAll(survivor, List.of(newest));
+          script.restartWithoutIndex(survivor);
+          script.start();
+          script.pass(Script.EVICTION);
+
+          assertThat(script.envelopes()).allMatch(survivor.history::hasStanding);
         });
   }
 

@@ -271,10 +271,13 @@ public final class TransactionStore implements AutoCloseable {
 
   /** The delivery of the oldest known ID, if the store has forgotten older ones. */
   public Optional<Delivery> oldestRemembered() throws StoreException {
+    return files.log.horizon().marks().ids() == 0 ? Optional.empty() : firstKnown();
+  }
+
+  /** The delivery of the oldest known ID, whose body may be pruned. */
+  public Optional<Delivery> firstKnown() throws StoreException {
     long forgotten = files.log.horizon().marks().ids();
-    return forgotten == 0
-        ? Optional.empty()
-        : deliveriesAfter(forgotten, Long.MAX_VALUE, 1).stream().findFirst();
+    return deliveriesAfter(forgotten, Long.MAX_VALUE, 1).stream().findFirst();
   }
 
   /** Returns one of the newest small transactions, unless that needs the disk. Does not block. */

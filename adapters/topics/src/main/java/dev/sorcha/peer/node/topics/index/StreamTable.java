@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The streams on disk, with a cache. At its limit it forgets the longest idle stream of the origin
@@ -63,10 +64,20 @@ public final class StreamTable {
 
   /** Prepares a stream for an envelope of a key that was replaced. */
   public void noteReplaced(StreamKey key, Origin signer) throws StoreException {
+    change(key, stream -> stream.noteReplaced(signer));
+  }
+
+  /** See {@link OriginStream#confirmBeginning}. */
+  public void confirmBeginning(StreamKey key) throws StoreException {
+    change(key, OriginStream::confirmBeginning);
+  }
+
+  /** The change returns whether it has changed the stream. */
+  private void change(StreamKey key, Predicate<OriginStream> change) throws StoreException {
     file.write(on -> {
       OriginStream cached = cache.get(key);
       OriginStream stream = cached == null ? load(on, key) : cached;
-      if (stream.noteReplaced(signer)) {
+      if (change.test(stream)) {
         write(on, key, stream);
       }
     });
@@ -75,9 +86,11 @@ public final class StreamTable {
   /**
    * Records an envelope in its stream.
    *
-   * @param beganEarlier whether it is the first, and those before it predate this node
+   * @param beganEarlier whether it is the first, and those before it predate this index
+   * @param isRecognisable whether the node would then recognise the previous one by its ID
    */
-  public Placement deliver(VerifiedEnvelope envelope, boolean beganEarlier) throws StoreException {
+  public Placement deliver(VerifiedEnvelope envelope, boolean beganEarlier, boolean isRecognisable)
+      throws StoreException {
     StreamKey key = envelope.stream();
     return file.change(on -> {
       OriginStream cached = cache.get(key);
@@ -85,7 +98,7 @@ public final class StreamTable {
       boolean isNew = stream.isEmpty();
       Placement placement = stream.deliver(envelope);
       if (beganEarlier) {
-        stream.noteBegunEarlier();
+        stream.noteBegunEarlier(isRecognisable);
       }
       cache.putLast(key, stream);
       if (isNew) {

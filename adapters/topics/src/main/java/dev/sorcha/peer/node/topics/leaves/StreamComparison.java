@@ -67,8 +67,9 @@ public final class StreamComparison {
 
   private Comparison.Lacks findLacks(Comparison.FindLacks task, Origin origin, LeafRights rights)
       throws StoreException {
-    long idsSince =
-        context.store().oldestRemembered().map(it -> it.receivedAt().toEpochMilli()).orElse(0L);
+    long firstIdAt =
+        context.store().firstKnown().map(it -> it.receivedAt().toEpochMilli()).orElse(0L);
+    boolean hasForgottenIds = context.store().oldestRemembered().isPresent();
     List<Comparison.Lack> lacks = new ArrayList<>();
     for (Comparison.Target target : task.targets()) {
       Comparison.End end = target.end();
@@ -76,12 +77,13 @@ public final class StreamComparison {
         continue;
       }
       StreamKey key = new StreamKey(origin.id(), end.topic(), true);
+      if (task.isFinal()) {
+        streams.confirmBeginning(key);
+      }
       long indexedSince = Math.max(knownSince, streams.forgottenUntil(key) + 1);
+      var memory = new RecoveryRule.Memory(indexedSince, firstIdAt, hasForgottenIds);
       Optional<Comparison.Lack> lack =
-          streams.read(
-              key,
-              it ->
-                  RecoveryRule.lackOf(it, target, new RecoveryRule.Memory(indexedSince, idsSince)));
+          streams.read(key, it -> RecoveryRule.lackOf(it, target, memory));
       lack.ifPresent(lacks::add);
       boolean predatesIndex = end.time() < indexedSince && streams.read(key, OriginStream::isEmpty);
       if (task.isFinal() && lack.isPresent() && !predatesIndex) {

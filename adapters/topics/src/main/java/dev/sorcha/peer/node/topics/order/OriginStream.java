@@ -46,6 +46,26 @@ public final class OriginStream {
     }
   }
 
+  /** What is known of the messages before the first envelope. */
+  enum Beginning {
+    /** There are none, they predate this index, or their epoch is forgotten. */
+    SETTLED(0),
+    /** They were given up. */
+    LOST(1),
+    /** They predate this index, but the node may never have had them. Only their IDs can tell. */
+    UNCONFIRMED(2);
+
+    private final int code;
+
+    Beginning(int code) {
+      this.code = code;
+    }
+
+    private static Beginning of(int code) {
+      return code == SETTLED.code ? SETTLED : code == UNCONFIRMED.code ? UNCONFIRMED : LOST;
+    }
+  }
+
   /** In the order of their last use, but that of the head is always the last. */
   private final LinkedHashMap<Long, Epoch> epochs = new LinkedHashMap<>();
 
@@ -67,16 +87,28 @@ public final class OriginStream {
   /** See {@link Placement#branch}. */
   private long branch;
 
-  /** Whether the first envelope followed missing ones, and no epoch was forgotten since. */
-  private boolean beganWithLoss;
+  private Beginning beginning = Beginning.SETTLED;
 
-  boolean beganWithLoss() {
-    return beganWithLoss;
+  Beginning beginning() {
+    return beginning;
   }
 
-  /** What preceded the first envelope predates this node, and so is no loss. */
-  public void noteBegunEarlier() {
-    beganWithLoss = false;
+  /**
+   * What preceded the first envelope predates this index, and so is not reported as a loss.
+   *
+   * @param isRecognisable whether the node would recognise the previous envelope by its ID
+   */
+  public void noteBegunEarlier(boolean isRecognisable) {
+    beginning = isRecognisable ? Beginning.UNCONFIRMED : Beginning.SETTLED;
+  }
+
+  /** The origin has offered what precedes the first envelope. Returns whether that is news. */
+  public boolean confirmBeginning() {
+    boolean isNews = beginning == Beginning.UNCONFIRMED;
+    if (isNews) {
+      beginning = Beginning.SETTLED;
+    }
+    return isNews;
   }
 
   public Head head() {
@@ -103,7 +135,7 @@ public final class OriginStream {
     epochs.entrySet().stream()
         .sorted(Comparator.comparingLong(it -> it.getValue().lastTime()))
         .forEach(it -> ranges.addAll(it.getValue().delivered(it.getKey())));
-    for (int i = 0; i < ranges.size() && !beganWithLoss; i++) {
+    for (int i = 0; i < ranges.size() && beginning == Beginning.SETTLED; i++) {
       NumberRange range = ranges.get(i);
       ranges.set(i, new NumberRange(range.epoch(), 1, range.last()));
       if (range.first() <= range.last()) {
@@ -157,7 +189,9 @@ public final class OriginStream {
     Epoch own = Objects.requireNonNullElseGet(epochOf(envelope), Epoch::new);
     boolean isNext = header.firstNumber() > own.highest() && isNewest(envelope);
     List<NumberRange> missing = isNext ? lacking(envelope) : List.of();
-    beganWithLoss |= isEmpty() && !missing.isEmpty();
+    if (isEmpty() && !missing.isEmpty()) {
+      beginning = Beginning.LOST;
+    }
     if (isNext) {
       advance(envelope, missing);
     }
@@ -165,7 +199,7 @@ public final class OriginStream {
     epochs.putLast(header.epoch(), own);
     epochs.putLast(head.epoch(), Objects.requireNonNull(epochs.get(head.epoch())));
     while (epochs.size() > MAX_EPOCHS) {
-      beganWithLoss = false;
+      beginning = Beginning.SETTLED;
       passedUntil = Math.max(passedUntil, epochs.pollFirstEntry().getValue().lastTime());
     }
     // A time from a clock that has been corrected since must not outlast the correction.
@@ -275,7 +309,7 @@ public final class OriginStream {
     epochs.forEach((id, epoch) -> epoch.writeTo(out.putLong(id)));
     out.putInt(head.clockSetbacks());
     out.putLong(startedAt).putLong(arrivedAt).putLong(signer).putInt(generation);
-    return out.putLong(branch).put((byte) (beganWithLoss ? 1 : 0)).array();
+    return out.putLong(branch).put((byte) beginning.code).array();
   }
 
   public static OriginStream decode(byte[] state) {
@@ -299,7 +333,7 @@ public final class OriginStream {
       stream.branch = in.getLong();
     }
     // The state that 0.3.0 wrote ends here.
-    stream.beganWithLoss = in.hasRemaining() && in.get() != 0;
+    stream.beginning = in.hasRemaining() ? Beginning.of(in.get()) : Beginning.SETTLED;
     return stream;
   }
 }

@@ -14,10 +14,16 @@ public final class RecoveryRule {
    * How far back a hub knows what it has had, in Unix milliseconds.
    *
    * @param streamsSince its index has recorded all of the leaf's messages that it got since then
-   * @param idsSince its log has all IDs since then
+   * @param firstIdAt when it got the oldest ID that its log has
+   * @param hasForgottenIds whether it has had older ones
    */
-  public record Memory(long streamsSince, long idsSince) {
-    public static final Memory COMPLETE = new Memory(0, 0);
+  public record Memory(long streamsSince, long firstIdAt, boolean hasForgottenIds) {
+    public static final Memory COMPLETE = new Memory(0, 0, false);
+
+    /** It would recognise every envelope that it has got since then. */
+    long idsSince() {
+      return hasForgottenIds ? firstIdAt : 0;
+    }
   }
 
   private RecoveryRule() {}
@@ -35,7 +41,7 @@ public final class RecoveryRule {
     return Transaction.owning(lines.toString().getBytes(StandardCharsets.UTF_8)).id().a();
   }
 
-  /** Whether a hub has given up messages that do not predate it. */
+  /** Whether a hub may lack messages before its head. */
   public static boolean hasGivenUp(OriginStream stream) {
     return stream.settled().stream().anyMatch(it -> it.first() > 1);
   }
@@ -67,9 +73,12 @@ public final class RecoveryRule {
     if (isComplete) {
       return Optional.empty();
     }
-    boolean fromStart = stream.beganWithLoss();
     return Optional.of(
-        new Comparison.Lack(end, unwanted, fromStart, fromStart ? memory.streamsSince() : 0));
+        switch (stream.beginning()) {
+          case SETTLED -> new Comparison.Lack(end, unwanted, false, 0);
+          case LOST -> new Comparison.Lack(end, unwanted, true, memory.streamsSince());
+          case UNCONFIRMED -> new Comparison.Lack(end, unwanted, true, memory.firstIdAt());
+        });
   }
 
   /**

@@ -124,11 +124,16 @@ public final class MessageOrder {
             && (hasLostPast
                 || followsEarlierHistory(envelope)
                 || streams.mayBeForgotten(envelope.stream(), envelope.header().previousTime()));
-    Placement inStream = streams.deliver(envelope, beganEarlier);
+    boolean isRecognisable = beganEarlier && remembersIdsFrom(envelope.header().previousTime());
+    Placement inStream = streams.deliver(envelope, beganEarlier, isRecognisable);
     Placement placement = beganEarlier ? inStream.asBegunEarlier() : inStream;
     counter.onIndexed(envelope.count(), placement);
     entries.add(envelope, placement, Math.min(envelope.sequence(), waiting.firstSequence()));
     return placement.kind() == Placement.Kind.NEXT;
+  }
+
+  private boolean remembersIdsFrom(long time) throws StoreException {
+    return store.firstKnown().filter(it -> it.receivedAt().toEpochMilli() <= time).isPresent();
   }
 
   /**
