@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.history.LogListing;
 import dev.sorcha.peer.core.history.LogView;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +18,18 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The log of a test's node, which forgets nothing and whose records all have one time.
+ * The log of a test's node, which forgets nothing and whose records of one run have one time.
  *
+ * @param storedAt the time of the first run
  * @param damaged the positions whose times are unreadable
  */
-public record ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> damaged)
+public record ListedLog(
+    List<Transaction> bodies, Instant storedAt, Set<Long> damaged, List<Start> starts)
     implements LogView {
+
+  public ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> damaged) {
+    this(bodies, storedAt, damaged, List.of());
+  }
 
   public ListedLog(List<Transaction> bodies, Instant storedAt) {
     this(bodies, storedAt, Set.of());
@@ -54,11 +61,6 @@ public record ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> da
   @Override
   public long run() {
     return 1;
-  }
-
-  @Override
-  public List<Start> starts() {
-    return List.of();
   }
 
   @Override
@@ -96,7 +98,13 @@ public record ListedLog(List<Transaction> bodies, Instant storedAt, Set<Long> da
 
   @Override
   public Optional<Arrival> arrivalAt(long position) {
-    return Optional.of(new Arrival(storedAt, storedAt, Optional.empty()))
+    Instant at =
+        storedAt.plus(
+            starts.stream()
+                .filter(it -> it.position() < position)
+                .map(Start::pause)
+                .reduce(Duration.ZERO, Duration::plus));
+    return Optional.of(new Arrival(at, at, Optional.empty()))
         .filter(_ -> !damaged.contains(position));
   }
 

@@ -136,7 +136,7 @@ public final class LogListing {
    * half as old as its first. Otherwise a reader would pass old history on as new.
    */
   private List<HistoryPage.Entry> recordsAfter(long start) {
-    List<HistoryPage.Entry> records = log.after(start, HistoryPage.MAX);
+    List<HistoryPage.Entry> records = ofFirstRun(log.after(start, HistoryPage.MAX));
     Duration age = storedAfter(start).map(this::ageOf).orElse(Duration.ZERO);
     Instant middle = now.minus(age.dividedBy(2));
     if (records.isEmpty()
@@ -146,6 +146,18 @@ public final class LogListing {
     }
     long through = Math.max(lastBefore(middle), records.getFirst().position());
     return records.stream().takeWhile(it -> it.position() <= through).toList();
+  }
+
+  /** The network goes on while a node is down, so no date fits both sides of a start. */
+  private List<HistoryPage.Entry> ofFirstRun(List<HistoryPage.Entry> records) {
+    long first = records.isEmpty() ? 0 : records.getFirst().position();
+    long end =
+        log.starts().stream()
+            .mapToLong(LogView.Start::position)
+            .filter(it -> it >= first)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return records.stream().takeWhile(it -> it.position() <= end).toList();
   }
 
   private PageDetails.FirstContact firstContact(LogQuery query, long start) {

@@ -5,14 +5,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.ListedLog;
 import dev.sorcha.peer.core.Samples;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class LogListingTest {
+  @Test
+  void recordsFromBeforeADowntimeAreNotDatedAfterIt() {
+    var bodies = IntStream.range(0, 10).mapToObj(i -> Samples.tx("body " + i)).toList();
+    var restart = new LogView.Start(4, Duration.ofHours(10));
+    var log = new ListedLog(bodies, START, Set.of(), List.of(restart));
+    var listing = new LogListing(log, START.plus(Duration.ofHours(24)));
+
+    HistoryPage before = listing.page(new Frame.History.Ask(0));
+    HistoryPage after = listing.page(new Frame.History.Ask(before.next()));
+
+    assertThat(before.details().oldAge()).hasHours(24);
+    assertThat(before.entries()).hasSize(4);
+    assertThat(after.details().oldAge()).hasHours(14);
+    assertThat(after.entries()).hasSize(6);
+  }
+
   @Test
   void damageAtTheEdgeOfTheMemoryDoesNotMoveItsHorizonToThePresent() {
     var bodies = IntStream.range(0, 10).mapToObj(i -> Samples.tx("body " + i)).toList();
