@@ -58,6 +58,9 @@ public record CatchUpState(
     unserved = List.copyOf(unserved);
   }
 
+  /** Limit for the rows of each table by peer. A private network admits no more members. */
+  public static final int MAX_ROWS = 10_000;
+
   /** The state before a node has read its own. */
   public static final CatchUpState NONE = initial(OptionalInstant.NONE);
 

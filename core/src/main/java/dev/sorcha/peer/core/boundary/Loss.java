@@ -17,4 +17,9 @@ public record Loss(long id, PeerId source, LogPosition through, long count, long
 
   /** The number of losses that a node remembers, and that one frame may name. */
   public static final int MAX = 64;
+
+  /** Returns the same loss before another position. */
+  public Loss at(long other) {
+    return new Loss(id, source, through, count, other);
+  }
 }

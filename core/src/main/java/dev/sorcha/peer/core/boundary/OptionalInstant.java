@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.boundary;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -23,6 +24,15 @@ public record OptionalInstant(Optional<Instant> time) implements Comparable<Opti
   /** Returns none for a computed date that no correct clock can have given. */
   public static OptionalInstant ifAfterEpoch(Instant time) {
     return time.isAfter(Instant.EPOCH) ? of(time) : NONE;
+  }
+
+  /** The same for this date. */
+  public OptionalInstant ifAfterEpoch() {
+    return isAfter(Instant.EPOCH) ? this : NONE;
+  }
+
+  public OptionalInstant minus(Duration duration) {
+    return new OptionalInstant(time.map(it -> it.minus(duration)));
   }
 
   /** The date for a file or a frame, neither of which has a value for none. */

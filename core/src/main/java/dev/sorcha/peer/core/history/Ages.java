@@ -27,16 +27,4 @@ final class Ages {
   static boolean isNever(Duration age) {
     return age.compareTo(MIN_AGE_OF_NEVER) >= 0;
   }
-
-  static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
-  }
-
-  static Instant later(Instant one, Instant other) {
-    return one.isAfter(other) ? one : other;
-  }
-
-  static Instant earlier(Instant one, Instant other) {
-    return one.isBefore(other) ? one : other;
-  }
 }

@@ -8,12 +8,12 @@ import java.util.Optional;
 /** Decides when live traffic and other logs wait for a backlog. */
 public final class BacklogPriority {
 
-  private final Cursors cursors;
+  private final HistoryState state;
   private final Map<PeerId, LogSource> sources;
   private Optional<LogSource> awaited = Optional.empty();
 
-  BacklogPriority(Cursors cursors, Map<PeerId, LogSource> sources) {
-    this.cursors = cursors;
+  BacklogPriority(HistoryState state, Map<PeerId, LogSource> sources) {
+    this.state = state;
     this.sources = sources;
   }
 
@@ -38,16 +38,16 @@ public final class BacklogPriority {
    * @param recent those that were new to the network
    */
   public void onStored(long recent, long old, Instant now) {
-    long capacity = cursors.memory().capacity();
-    cursors.kept().searches().onStored(recent + old, capacity);
-    cursors.kept().backlogs().onOvertaken(recent, capacity, log -> mayBeAwaited(log, now));
+    long capacity = state.memory().capacity();
+    state.searches().onStored(recent + old, capacity);
+    state.backlogs().onOvertaken(recent, capacity, log -> mayBeAwaited(log, now));
   }
 
   /** Begins or ends the wait. A read that itself waits for gossip must not hold gossip back. */
   void update(Instant now) {
     boolean wasActive = isActive();
     awaited =
-        cursors.kept().backlogs().crowded(cursors.memory().capacity()).stream()
+        state.backlogs().crowded(state.memory().capacity()).stream()
             .filter(log -> mayBeAwaited(log, now))
             .flatMap(log -> Optional.ofNullable(sources.get(log)).stream())
             .filter(source -> !source.read().orElseThrow().needsGossip())

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.history;
 
+import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
@@ -97,7 +98,7 @@ final class Backlogs {
   }
 
   private void begin(PeerId log, ReadPage page, LogMemory memory) {
-    if (!backlogs.containsKey(log) && backlogs.size() < Cursors.MAX_ROWS) {
+    if (!backlogs.containsKey(log) && backlogs.size() < CatchUpState.MAX_ROWS) {
       backlogs.put(
           log,
           new Backlog(

@@ -20,7 +20,7 @@ final class BodyRetries {
 
   private final PeerId log;
   private final HistoryConfig config;
-  private final Cursors cursors;
+  private final HistoryState state;
 
   /** The pages that the present read has yet to ask for. */
   private final ArrayDeque<Unserved> queue = new ArrayDeque<>();
@@ -30,16 +30,16 @@ final class BodyRetries {
   /** Whether a read has begun during the pause, perhaps because of a repair. */
   private boolean isPostponed;
 
-  BodyRetries(PeerId log, HistoryConfig config, Cursors cursors) {
+  BodyRetries(PeerId log, HistoryConfig config, HistoryState state) {
     this.log = log;
     this.config = config;
-    this.cursors = cursors;
+    this.state = state;
   }
 
   /** Notes the bodies of a complete page that the neighbour has not served. */
   void onPage(ReadPage page) {
     if (!page.unserved().isEmpty()) {
-      cursors
+      state
           .unserved()
           .add(
               new Unserved(
@@ -48,12 +48,12 @@ final class BodyRetries {
                   page.unserved(),
                   page.unservedFirstSeen(),
                   page.arrivedAt(),
-                  cursors.memory().end()));
+                  state.memory().end()));
     }
   }
 
   void onReadBegun(Instant now) {
-    List<Unserved> pages = cursors.unservedBy(log, now);
+    List<Unserved> pages = askable(now);
     queue.clear();
     isPostponed = !pages.isEmpty() && pausedUntil.isAfter(now);
     if (!pages.isEmpty() && !isPostponed) {
@@ -66,6 +66,17 @@ final class BodyRetries {
     }
   }
 
+  /** The pages that this node may ask the log for again. Those that have expired are dropped. */
+  List<Unserved> askable(Instant now) {
+    OptionalInstant listedBefore =
+        config.wantsFullHistory()
+            ? OptionalInstant.NONE
+            : OptionalInstant.of(now.minus(config.recent()));
+    state.unserved().expire(listedBefore, state.memory(), state.searches().keptAfter());
+    List<PeerId> keys = state.cursors().keysOf(log).toList();
+    return state.unserved().all().stream().filter(it -> keys.contains(it.log())).toList();
+  }
+
   boolean needsRead(Instant now) {
     return isPostponed && !pausedUntil.isAfter(now);
   }
@@ -74,7 +85,7 @@ final class BodyRetries {
   void extend(LogRead read, Instant now, Effects out) {
     while (read.isFinished() && !queue.isEmpty()) {
       Unserved page = queue.remove();
-      if (cursors.unservedBy(log, now).contains(page)) {
+      if (askable(now).contains(page)) {
         read.retry(page, now, out);
       }
     }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.history;
 
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -37,12 +38,12 @@ record ClockJumps(NavigableMap<Long, Duration> corrections, Duration ofCopies) {
     NavigableMap<Long, Duration> corrections = new TreeMap<>();
     for (LogView.Start start : starts) {
       corrections.putIfAbsent(
-          start.position(), atLeastZero(Ages.shorter(ahead.plus(behind), laterPauses)));
+          start.position(), atLeastZero(Times.shorter(ahead.plus(behind), laterPauses)));
       behind = atLeastZero(behind.minus(start.pause()));
       laterPauses = laterPauses.minus(start.pause());
     }
     Duration largest = corrections.values().stream().max(Duration::compareTo).orElse(Duration.ZERO);
-    return new ClockJumps(corrections, Ages.shorter(ahead, largest));
+    return new ClockJumps(corrections, Times.shorter(ahead, largest));
   }
 
   private static Duration atLeastZero(Duration duration) {
@@ -58,9 +59,9 @@ record ClockJumps(NavigableMap<Long, Duration> corrections, Duration ofCopies) {
     Duration correction = jump == null ? Duration.ZERO : jump.getValue();
     Instant storedAt = arrival.storedAt().plus(correction);
     Instant firstSeen =
-        Ages.later(
+        Times.later(
             arrival.firstSeen().plus(correction),
-            Ages.earlier(storedAt, arrival.firstSeen().plus(ofCopies)));
+            Times.earlier(storedAt, arrival.firstSeen().plus(ofCopies)));
     return new LogView.Arrival(storedAt, firstSeen, arrival.lateSource());
   }
 }

@@ -3,9 +3,8 @@ package dev.sorcha.peer.core.history;
 import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
-import java.time.Instant;
-import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a {@link SkippedRange} is a gap. Time chooses where a node starts; after that,
@@ -23,41 +22,35 @@ final class GapRule {
     POSSIBLE_GAP
   }
 
-  /**
-   * Where this node begins to account for a log.
-   *
-   * @param joinPosition the last position that predates this node; 0 if none is known to
-   * @param presumedUntil the end of the time in which no cursor was kept, as among strangers or
-   *     before an upgrade; otherwise none
-   */
-  record Start(OptionalInstant firstStartTime, long joinPosition, OptionalInstant presumedUntil) {}
-
   private GapRule() {}
 
   /**
    * @param cursors gives this node's cursors in a log, its own or vouched for
+   * @param joinPosition the last position that predates this node; 0 if none is known to
+   * @param presumedUntil the end of the time in which no cursor was kept, as among strangers or
+   *     before an upgrade; otherwise none
    */
-  static Verdict judge(SkippedRange range, Function<PeerId, List<Cursor>> cursors, Start start) {
-    if (cursors.apply(range.log()).stream().anyMatch(cursor -> covers(cursor, range))
-        || range
-            .copy()
-            .filter(it -> areOriginalsCovered(it, cursors.apply(it.source())))
-            .isPresent()) {
+  static Verdict judge(
+      SkippedRange range,
+      Function<PeerId, Stream<Cursor>> cursors,
+      OptionalInstant firstStartTime,
+      long joinPosition,
+      OptionalInstant presumedUntil) {
+    if (cursors.apply(range.log()).anyMatch(it -> covers(it, range))
+        || range.hasCopy(copy -> cursors.apply(copy.source()).anyMatch(it -> covers(it, copy)))) {
       return Verdict.COVERED;
     }
-    if (range.through().position() <= start.joinPosition()
-        || range.copy().filter(it -> start.firstStartTime().isAfter(it.firstSeen())).isPresent()) {
+    if (range.through().position() <= joinPosition
+        || range.hasCopy(it -> firstStartTime.isAfter(it.firstSeen()))) {
       return Verdict.BEFORE_JOIN;
     }
-    Instant spreadBy = range.copy().map(SkippedRange.Copy::firstSeen).orElse(range.storedBy());
-    return start.presumedUntil().isBefore(spreadBy) ? Verdict.POSSIBLE_GAP : Verdict.PRESUMED;
+    return presumedUntil.isBefore(range.spreadBy()) ? Verdict.POSSIBLE_GAP : Verdict.PRESUMED;
   }
 
   /** A copy names no run, so the cursor must be newer than the originals too. */
-  private static boolean areOriginalsCovered(SkippedRange.Copy copy, List<Cursor> cursors) {
-    return cursors.stream()
-        .anyMatch(it ->
-            it.position().position() >= copy.through() && it.asOf().isAfter(copy.firstSeen()));
+  private static boolean covers(Cursor cursor, SkippedRange.Copy copy) {
+    return cursor.position().position() >= copy.through()
+        && cursor.asOf().isAfter(copy.firstSeen());
   }
 
   /** A rollback uses positions again, so a cursor of another run must also be the newer one. */

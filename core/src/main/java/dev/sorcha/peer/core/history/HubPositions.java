@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.history;
 
+import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HubReading;
 import dev.sorcha.peer.core.boundary.LeafQuery;
@@ -93,7 +94,7 @@ public final class HubPositions {
 
   private void put(PeerId hub, HubReading reading) {
     readings.putLast(hub, reading);
-    if (readings.size() > Cursors.MAX_ROWS) {
+    if (readings.size() > CatchUpState.MAX_ROWS) {
       doubts.remove(readings.pollFirstEntry().getKey());
     }
     onChanged.run();

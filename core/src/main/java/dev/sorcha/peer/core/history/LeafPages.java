@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +42,9 @@ public final class LeafPages {
 
   private static final int MAX_SCANS = 4;
 
+  /** No log or index reaches this position. */
+  private static final long BEYOND_ALL = 1L << 53;
+
   private static final class Reader {
     boolean isLinked;
 
@@ -61,7 +65,7 @@ public final class LeafPages {
     OptionalInstant warningDueAt = OptionalInstant.NONE;
   }
 
-  private final Cursors cursors;
+  private final HistoryState state;
   private final Predicate<TxId> isRejected;
   private final LinkedHashMap<PeerId, Reader> readers = new LinkedHashMap<>();
 
@@ -73,8 +77,8 @@ public final class LeafPages {
   /**
    * @param isRejected whether a subscriber has rejected a transaction, so that no peer gets it
    */
-  public LeafPages(Cursors cursors, Predicate<TxId> isRejected) {
-    this.cursors = cursors;
+  public LeafPages(HistoryState state, Predicate<TxId> isRejected) {
+    this.state = state;
     this.isRejected = isRejected;
   }
 
@@ -122,7 +126,7 @@ public final class LeafPages {
   }
 
   private long cursorOf(PeerId leaf) {
-    return cursors.holds().leaves().getOrDefault(leaf, 0L);
+    return state.holds().leaves().getOrDefault(leaf, 0L);
   }
 
   /** The index searches for the start of a first contact, and recounts behind an earlier cursor. */
@@ -169,8 +173,8 @@ public final class LeafPages {
         Math.max(page.next(), reader.run == page.details().run() ? reader.listedThrough : 0);
     reader.run = page.details().run();
     // A new or restored leaf holds retention back before its first acknowledgement.
-    if (page.start() < cursors.holds().leaves().getOrDefault(leaf, Long.MAX_VALUE)) {
-      cursors.holds().holdForLeaf(leaf, page.start());
+    if (page.start() < state.holds().leaves().getOrDefault(leaf, Long.MAX_VALUE)) {
+      state.holds().holdForLeaf(leaf, page.start());
     }
     if (!page.details().isLast() && query.pages() > 1) {
       reader.asked =
@@ -180,18 +184,36 @@ public final class LeafPages {
     List<Loss> losses = new ArrayList<>(page.details().losses());
     Optional<LeafScope> scope = page.details().scope();
     if (!reader.warningDueAt.isAfter(now) && losses.size() < Loss.MAX) {
-      Instant earlierClock = Ages.earlier(now, query.sentAt());
-      Optional<Loss> passedOver = cursors.passedOverSince(earlierClock.minus(query.joinedAge()));
-      if (passedOver.isPresent()) {
-        losses.add(passedOver.get());
+      Instant earlierClock = Times.earlier(now, query.sentAt());
+      OptionalInstant until = passedOverUntil(earlierClock.minus(query.joinedAge()));
+      if (until.isPresent()) {
+        Loss loss = doubtAsLoss(until.time().orElseThrow());
+        losses.add(loss);
         reader.warningDueAt = OptionalInstant.of(now.plus(POLL_INTERVAL));
-        var doubt =
-            new LeafScope.Doubt(
-                passedOver.get().id(), Ages.of(cursors.passedOverUntil(), earlierClock));
+        var doubt = new LeafScope.Doubt(loss.id(), Ages.of(until, earlierClock));
         scope = scope.map(it -> it.with(doubt));
       }
     }
     out.send(leaf, toFrame(request.after(), page, losses, scope));
+  }
+
+  /** Until when this node may lack what an older leaf wants, because it began later; or none. */
+  OptionalInstant passedOverUntil(Instant leafJoinedAt) {
+    OptionalInstant completeSince = state.times().completeSince();
+    OptionalInstant until = completeSince.later(state.times().firstStartTime());
+    boolean mayLack = completeSince.isAfter(leafJoinedAt) || state.cursors().hasPassedOverAny();
+    return mayLack && until.isAfter(leafJoinedAt) ? until : OptionalInstant.NONE;
+  }
+
+  /**
+   * Encodes that doubt for a page, on which it travels as a possible loss that no cursor covers.
+   * Its ID must be the same on every page and in every release, so that the leaf reports it only
+   * once.
+   */
+  private Loss doubtAsLoss(Instant until) {
+    long stableId = until.toEpochMilli();
+    return new Loss(
+        stableId, state.cursors().self(), new LogPosition(0, BEYOND_ALL), 0, BEYOND_ALL);
   }
 
   private Frame.History.Page toFrame(
@@ -236,7 +258,7 @@ public final class LeafPages {
         && reader.run != 0
         && reader.run == cursor.run()
         && cursor.position() >= cursorOf(from)) {
-      cursors.holds().holdForLeaf(from, cursor.position());
+      state.holds().holdForLeaf(from, cursor.position());
     }
   }
 

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +93,7 @@ public final class LogListing {
       Instant firstSeen = arrival.map(LogView.Arrival::firstSeen).orElse(now);
       if ((source.isPresent() || !isCursorRecent)
           && limit.filter(firstSeen::isBefore).isPresent()) {
-        omitted.merge(source, firstSeen, Ages::later);
+        omitted.merge(source, firstSeen, Times::later);
       } else if (wantsHistory || !log.isWithheld(next)) {
         entries.add(entry);
         bytes += size;

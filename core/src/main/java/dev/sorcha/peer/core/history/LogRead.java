@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -389,7 +390,7 @@ final class LogRead {
   /** Asks again for what neither gossip nor the neighbour's outbox has brought, or gives it up. */
   void onTick(Instant now, Effects out) {
     Duration pause = Duration.ofSeconds(1L << Math.min(retries, MAX_DOUBLINGS));
-    if (Ages.later(progressAt, retriedAt).plus(pause).isAfter(now)) {
+    if (Times.later(progressAt, retriedAt).plus(pause).isAfter(now)) {
       return;
     }
     // A large transfer rests between its attempts, so one check does not show that it has stalled.

@@ -86,7 +86,7 @@ public final class LogReader {
   private final HistoryConfig config;
   private final Local local;
   private final LineActivity line;
-  private final Cursors cursors;
+  private final HistoryState state;
   private final FurthestRead furthest = new FurthestRead();
   private final RandomGenerator random;
 
@@ -100,6 +100,7 @@ public final class LogReader {
   private final LinkedHashSet<PeerId> abandoned = new LinkedHashSet<>();
 
   private final LossDetector losses;
+  private final IdRelease release;
   private final ReadProgress progress;
   private final BacklogPriority priority;
   private Optional<LogSource> turn = Optional.empty();
@@ -115,16 +116,17 @@ public final class LogReader {
       HistoryConfig config,
       Local local,
       LineActivity line,
-      Cursors cursors,
+      HistoryState state,
       RandomGenerator random) {
     this.config = config;
     this.local = local;
     this.line = line;
-    this.cursors = cursors;
+    this.state = state;
     this.random = random;
-    this.losses = new LossDetector(config, cursors, sources, random);
+    this.losses = new LossDetector(config, state, sources, random);
+    this.release = new IdRelease(config, state, sources);
     this.progress = new ReadProgress(config);
-    this.priority = new BacklogPriority(cursors, sources);
+    this.priority = new BacklogPriority(state, sources);
   }
 
   public BacklogPriority priority() {
@@ -140,10 +142,10 @@ public final class LogReader {
    */
   public void onPeerUp(PeerId peer, boolean servesLog, boolean isArchive, Instant now) {
     if (!sources.containsKey(peer)) {
-      cursors.inherit(peer);
+      state.cursors().inherit(peer);
     }
     LogSource source =
-        sources.computeIfAbsent(peer, _ -> new LogSource(peer, config, cursors, furthest, random));
+        sources.computeIfAbsent(peer, _ -> new LogSource(peer, config, state, furthest, random));
     if (source.isLinked()) {
       return;
     }
@@ -153,7 +155,8 @@ public final class LogReader {
             : isArchive && config.wantsFullHistory()
                 ? LogSource.Kind.EARLIER_ARCHIVE
                 : LogSource.Kind.EARLIER_RELEASE;
-    boolean isReturning = local.isMember(peer) && cursors.neighbours().anyMatch(peer::equals);
+    boolean isReturning =
+        local.isMember(peer) && state.cursors().neighbours().anyMatch(peer::equals);
     boolean mayBeBrief =
         local.isLargeNetwork(now)
             && !isReturning
@@ -161,7 +164,7 @@ public final class LogReader {
             && !(isArchive && config.wantsFullHistory());
     source.onLinked(kind, relationTo(peer, now));
     if (local.isMember(peer)) {
-      cursors.onMemberLinked();
+      state.cursors().onMemberLinked();
     }
     progress.onLinked(peer, isArchive);
     if (kind != LogSource.Kind.EARLIER_RELEASE) {
@@ -180,7 +183,7 @@ public final class LogReader {
         && source.isLinkedLog()
         && source.isAtFirstContact()
         && !losses.isJudging(source)
-        && cursors.inheritLate(successor)) {
+        && state.cursors().inheritLate(successor)) {
       source.read().ifPresent(_ -> end(source, "its earlier key has a cursor", now, out));
       source.resumeFromCursor(now);
       needsStep = true;
@@ -257,7 +260,7 @@ public final class LogReader {
 
   /** A hint has brought a transaction that a log may list after a backlog of any length. */
   public void onFetchedAhead(Instant now) {
-    cursors.kept().backlogs().onFetchedAhead(now);
+    state.backlogs().onFetchedAhead(now);
   }
 
   /** Whether any log is being read. */
@@ -321,7 +324,7 @@ public final class LogReader {
 
   public void onPage(PeerId from, Frame.History.Page page, Instant now, Effects out) {
     Optional<LogRead> read = readOf(from).filter(it -> it.awaits(page));
-    if (read.isEmpty() || !cursors.hubs().accepts(from, page)) {
+    if (read.isEmpty() || !state.hubs().accepts(from, page)) {
       return;
     }
     if (page.details().isPresent()) {
@@ -488,7 +491,7 @@ public final class LogReader {
    * leaf.
    */
   public void releaseIds(Predicate<PeerId> isRemoved, Instant now) {
-    new IdRelease(config, cursors, sources, isRemoved).onTick(now);
+    release.onTick(isRemoved, now);
   }
 
   // Turns.
@@ -518,7 +521,7 @@ public final class LogReader {
     for (LogSource source : sources.values()) {
       source.planPostponedRetries(now);
       if (source.kind() == LogSource.Kind.EARLIER_RELEASE && local.isMember(source.peer())) {
-        cursors.onUntracked(source.peer(), now);
+        state.cursors().onUntracked(source.peer(), now);
       }
     }
     if (!isSuspended && !priority.isActive()) {
@@ -579,7 +582,7 @@ public final class LogReader {
 
   private void complete(LogSource source, Instant now, Effects out) {
     if (source.read().orElseThrow().isBehind(now) || isTransient(source.peer(), now)) {
-      cursors.holdIds();
+      state.holdIds();
     }
     if (source.completePages(now, out)) {
       end(source, "", now, out);
@@ -595,8 +598,8 @@ public final class LogReader {
       if (!offered.isAdoptable()
           || !local.isMember(from.peer())
           || !other.map(it -> it.mayAdopt(position)).orElse(true)) {
-        cursors.vouch(offered.log(), offered.cursor());
-      } else if (cursors.adopt(offered.log(), offered.cursor(), now)) {
+        state.cursors().vouch(offered.log(), offered.cursor());
+      } else if (state.cursors().adopt(offered.log(), offered.cursor(), now)) {
         other.ifPresent(it -> it.onAdopted(position, local, now));
       }
     }

@@ -14,6 +14,7 @@ import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -99,13 +100,13 @@ public final class LogServer {
 
   private final HistoryConfig config;
   private final Local local;
-  private final Cursors cursors;
+  private final HistoryState state;
   private final LinkedHashMap<PeerId, Reader> readers = new LinkedHashMap<>();
 
-  public LogServer(HistoryConfig config, Local local, Cursors cursors) {
+  public LogServer(HistoryConfig config, Local local, HistoryState state) {
     this.config = config;
     this.local = local;
-    this.cursors = cursors;
+    this.state = state;
   }
 
   /** A peer asks for pages. The request replaces an earlier one. */
@@ -157,19 +158,19 @@ public final class LogServer {
       LogQuery query = ask.query().get();
       PageDetails details = page.details().orElseThrow();
       reader.run = details.run();
-      cursors.onServed(page.next());
+      state.losses().onServed(page.next());
       if (query.run() != 0
           && (listed.start() < ask.after() || details.firstContact().isPresent())) {
-        cursors.onRollbackShown(now);
+        state.times().onRollbackShown(now);
       }
       // A new or restored member holds retention back before its first acknowledgement.
       if (local.isMember(to)
-          && listed.start() < cursors.holds().readers().getOrDefault(to, Long.MAX_VALUE)) {
-        cursors.holds().hold(to, listed.start());
+          && listed.start() < state.holds().readers().getOrDefault(to, Long.MAX_VALUE)) {
+        state.holds().hold(to, listed.start());
       }
       if (details.isLast() && query.wantsCursors()) {
-        cursors
-            .shared(local.isMember(to), !local.withholdsRejected(), now)
+        new CursorFrames(state)
+            .forReader(local.isMember(to), !local.withholdsRejected(), now)
             .forEach(frame -> out.send(to, frame));
       }
       if (!details.isLast() && query.pages() > 1) {
@@ -186,7 +187,7 @@ public final class LogServer {
   public void onAck(PeerId from, LogPosition cursor) {
     Reader reader = readers.get(from);
     if (reader != null && reader.run != 0 && reader.run == cursor.run() && local.isMember(from)) {
-      cursors.holds().hold(from, cursor.position());
+      state.holds().hold(from, cursor.position());
     }
   }
 
@@ -228,8 +229,8 @@ public final class LogServer {
         areAllLate && !page.late().ids().isEmpty() ? page.late().age() : read.oldAge();
     OptionalInstant joinedAt =
         new OptionalInstant(
-            ask.query().map(it -> Ages.earlier(now, it.sentAt()).minus(it.joinedAge())));
-    Duration complete = Ages.of(cursors.completeSince(), now);
+            ask.query().map(it -> Times.earlier(now, it.sentAt()).minus(it.joinedAge())));
+    Duration complete = Ages.of(state.times().completeSince(), now);
     PageDetails details =
         new PageDetails(
             read.run(),
@@ -237,17 +238,17 @@ public final class LogServer {
             pruned,
             oldAge,
             read.omitted().stream().map(this::withSourcePosition).toList(),
-            cursors.lossesBetween(page.start(), isLast ? Long.MAX_VALUE : next, joinedAt),
+            state.losses().between(page.start(), isLast ? Long.MAX_VALUE : next, joinedAt),
             read.firstContact()
                 .map(it ->
                     new PageDetails.FirstContact(
-                        it.start(), it.joinPosition(), Ages.shorter(it.completeAge(), complete))));
+                        it.start(), it.joinPosition(), Times.shorter(it.completeAge(), complete))));
     return new Frame.History.Page(
         page.after(), old, recent, next, page.end(), ask.query().map(_ -> details));
   }
 
   private PageDetails.Omission withSourcePosition(PageDetails.Omission omission) {
-    long through = omission.source().map(cursors::copiedThrough).orElse(0L);
+    long through = omission.source().map(state.cursors()::copiedThrough).orElse(0L);
     return new PageDetails.Omission(omission.age(), omission.source(), through);
   }
 

@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,32 +45,32 @@ final class LogSource {
     TRANSIENT
   }
 
-  private sealed interface State {}
+  private sealed interface Phase {}
 
   /** The source stays only until its shortfall is judged. */
-  private record Unlinked() implements State {}
+  private record Unlinked() implements Phase {}
 
-  private record Idle() implements State {}
+  private record Idle() implements Phase {}
 
   /** A read begins when the source gets the turn after this time. */
-  private record Due(Instant at) implements State {}
+  private record Due(Instant at) implements Phase {}
 
   /**
-   * @param then the state after the read: idle, or due again
+   * @param then the phase after the read: idle, or due again
    */
-  private record Reading(LogRead read, State then) implements State {}
+  private record Reading(LogRead read, Phase then) implements Phase {}
 
   /** The longest pause between reads whose transactions the store fails to save. A guess. */
   private static final Duration MAX_SAVE_PAUSE = Duration.ofMinutes(10);
 
   private final PeerId peer;
   private final HistoryConfig config;
-  private final Cursors cursors;
+  private final HistoryState state;
   private final FurthestRead furthest;
   private final RandomGenerator random;
   private Kind kind = Kind.LOG;
   private Relation relation = Relation.STRANGER;
-  private State state = new Unlinked();
+  private Phase phase = new Unlinked();
   private long agreedRound;
   private final FullRead fullRead = new FullRead();
   private final BodyRetries bodyRetries;
@@ -106,17 +107,17 @@ final class LogSource {
   LogSource(
       PeerId peer,
       HistoryConfig config,
-      Cursors cursors,
+      HistoryState state,
       FurthestRead furthest,
       RandomGenerator random) {
     this.peer = peer;
     this.config = config;
-    this.cursors = cursors;
+    this.state = state;
     this.furthest = furthest;
     this.random = random;
-    this.bodyRetries = new BodyRetries(peer, config, cursors);
+    this.bodyRetries = new BodyRetries(peer, config, state);
     this.reached = cursor();
-    this.joinPosition = cursors.of(peer).map(CatchUpState.Cursor::joinPosition).orElse(0L);
+    this.joinPosition = state.cursors().of(peer).map(CatchUpState.Cursor::joinPosition).orElse(0L);
   }
 
   PeerId peer() {
@@ -136,7 +137,7 @@ final class LogSource {
   void onLinked(Kind how, Relation who) {
     kind = how;
     relation = who;
-    state = new Idle();
+    phase = new Idle();
     offer = offer.filter(CursorOffer::isJudged);
     cursorsAskedAt = OptionalInstant.NONE;
     acknowledged = LogPosition.NONE;
@@ -148,13 +149,13 @@ final class LogSource {
 
   void onUnlinked() {
     fullRead.end(FullRead.Status.FAILED);
-    state = new Unlinked();
+    phase = new Unlinked();
     readAt = Optional.empty();
     agreedRound = 0;
   }
 
   boolean isLinked() {
-    return !(state instanceof Unlinked);
+    return !(phase instanceof Unlinked);
   }
 
   /** Whether the peer is linked, serves its log, and reads that of this node. */
@@ -170,23 +171,23 @@ final class LogSource {
    * @param round a round whose transactions this node has; 0 for none
    */
   void plan(Instant at, long round) {
-    state = planned(state, at, round);
+    phase = planned(phase, at, round);
   }
 
   /** Plans a read, unless one is planned, is in progress or has begun since a time. */
   void planUnlessReadSince(Instant time, Instant now) {
-    if (state instanceof Idle && kind == Kind.LOG && !isReadSince(time)) {
+    if (phase instanceof Idle && kind == Kind.LOG && !isReadSince(time)) {
       plan(now, 0);
     }
   }
 
   void planPostponedRetries(Instant now) {
-    if (state instanceof Idle && bodyRetries.needsRead(now)) {
+    if (phase instanceof Idle && bodyRetries.needsRead(now)) {
       plan(now, 0);
     }
   }
 
-  private State planned(State from, Instant at, long round) {
+  private Phase planned(Phase from, Instant at, long round) {
     return switch (from) {
       case Unlinked() -> from;
       case Idle() -> {
@@ -195,7 +196,7 @@ final class LogSource {
       }
       case Due(var earlier) -> {
         agreedRound = agreedRound == 0 && readAt.isPresent() ? 0 : round;
-        yield new Due(Ages.earlier(earlier, at));
+        yield new Due(Times.earlier(earlier, at));
       }
       case Reading(var read, var then) -> new Reading(read, planned(then, at, round));
     };
@@ -222,13 +223,13 @@ final class LogSource {
 
   /** Whether a read that began without a cursor is unfinished, or has found a shortfall. */
   boolean isAtFirstContact() {
-    return isFirstRead || cursors.of(peer).isEmpty();
+    return isFirstRead || state.cursors().of(peer).isEmpty();
   }
 
   /** Drops what that read has found, and goes on from a cursor that has turned up. */
   void resumeFromCursor(Instant now) {
     reached = cursor();
-    joinPosition = cursors.of(peer).map(CatchUpState.Cursor::joinPosition).orElse(0L);
+    joinPosition = state.cursors().of(peer).map(CatchUpState.Cursor::joinPosition).orElse(0L);
     shortfall = Optional.empty();
     readAt = Optional.empty();
     isFirstRead = false;
@@ -253,7 +254,7 @@ final class LogSource {
   }
 
   boolean wantsTurn(Instant now) {
-    return switch (state) {
+    return switch (phase) {
       case Unlinked(), Idle() -> false;
       case Due(var at) -> !at.isAfter(now) && !notBefore.isAfter(now);
       case Reading(var read, _) -> read.wantsTurn();
@@ -261,19 +262,19 @@ final class LogSource {
   }
 
   Optional<LogRead> read() {
-    return state instanceof Reading(var read, _) ? Optional.of(read) : Optional.empty();
+    return phase instanceof Reading(var read, _) ? Optional.of(read) : Optional.empty();
   }
 
   /** Begins or continues a read, as far as there is room. */
   void advance(LogReader.Local local, Relation who, boolean mayAsk, Instant now, Effects out) {
     relation = relation == Relation.MEMBER ? relation : who;
     Instant lastInterval = now.minus(config.cursorExchangeInterval());
-    if (state instanceof Due) {
-      state =
+    if (phase instanceof Due) {
+      phase =
           new Reading(
               new LogRead(peer, kind, reached, joinPosition, config, local, now), new Idle());
-      wasUpToDate = cursors.completeUntil().isAfter(lastInterval);
-      cursors.hubs().onReadBegun(peer);
+      wasUpToDate = state.times().completeUntil().isAfter(lastInterval);
+      state.hubs().onReadBegun(peer);
       fullRead.onReadBegun();
       bodyRetries.onReadBegun(now);
     }
@@ -292,7 +293,7 @@ final class LogSource {
   }
 
   private LogQuery query(boolean wantsCursors, Instant now) {
-    var limits = new ReadLimits(peer, reached, hasBacklog, config, cursors, furthest);
+    var limits = new ReadLimits(peer, reached, hasBacklog, config, state, furthest);
     return new LogQuery(
         0,
         1,
@@ -301,10 +302,10 @@ final class LogSource {
         wantsCursors,
         limits.maxAge(now),
         limits.startAge(now),
-        cursors.isRecent(peer),
-        Ages.of(cursors.firstStartTime(), now),
+        state.cursors().isRecent(peer),
+        Ages.of(state.times().firstStartTime(), now),
         now,
-        cursors.hubs().queryFor(peer, config));
+        state.hubs().queryFor(peer, config));
   }
 
   /**
@@ -314,11 +315,9 @@ final class LogSource {
     LogRead current = read().orElseThrow();
     joinPosition = current.joinPosition();
     if (relation == Relation.MEMBER) {
-      current.lacksOldThrough().ifPresent(position -> cursors.onCopied(peer, position));
+      current.lacksOldThrough().ifPresent(position -> state.cursors().onCopied(peer, position));
     }
-    current
-        .firstPage()
-        .ifPresent(it -> cursors.kept().backlogs().onOpenPage(peer, it, cursors.memory()));
+    current.firstPage().ifPresent(it -> state.backlogs().onOpenPage(peer, it, state.memory()));
     for (var page = current.takeComplete(); page.isPresent(); page = current.takeComplete()) {
       Optional<List<String>> patterns = page.get().details().flatMap(PageDetails::changedPatterns);
       if (patterns.isPresent()) {
@@ -337,41 +336,41 @@ final class LogSource {
   }
 
   private void onRetried(Unserved earlier, ReadPage page) {
-    cursors.unserved().onRetried(earlier, page.unserved());
+    state.unserved().onRetried(earlier, page.unserved());
     if (isMember() && page.lackedSome() && page.unserved().size() < page.records()) {
-      cursors.onCopied(peer, reached.position());
+      state.cursors().onCopied(peer, reached.position());
     }
   }
 
   /** The hub applies other patterns than this leaf has asked for, so the read begins again. */
   private void onPatternsChanged(List<String> patterns, Instant now) {
-    if (cursors.hubs().onPatterns(peer, patterns, cursor())) {
-      cursors.rewind(peer);
+    if (state.hubs().onPatterns(peer, patterns, cursor())) {
+      state.cursors().rewind(peer);
       reached = LogPosition.NONE;
       acknowledged = LogPosition.NONE;
       readAt = Optional.empty();
     }
-    if (state instanceof Reading(var read, var then)) {
-      state = new Reading(read.from(reached, now), then);
+    if (phase instanceof Reading(var read, var then)) {
+      phase = new Reading(read.from(reached, now), then);
     }
   }
 
   private OptionalInstant cursorAsOf() {
-    return cursors.of(peer).map(CatchUpState.Cursor::asOf).orElse(OptionalInstant.NONE);
+    return state.cursors().of(peer).map(CatchUpState.Cursor::asOf).orElse(OptionalInstant.NONE);
   }
 
   private LogPosition cursor() {
-    return cursors.of(peer).map(CatchUpState.Cursor::position).orElse(LogPosition.NONE);
+    return state.cursors().of(peer).map(CatchUpState.Cursor::position).orElse(LogPosition.NONE);
   }
 
   private void onComplete(ReadPage page, Instant now) {
     reached = page.next();
     savePause = Duration.ZERO;
-    furthest.onComplete(peer, page, cursors.memory());
+    furthest.onComplete(peer, page, state.memory());
     if (page.lackedSome() && page.details().filter(it -> !it.isLast()).isPresent()) {
-      cursors.kept().backlogs().onBehind(peer, cursorAsOf(), page, cursors.memory());
+      state.backlogs().onBehind(peer, cursorAsOf(), page, state.memory());
     }
-    cursors.kept().backlogs().onPage(peer, page, cursors.memory());
+    state.backlogs().onPage(peer, page, state.memory());
     hasBacklog |= wasUpToDate && page.lackedOld();
     page.details().ifPresent(details -> noteDetails(page, details, now));
     if (reached.position() <= joinPosition) {
@@ -384,14 +383,14 @@ final class LogSource {
             .addMissing(page.missing(), new SkippedRange(peer, reached, page.arrivedAt()));
       }
       if (page.oversized() > 0) {
-        cursors.record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
+        state.losses().record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
       }
     }
     if (kind == Kind.LOG && relation != Relation.TRANSIENT) {
       bodyRetries.onPage(page);
     }
     if (page.leavesOut()) {
-      cursors.kept().searches().onIncomplete(peer);
+      state.searches().onIncomplete(peer);
     }
     moveCursor(OptionalInstant.NONE, isTrailing(page) ? page.records() : Long.MAX_VALUE);
   }
@@ -407,7 +406,7 @@ final class LogSource {
   }
 
   private void noteDetails(ReadPage page, PageDetails details, Instant now) {
-    cursors.hubs().onPage(peer, details, cursor(), page.arrivedAt());
+    state.hubs().onPage(peer, details, cursor(), page.arrivedAt());
     details.firstContact().ifPresent(first -> onFirstContact(first, page, now));
     for (PageDetails.Omission omission : details.omitted()) {
       Instant newest = page.arrivedAt().minus(omission.age());
@@ -419,26 +418,26 @@ final class LogSource {
           new SkippedRange(peer, reached, copy.isPresent() ? page.arrivedAt() : newest, copy), now);
     }
     for (Loss loss : details.losses()) {
-      if (cursors.covers(loss, now)) {
+      if (state.cursors().covers(loss, now)) {
         continue;
       }
       if (loss.position() > joinPosition) {
         shortfall(now).addLoss(loss);
       } else {
         // It is no loss to this node, but may be one to an older node that relies on it.
-        cursors.passOver(loss.source(), loss.through());
-        cursors.passOver(peer, reached.at(loss.position()));
+        state.cursors().passOver(loss.source(), loss.through());
+        state.cursors().passOver(peer, reached.at(loss.position()));
       }
     }
   }
 
   private void onFirstContact(PageDetails.FirstContact first, ReadPage page, Instant now) {
     isFirstRead = true;
-    cursors.onRefused(peer, reached.at(page.after()));
+    state.cursors().onRefused(peer, reached.at(page.after()));
     Instant since = page.arrivedAt().minus(first.completeAge());
     boolean hasPassedOver = !Ages.isNever(first.completeAge());
-    if (hasPassedOver && !cursors.firstStartTime().isBefore(since)) {
-      cursors.onPassedOver(since);
+    if (hasPassedOver && !state.times().firstStartTime().isBefore(since)) {
+      state.times().onPassedOver(since);
     }
     // An unknown neighbour that began after this node was last up to date may lack transactions
     // that have no position in its log. Only the cursor of another neighbour ends that doubt.
@@ -446,9 +445,9 @@ final class LogSource {
     boolean isForLeaf = page.details().flatMap(PageDetails::scope).isPresent();
     boolean isDoubted =
         !isForLeaf
-            && cursors.of(peer).isEmpty()
+            && state.cursors().of(peer).isEmpty()
             && hasPassedOver
-            && cursors.completeUntil().isBefore(since);
+            && state.times().completeUntil().isBefore(since);
     // After the join, a hub skips only what its leaf has read or was not yet granted.
     long start = isForLeaf ? Math.min(first.start(), joinPosition) : first.start();
     long through = isDoubted ? Math.max(start, joinPosition + 1) : start;
@@ -466,44 +465,48 @@ final class LogSource {
   /** Returns whether a range of this log, or one that its node has passed over, is no gap. */
   boolean settle(SkippedRange range) {
     if (range.log().equals(peer)) {
-      return cursors.settle(range, joinPosition, presumedUntil(peer, !isFirstRead));
+      return state.cursors().settle(range, joinPosition, presumedUntil(peer, !isFirstRead));
     }
-    Optional<CatchUpState.Cursor> own = cursors.of(range.log());
+    Optional<CatchUpState.Cursor> own = state.cursors().of(range.log());
     // Without a cursor there, time chooses where this node starts.
     long byTime =
-        cursors.firstStartTime().isBefore(range.storedBy()) ? 0 : range.through().position();
-    return cursors.settle(
-        range,
-        own.map(CatchUpState.Cursor::joinPosition).orElse(byTime),
-        presumedUntil(range.log(), own.isPresent()));
+        state.times().firstStartTime().isBefore(range.storedBy()) ? 0 : range.through().position();
+    return state
+        .cursors()
+        .settle(
+            range,
+            own.map(CatchUpState.Cursor::joinPosition).orElse(byTime),
+            presumedUntil(range.log(), own.isPresent()));
   }
 
-  /** See {@link GapRule.Start#presumedUntil}. */
+  /** See {@link GapRule#judge}. */
   private OptionalInstant presumedUntil(PeerId log, boolean hadCursor) {
-    OptionalInstant untracked = hadCursor ? OptionalInstant.NONE : cursors.untrackedUntil(log);
+    OptionalInstant untracked =
+        hadCursor ? OptionalInstant.NONE : state.cursors().untrackedUntil(log);
     return switch (relation) {
       case MEMBER -> untracked;
-      case STRANGER -> hadCursor || config.wantsFullHistory() ? untracked : cursors.completeUntil();
-      case TRANSIENT -> cursors.completeUntil();
+      case STRANGER ->
+          hadCursor || config.wantsFullHistory() ? untracked : state.times().completeUntil();
+      case TRANSIENT -> state.times().completeUntil();
     };
   }
 
   private Shortfall shortfall(Instant now) {
     // In a large open network, new neighbours raise doubts all the time. Only an absence counts.
     if (relation != Relation.TRANSIENT || !wasUpToDate) {
-      cursors.onShortfall(now);
+      state.onShortfall(now);
     }
-    cursors.kept().searches().onIncomplete(peer);
+    state.searches().onIncomplete(peer);
     shortfall = shortfall.or(() -> Optional.of(new Shortfall(peer, now)));
     return shortfall.get();
   }
 
   /** Ends the read. One that has not reached the end is repeated after a pause. */
   void endRead(Instant now) {
-    if (!(state instanceof Reading(var ended, var then))) {
+    if (!(phase instanceof Reading(var ended, var then))) {
       throw new IllegalStateException("no read of " + peer + " is in progress");
     }
-    state = then;
+    phase = then;
     fullRead.onReadEnded(ended.isFinished());
     if (!ended.isFinished()) {
       ended.offer().ifPresent(_ -> cursorsAskedAt = OptionalInstant.NONE);
@@ -515,10 +518,10 @@ final class LogSource {
     // A newer offer would report the same ranges again.
     offer = offer.filter(CursorOffer::isJudged).or(ended::offer).or(() -> offer);
     isFirstRead &= shortfall.isPresent();
-    cursors.kept().backlogs().onPassed(peer, cursors.memory());
+    state.backlogs().onPassed(peer, state.memory());
     hasBacklog &= ended.lacksSome();
     moveCursor(OptionalInstant.of(ended.startedAt()), Long.MAX_VALUE);
-    followedAt().ifPresent(begunAt -> cursors.hubs().onFinished(peer, begunAt));
+    followedAt().ifPresent(begunAt -> state.hubs().onFinished(peer, begunAt));
     if (kind == Kind.EARLIER_ARCHIVE) {
       plan(now.plus(config.cursorExchangeInterval()), 0);
     } else if (fullRead.isPending()) {
@@ -551,22 +554,25 @@ final class LogSource {
     if (shortfall.isPresent() || kind == Kind.EARLIER_RELEASE) {
       return;
     }
-    Optional<CatchUpState.Cursor> before = cursors.of(peer);
-    boolean isCurrent = endedAt.isPresent() || cursors.isRecent(peer);
+    Optional<CatchUpState.Cursor> before = state.cursors().of(peer);
+    boolean isCurrent = endedAt.isPresent() || state.cursors().isRecent(peer);
     long own = before.map(CatchUpState.Cursor::ownPosition).orElse(0L);
-    cursors.put(
-        peer,
-        new CatchUpState.Cursor(
-            reached,
-            joinPosition,
-            0,
-            isCurrent ? own + Math.min(maxOwnStep, cursors.memory().end() - own) : own,
-            endedAt.later(cursorAsOf()),
-            true));
+    state
+        .cursors()
+        .put(
+            peer,
+            new CatchUpState.Cursor(
+                reached,
+                joinPosition,
+                0,
+                isCurrent ? own + Math.min(maxOwnStep, state.memory().end() - own) : own,
+                endedAt.later(cursorAsOf()),
+                true));
   }
 
   void onCursors(Frame.History.Cursors frame, Instant now) {
-    int maxEntries = relation == Relation.MEMBER ? 2 * Cursors.MAX_ROWS : Frame.History.Cursors.MAX;
+    int maxEntries =
+        relation == Relation.MEMBER ? 2 * CatchUpState.MAX_ROWS : Frame.History.Cursors.MAX;
     read().ifPresent(read -> read.onCursors(frame, maxEntries, now));
     cursorsAskedAt = OptionalInstant.of(now);
   }
@@ -577,7 +583,7 @@ final class LogSource {
    */
   List<CursorOffer.Entry> takeOffered(Instant now) {
     if (offer.isEmpty()
-        || state instanceof Reading
+        || phase instanceof Reading
         || shortfall.isPresent()
         || (!offer.get().isJudged() && reached.position() < offer.get().through())) {
       return List.of();
@@ -589,7 +595,7 @@ final class LogSource {
       taken.onJudged();
       for (CursorOffer.Entry entry : entries) {
         CatchUpState.Cursor cursor = entry.cursor();
-        if (cursor.passedOver() > 0 && cursors.isAdvancedBy(entry.log(), cursor)) {
+        if (cursor.passedOver() > 0 && state.cursors().isAdvancedBy(entry.log(), cursor)) {
           LogPosition through = cursor.position().at(cursor.passedOver());
           skip(new SkippedRange(entry.log(), through, taken.passedOverUntil()), now);
         }
@@ -600,10 +606,10 @@ final class LogSource {
     }
     offer = Optional.empty();
     if (isMember()) {
-      cursors.of(peer).ifPresent(own -> cursors.recoverLosses(peer, peer, own));
+      state.cursors().of(peer).ifPresent(own -> state.losses().recover(peer, peer, own));
       entries.stream()
           .filter(CursorOffer.Entry::isAdoptable)
-          .forEach(it -> cursors.recoverLosses(peer, it.log(), it.cursor()));
+          .forEach(it -> state.losses().recover(peer, it.log(), it.cursor()));
     }
     return entries;
   }
@@ -611,7 +617,8 @@ final class LogSource {
   /** Whether a cursor lies ahead, and a read can move there because no response is on its way. */
   boolean mayAdopt(LogPosition position) {
     return read().map(LogRead::isQuiet).orElse(true)
-        && position.position() > cursors.of(peer).map(it -> it.position().position()).orElse(-1L);
+        && position.position()
+            > state.cursors().of(peer).map(it -> it.position().position()).orElse(-1L);
   }
 
   /**
@@ -621,8 +628,8 @@ final class LogSource {
   void onAdopted(LogPosition position, LogReader.Local local, Instant now) {
     if (kind == Kind.LOG && position.position() > reached.position()) {
       reached = position;
-      if (state instanceof Reading(_, var then)) {
-        state =
+      if (phase instanceof Reading(_, var then)) {
+        phase =
             new Reading(new LogRead(peer, kind, position, joinPosition, config, local, now), then);
       }
     }
@@ -630,7 +637,7 @@ final class LogSource {
 
   /** Tells the neighbour the saved cursor, if it has moved. */
   void acknowledge(Effects out) {
-    LogPosition saved = cursors.savedAt(peer).orElse(LogPosition.NONE);
+    LogPosition saved = state.savedAt(peer);
     if (isLinkedLog() && !saved.equals(acknowledged)) {
       acknowledged = saved;
       out.send(peer, new Frame.History.Ack(saved));

@@ -30,7 +30,7 @@ final class LossDetector {
   static final long LOOKUP = -1;
 
   private final HistoryConfig config;
-  private final Cursors cursors;
+  private final HistoryState state;
   private final Map<PeerId, LogSource> sources;
   private final RandomGenerator random;
 
@@ -45,11 +45,11 @@ final class LossDetector {
 
   LossDetector(
       HistoryConfig config,
-      Cursors cursors,
+      HistoryState state,
       Map<PeerId, LogSource> sources,
       RandomGenerator random) {
     this.config = config;
-    this.cursors = cursors;
+    this.state = state;
     this.sources = sources;
     this.random = random;
   }
@@ -80,7 +80,7 @@ final class LossDetector {
     }
     // An earlier release offers its transactions by reconciliation, which also takes time.
     boolean areAllLinked =
-        cursors.neighbours().allMatch(this::isLinked)
+        state.cursors().neighbours().allMatch(this::isLinked)
             && sources.values().stream()
                 .noneMatch(it -> it.kind() == LogSource.Kind.EARLIER_RELEASE);
     boolean areAllRead =
@@ -116,14 +116,18 @@ final class LossDetector {
     // A read that is still in progress may have added some.
     List<TxId> stillLacking =
         Stream.concat(lacking.stream(), shortfall.ids().stream().skip(lookedUp)).toList();
-    boolean isReported = source.isMember() && cursors.isSearchedFor(shortfall.range());
+    boolean isReported = source.isMember() && state.cursors().isSearchedFor(shortfall.range());
     List<Shortfall.Lost> losses =
-        shortfall.judge(isReported ? List.of() : stillLacking, cursors, source::settle, random);
+        shortfall.judge(
+            isReported ? List.of() : stillLacking,
+            loss -> state.cursors().covers(loss, shortfall.since()),
+            source::settle,
+            random);
     for (Shortfall.Lost lost : losses) {
       Loss loss = lost.loss();
-      cursors.record(loss, now);
-      cursors.awaitRepair(loss, lost.ids());
-      cursors.kept().searches().onLost(loss, shortfall.since());
+      state.losses().record(loss, now, false);
+      state.losses().awaitRepair(loss, lost.ids());
+      state.searches().onLost(loss, shortfall.since());
       out.publish(
           new NodeEvent.TransactionsLost(
               loss.source(), loss.count(), !loss.source().equals(source.peer())));

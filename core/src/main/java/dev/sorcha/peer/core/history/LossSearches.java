@@ -1,10 +1,12 @@
 package dev.sorcha.peer.core.history;
 
+import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -60,7 +62,7 @@ final class LossSearches {
     }
 
     boolean isComplete(PeerId log) {
-      return incomplete.size() < Cursors.MAX_ROWS && !incomplete.contains(log);
+      return incomplete.size() < CatchUpState.MAX_ROWS && !incomplete.contains(log);
     }
   }
 
@@ -79,7 +81,7 @@ final class LossSearches {
 
   void onStarted(List<IdHolds.Search> saved, Instant now) {
     saved.forEach(state -> searches.add(new Search(state)));
-    searches.forEach(search -> search.noticedAt = Ages.earlier(search.noticedAt, now));
+    searches.forEach(search -> search.noticedAt = Times.earlier(search.noticedAt, now));
     noteNewest();
   }
 
@@ -167,6 +169,10 @@ final class LossSearches {
   /** Every transaction of a loss has arrived. */
   void onRepaired(Loss loss) {
     searches.forEach(search -> search.losses.remove(loss.id()));
+  }
+
+  boolean isEmpty() {
+    return searches.isEmpty();
   }
 
   /** Whether a recorded loss may yet turn up. */

@@ -20,14 +20,14 @@ record ReadLimits(
     LogPosition reached,
     boolean hasBacklog,
     HistoryConfig config,
-    Cursors cursors,
+    HistoryState state,
     FurthestRead furthest) {
 
   /** The age of the oldest transaction that the log may list; empty for no limit. */
   Optional<Duration> maxAge(Instant now) {
-    OptionalInstant limit = new OptionalInstant(cursors.memory().horizon().map(this::usualLimit));
-    limit = cursors.kept().searches().widen(limit, cursors.of(log).isPresent());
-    return ageOf(cursors.kept().backlogs().widen(log, limit), now);
+    OptionalInstant limit = new OptionalInstant(state.memory().horizon().map(this::usualLimit));
+    limit = state.searches().widen(limit, state.cursors().of(log).isPresent());
+    return ageOf(state.backlogs().widen(log, limit), now);
   }
 
   /**
@@ -36,11 +36,11 @@ record ReadLimits(
    */
   Optional<Duration> startAge(Instant now) {
     Optional<Instant> limit =
-        cursors
+        state
             .memory()
             .horizon()
-            .map(it -> cursors.isRecent(log) ? limitAt(it.recent(), it) : usualLimit(it));
-    return ageOf(cursors.kept().searches().widen(new OptionalInstant(limit), false), now);
+            .map(it -> state.cursors().isRecent(log) ? limitAt(it.recent(), it) : usualLimit(it));
+    return ageOf(state.searches().widen(new OptionalInstant(limit), false), now);
   }
 
   private Instant usualLimit(LogMemory.Horizon horizon) {
@@ -53,28 +53,32 @@ record ReadLimits(
    * neighbour's cursor covers the rest.
    */
   private Instant wantedFrom(LogMemory.Horizon horizon) {
-    if (cursors.isRecent(log) || config.wantsFullHistory()) {
+    if (state.cursors().isRecent(log) || config.wantsFullHistory()) {
       return horizon.stored();
     }
-    OptionalInstant covered = cursors.vouchedUntil(log, reached);
+    OptionalInstant covered = state.cursors().vouchedUntil(log, reached);
     return covered.atMost(horizon.recent()).atLeast(horizon.stored());
   }
 
   /** What spread after this node was last up to date is more likely missing than forgotten. */
   private Instant limitAt(Instant recognised, LogMemory.Horizon horizon) {
     OptionalInstant complete =
-        cursors.isRecent(log) || config.wantsFullHistory()
-            ? cursors.completeUntil()
-            : cursors.completeUntil().later(furthest.completeUntilWithout(log));
+        state.cursors().isRecent(log) || config.wantsFullHistory()
+            ? state.times().completeUntil()
+            : state.times().completeUntil().later(furthest.completeUntilWithout(log));
     return complete.atMost(recognised).atLeast(horizon.firstSeen());
   }
 
   private Optional<Duration> ageOf(OptionalInstant recognised, Instant now) {
-    OptionalInstant wanted =
-        config.wantsFullHistory()
-            ? OptionalInstant.NONE
-            : OptionalInstant.of(cursors.wantedSince());
-    OptionalInstant limit = wanted.later(OptionalInstant.ifAfterEpoch(recognised.orEpoch()));
+    OptionalInstant limit = recognised.ifAfterEpoch();
+    if (!config.wantsFullHistory()) {
+      limit = limit.later(OptionalInstant.of(firstStartInFrames().minus(config.recent())));
+    }
     return limit.isPresent() ? Optional.of(Ages.of(limit, now)) : Optional.empty();
+  }
+
+  /** A node that does not know its first start still sends a limit, which excludes nothing. */
+  private Instant firstStartInFrames() {
+    return state.times().firstStartTime().orEpoch();
   }
 }

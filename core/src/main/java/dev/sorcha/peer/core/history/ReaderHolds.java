@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.model.PeerId;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /** How far members and leaves have read from this node, which holds its retention back. */
@@ -13,10 +12,10 @@ public final class ReaderHolds {
 
   private final LinkedHashMap<PeerId, Long> readers = new LinkedHashMap<>();
   private final LinkedHashMap<PeerId, Long> leaves = new LinkedHashMap<>();
-  private final Runnable onChanged;
+  private final HistoryState state;
 
-  ReaderHolds(Runnable onChanged) {
-    this.onChanged = onChanged;
+  ReaderHolds(HistoryState state) {
+    this.state = state;
   }
 
   void onStarted(CatchUpState saved) {
@@ -26,17 +25,13 @@ public final class ReaderHolds {
 
   /** A member has read this node's log up to a position. It may go back after its own restore. */
   public void hold(PeerId member, long position) {
-    noteChange(!Objects.equals(readers.remove(member), position));
-    readers.put(member, position);
-    if (readers.size() > Cursors.MAX_ROWS) {
-      readers.pollFirstEntry();
-    }
+    state.saveIf(Cursors.putRow(readers, member, position, CatchUpState.MAX_ROWS));
   }
 
   /** A member no longer holds retention back. */
   public void release(PeerId member) {
-    noteChange(readers.remove(member) != null);
-    noteChange(leaves.remove(member) != null);
+    state.saveIf(readers.remove(member) != null);
+    state.saveIf(leaves.remove(member) != null);
   }
 
   /** Passes a member's hold to its present key, unless that has a cursor of its own. */
@@ -52,10 +47,7 @@ public final class ReaderHolds {
 
   /** A leaf has read this node's topic index up to a position. */
   void holdForLeaf(PeerId leaf, long position) {
-    noteChange(!Objects.equals(leaves.putLast(leaf, position), position));
-    if (leaves.size() > Cursors.MAX_ROWS) {
-      leaves.pollFirstEntry();
-    }
+    state.saveIf(Cursors.putRow(leaves, leaf, position, CatchUpState.MAX_ROWS));
   }
 
   /** Passes a leaf's hold to its newest key, unless that has a cursor of its own. */
@@ -69,11 +61,5 @@ public final class ReaderHolds {
   /** How far each leaf has read this node's topic index. */
   public Map<PeerId, Long> leaves() {
     return Collections.unmodifiableMap(leaves);
-  }
-
-  private void noteChange(boolean hasChanged) {
-    if (hasChanged) {
-      onChanged.run();
-    }
   }
 }

@@ -102,16 +102,17 @@ final class Shortfall {
    * Returns what is lost after all.
    *
    * @param lacking those of the {@link #ids} that the store still lacks
+   * @param isCovered whether this node has dealt with a loss of the neighbour by now
    * @param isNoGap judges a range by the cursors that this node has by now
    */
   List<Lost> judge(
       List<TxId> lacking,
-      Cursors cursors,
+      Predicate<Loss> isCovered,
       Predicate<SkippedRange> isNoGap,
       RandomGenerator random) {
     List<Lost> losses = new ArrayList<>();
     passedOn.values().stream()
-        .filter(loss -> !cursors.covers(loss, since))
+        .filter(isCovered.negate())
         .forEach(loss -> losses.add(new Lost(loss, List.of())));
     boolean isPossible = false;
     for (SkippedRange range : ranges.values().stream().filter(isNoGap.negate()).toList()) {

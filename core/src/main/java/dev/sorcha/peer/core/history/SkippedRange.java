@@ -2,8 +2,10 @@ package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Records of a log that this node passes without comparing their IDs: the log has forgotten them,
@@ -24,7 +26,7 @@ record SkippedRange(PeerId log, LogPosition through, Instant storedBy, Optional<
 
     private Copy extendedBy(Copy next) {
       return new Copy(
-          source, Math.max(through, next.through), Ages.later(firstSeen, next.firstSeen));
+          source, Math.max(through, next.through), Times.later(firstSeen, next.firstSeen));
     }
   }
 
@@ -32,12 +34,21 @@ record SkippedRange(PeerId log, LogPosition through, Instant storedBy, Optional<
     this(log, through, storedBy, Optional.empty());
   }
 
+  boolean hasCopy(Predicate<Copy> condition) {
+    return copy.filter(condition).isPresent();
+  }
+
+  /** The time by which all the records had reached the network. */
+  Instant spreadBy() {
+    return copy.map(Copy::firstSeen).orElse(storedBy);
+  }
+
   /** Returns a range that also includes a later one of the same log and source. */
   SkippedRange extendedBy(SkippedRange next) {
     return new SkippedRange(
         log,
         next.through.position() >= through.position() ? next.through : through,
-        Ages.later(storedBy, next.storedBy),
+        Times.later(storedBy, next.storedBy),
         copy.flatMap(it -> next.copy.map(it::extendedBy)));
   }
 }

@@ -36,7 +36,7 @@ final class CursorsTest {
           OptionalInstant.of(NOW.minusSeconds(60)),
           10);
 
-  private final Cursors cursors = new Cursors(SELF, HistoryConfig.DEFAULT, _ -> List.of());
+  private final HistoryState state = new HistoryState(SELF, HistoryConfig.DEFAULT, _ -> List.of());
 
   @ParameterizedTest
   @CsvSource({
@@ -48,9 +48,9 @@ final class CursorsTest {
   })
   void cursorOfAnotherRunCoversALossOnlyIfItIsNewer(
       long run, long position, int seconds, boolean covers) {
-    cursors.put(SOURCE, cursor(new LogPosition(run, position), NOW.plusSeconds(seconds)));
+    state.cursors().put(SOURCE, cursor(new LogPosition(run, position), NOW.plusSeconds(seconds)));
 
-    assertThat(cursors.covers(new Loss(1, SOURCE, new LogPosition(2, 700), 5, 10), NOW))
+    assertThat(state.cursors().covers(new Loss(1, SOURCE, new LogPosition(2, 700), 5, 10), NOW))
         .isEqualTo(covers);
   }
 
@@ -58,56 +58,58 @@ final class CursorsTest {
   @CsvSource({"false, 100", "true, 300"})
   void adoptedCursorIsAsOldAsTheLiveRecordsThatFollowedIt(boolean wasBacklog, long ownPosition) {
     for (int step = 1; step <= 3; step++) {
-      cursors.onLogGrown();
-      cursors.save(
+      state.onLogGrown();
+      state.save(
           NOW.plusSeconds(10L * step),
           new Effects(_ -> new Router.Route.Stream(new LinkId(1), Dialect.OURS)));
-      cursors.onSaved(Optional.of(new LogMemory(100L * step, 0, Optional.empty())));
+      state.onSaved(Optional.of(new LogMemory(100L * step, 0, Optional.empty())));
     }
     if (wasBacklog) {
-      cursors.onFetchedOld();
+      state.onFetchedOld();
     }
 
-    cursors.adopt(SOURCE, cursor(new LogPosition(1, 9), NOW.plusSeconds(11)), NOW.plusSeconds(31));
+    state
+        .cursors()
+        .adopt(SOURCE, cursor(new LogPosition(1, 9), NOW.plusSeconds(11)), NOW.plusSeconds(31));
 
-    assertThat(cursors.of(SOURCE).orElseThrow().ownPosition()).isEqualTo(ownPosition);
+    assertThat(state.cursors().of(SOURCE).orElseThrow().ownPosition()).isEqualTo(ownPosition);
   }
 
   @ParameterizedTest
   @CsvSource({"60, true", "0, false"})
   void idsThatABacklogHasDisplacedStayWhenItsSourceIsRemoved(int backlogAge, boolean areKept) {
-    cursors.kept().backlogs().onStarted(Map.of(SOURCE, BACKLOG));
+    state.backlogs().onStarted(Map.of(SOURCE, BACKLOG));
     var horizon = new LogMemory.Horizon(NOW, NOW.minusSeconds(backlogAge), NOW);
-    cursors.onLogGrown();
-    cursors.save(NOW, new Effects(_ -> new Router.Route.None()));
-    cursors.onSaved(Optional.of(new LogMemory(900, 800, Optional.of(horizon), 600, 300, 0)));
+    state.onLogGrown();
+    state.save(NOW, new Effects(_ -> new Router.Route.None()));
+    state.onSaved(Optional.of(new LogMemory(900, 800, Optional.of(horizon), 600, 300, 0)));
 
-    cursors.remove(SOURCE);
+    state.remove(SOURCE);
 
-    assertThat(cursors.kept().state().keepsSince().isPresent()).isEqualTo(areKept);
+    assertThat(state.idHolds().keepsSince().isPresent()).isEqualTo(areKept);
   }
 
   @Test
   void backlogContinuesUnderTheNewKeyOfItsSource() {
     PeerId newKey = new PeerId("c".repeat(64));
-    Cursors following = new Cursors(SELF, HistoryConfig.DEFAULT, _ -> List.of(SOURCE));
-    following.kept().backlogs().onStarted(Map.of(SOURCE, BACKLOG));
+    HistoryState following = new HistoryState(SELF, HistoryConfig.DEFAULT, _ -> List.of(SOURCE));
+    following.backlogs().onStarted(Map.of(SOURCE, BACKLOG));
 
-    following.inherit(newKey);
+    following.cursors().inherit(newKey);
 
-    assertThat(following.kept().state().backlogs()).containsExactly(Map.entry(newKey, BACKLOG));
+    assertThat(following.idHolds().backlogs()).containsExactly(Map.entry(newKey, BACKLOG));
   }
 
   @Test
   void afterARollbackTheOwnPastCountsOnlyAsFarAsTheNodeIsComplete() {
-    cursors.onComplete(NOW.minusSeconds(60));
-    assertThat(cursors.hasOwnRecords(NOW.minusSeconds(30))).isTrue();
+    state.onComplete(NOW.minusSeconds(60));
+    assertThat(state.times().hasOwnRecords(NOW.minusSeconds(30))).isTrue();
 
-    cursors.onRollbackShown(NOW);
+    state.times().onRollbackShown(NOW);
 
-    assertThat(cursors.hasOwnRecords(NOW.minusSeconds(90))).isTrue();
-    assertThat(cursors.hasOwnRecords(NOW.minusSeconds(30))).isFalse();
-    assertThat(cursors.hasOwnRecords(NOW.plusSeconds(1))).isTrue();
+    assertThat(state.times().hasOwnRecords(NOW.minusSeconds(90))).isTrue();
+    assertThat(state.times().hasOwnRecords(NOW.minusSeconds(30))).isFalse();
+    assertThat(state.times().hasOwnRecords(NOW.plusSeconds(1))).isTrue();
   }
 
   @ParameterizedTest
@@ -131,73 +133,78 @@ final class CursorsTest {
             Map.of());
     Instant started = NOW.plus(Duration.ofHours(hours));
 
-    cursors.onStarted(
+    state.onStarted(
         new StoredState.History(
             Optional.of(saved), LogMemory.EMPTY, 0, List.of(), Optional.empty()),
         started);
 
     Instant dayBefore = NOW.minus(Duration.ofDays(1));
-    assertThat(cursors.of(SOURCE).orElseThrow().asOf().isAfter(dayBefore)).isEqualTo(areKept);
-    assertThat(cursors.firstStartTime().isAfter(dayBefore)).isEqualTo(areKept);
-    assertThat(cursors.completeUntil().isAfter(dayBefore)).isEqualTo(areKept);
-    assertThat(cursors.untrackedUntil(SOURCE).isAfter(dayBefore)).isEqualTo(areKept);
-    assertThat(cursors.of(SOURCE).orElseThrow().position()).isEqualTo(new LogPosition(1, 9));
+    assertThat(state.cursors().of(SOURCE).orElseThrow().asOf().isAfter(dayBefore))
+        .isEqualTo(areKept);
+    assertThat(state.times().firstStartTime().isAfter(dayBefore)).isEqualTo(areKept);
+    assertThat(state.times().completeUntil().isAfter(dayBefore)).isEqualTo(areKept);
+    assertThat(state.cursors().untrackedUntil(SOURCE).isAfter(dayBefore)).isEqualTo(areKept);
+    assertThat(state.cursors().of(SOURCE).orElseThrow().position())
+        .isEqualTo(new LogPosition(1, 9));
   }
 
   @Test
   void clockThatWasSetBackALittleExcusesNothingOfTheLastMinute() {
-    cursors.put(SOURCE, cursor(new LogPosition(1, 9), NOW));
+    state.cursors().put(SOURCE, cursor(new LogPosition(1, 9), NOW));
     CatchUpState saved = CatchUpState.initial(NOW);
 
-    cursors.onStarted(
+    state.onStarted(
         new StoredState.History(
             Optional.of(saved), LogMemory.EMPTY, 0, List.of(), Optional.empty()),
         NOW.minusSeconds(20));
 
-    assertThat(cursors.completeUntil()).isEqualTo(OptionalInstant.of(NOW.minusSeconds(80)));
-    assertThat(cursors.of(SOURCE).orElseThrow().asOf().isAfter(NOW.minusSeconds(70))).isFalse();
-    assertThat(cursors.of(SOURCE).orElseThrow().asOf().isAfter(NOW.minusSeconds(90))).isTrue();
+    assertThat(state.times().completeUntil()).isEqualTo(OptionalInstant.of(NOW.minusSeconds(80)));
+    assertThat(state.cursors().of(SOURCE).orElseThrow().asOf().isAfter(NOW.minusSeconds(70)))
+        .isFalse();
+    assertThat(state.cursors().of(SOURCE).orElseThrow().asOf().isAfter(NOW.minusSeconds(90)))
+        .isTrue();
   }
 
   @ParameterizedTest
   @CsvSource({"-1, 8", "1, 7"})
   void lossAfterTheLastRecordCountsWithItForAReaderThatJoinedLater(int seconds, long position) {
-    cursors.onServed(7);
-    cursors.record(new Loss(1, SOURCE, new LogPosition(1, 3), 2, 0), NOW);
+    state.losses().onServed(7);
+    state.losses().record(new Loss(1, SOURCE, new LogPosition(1, 3), 2, 0), NOW, false);
 
-    assertThat(cursors.lossesBetween(0, 9, OptionalInstant.of(NOW.plusSeconds(seconds))))
+    assertThat(state.losses().between(0, 9, OptionalInstant.of(NOW.plusSeconds(seconds))))
         .extracting(Loss::position)
         .containsExactly(position);
   }
 
   @Test
   void logUnderThisNodesEarlierKeyIsItsOwn() {
-    Cursors rekeyed =
-        new Cursors(
+    HistoryState rekeyed =
+        new HistoryState(
             SELF, HistoryConfig.DEFAULT, key -> key.equals(SELF) ? List.of(SOURCE) : List.of());
     Loss loss = new Loss(1, SOURCE, new LogPosition(1, 9), 0, 1);
 
-    assertThat(rekeyed.covers(loss, NOW)).isTrue();
-    assertThat(cursors.covers(loss, NOW)).isFalse();
+    assertThat(rekeyed.cursors().covers(loss, NOW)).isTrue();
+    assertThat(state.cursors().covers(loss, NOW)).isFalse();
   }
 
   @Test
   void cursorOfARemovedMemberStillCoversItsLog() {
-    cursors.put(SOURCE, cursor(new LogPosition(1, 9), NOW));
+    state.cursors().put(SOURCE, cursor(new LogPosition(1, 9), NOW));
 
-    cursors.remove(SOURCE);
+    state.remove(SOURCE);
 
-    assertThat(cursors.covers(new Loss(1, SOURCE, new LogPosition(1, 9), 0, 1), NOW)).isTrue();
-    assertThat(cursors.neighbours()).isEmpty();
+    assertThat(state.cursors().covers(new Loss(1, SOURCE, new LogPosition(1, 9), 0, 1), NOW))
+        .isTrue();
+    assertThat(state.cursors().neighbours()).isEmpty();
   }
 
   @Test
   void nodeThatWithholdsTransactionsOnlyVouchesForItsCursors() {
-    cursors.put(SOURCE, cursor(new LogPosition(1, 9), NOW));
-    cursors.save(NOW, new Effects(_ -> new Router.Route.Stream(new LinkId(1), Dialect.OURS)));
-    cursors.onSaved(Optional.of(LogMemory.EMPTY));
+    state.cursors().put(SOURCE, cursor(new LogPosition(1, 9), NOW));
+    state.save(NOW, new Effects(_ -> new Router.Route.Stream(new LinkId(1), Dialect.OURS)));
+    state.onSaved(Optional.of(LogMemory.EMPTY));
 
-    Frame.History.Cursors frame = cursors.shared(true, false, NOW).getFirst();
+    Frame.History.Cursors frame = new CursorFrames(state).forReader(true, false, NOW).getFirst();
 
     assertThat(frame.cursors()).isEmpty();
     assertThat(frame.vouched()).extracting(Frame.History.SharedCursor::log).containsExactly(SOURCE);
@@ -210,10 +217,11 @@ final class CursorsTest {
   @Test
   void hubThatHasPassedOverNothingGivesNoGapToALeafWithAWrongClock() {
     Instant joinedAt = Instant.EPOCH.minusSeconds(60);
-    cursors.onStarted(StoredState.History.NONE, NOW);
-    assertThat(cursors.passedOverSince(joinedAt)).isEmpty();
+    state.onStarted(StoredState.History.NONE, NOW);
+    LeafPages pages = new LeafPages(state, _ -> false);
+    assertThat(pages.passedOverUntil(joinedAt).time()).isEmpty();
 
-    cursors.onPassedOver(NOW);
-    assertThat(cursors.passedOverSince(joinedAt)).isPresent();
+    state.times().onPassedOver(NOW);
+    assertThat(pages.passedOverUntil(joinedAt).time()).isPresent();
   }
 }

@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.OptionalInstant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,9 +55,10 @@ final class GapRuleTest {
     assertThat(
             GapRule.judge(
                 range,
-                _ -> cursors,
-                new GapRule.Start(
-                    OptionalInstant.of(START), join, OptionalInstant.of(at(presumed)))))
+                _ -> cursors.stream(),
+                OptionalInstant.of(START),
+                join,
+                OptionalInstant.of(at(presumed))))
         .as(situation)
         .isEqualTo(verdict);
   }
@@ -78,8 +80,10 @@ final class GapRuleTest {
     assertThat(
             GapRule.judge(
                 range,
-                log -> log.equals(peer(2)) ? inSource : List.of(),
-                new GapRule.Start(OptionalInstant.of(START), 0, OptionalInstant.NONE)))
+                log -> log.equals(peer(2)) ? inSource.stream() : Stream.empty(),
+                OptionalInstant.of(START),
+                0,
+                OptionalInstant.NONE))
         .isEqualTo(verdict);
   }
 

@@ -44,12 +44,13 @@ final class InquiriesTest implements LogReader.Local {
   private static final List<StreamMark> MARKS =
       List.of(new StreamMark(peer(9), "orders", 1, 0, 0, 5));
 
-  private final Cursors cursors = new Cursors(peer(0), HistoryConfig.DEFAULT, _ -> List.of());
+  private final HistoryState state =
+      new HistoryState(peer(0), HistoryConfig.DEFAULT, _ -> List.of());
   private boolean isSending;
   private boolean isArriving;
   private final LogReader reader =
       new LogReader(
-          HistoryConfig.DEFAULT, this, (_, _) -> isSending, cursors, new SplittableRandom(1));
+          HistoryConfig.DEFAULT, this, (_, _) -> isSending, state, new SplittableRandom(1));
   private final Inquiries inquiries =
       new Inquiries(
           HistoryConfig.DEFAULT,
@@ -61,7 +62,7 @@ final class InquiriesTest implements LogReader.Local {
   private Instant now = START;
 
   InquiriesTest() {
-    cursors.onStarted(StoredState.History.NONE, START);
+    state.onStarted(StoredState.History.NONE, START);
   }
 
   @Test

@@ -51,13 +51,13 @@ final class LogReaderTest implements LogReader.Local {
   private static final Transaction BODY = tx("missed");
   private static final Duration FOREVER = Duration.between(Instant.EPOCH, START);
 
-  private final Cursors cursors =
-      new Cursors(
+  private final HistoryState state =
+      new HistoryState(
           peer(0),
           HistoryConfig.DEFAULT,
           key -> this.knowsNewKey && key.equals(REKEYED_HUB) ? List.of(HUB) : List.of());
   private final LogReader reader =
-      new LogReader(HistoryConfig.DEFAULT, this, (_, _) -> false, cursors, new SplittableRandom(1));
+      new LogReader(HistoryConfig.DEFAULT, this, (_, _) -> false, state, new SplittableRandom(1));
   private final Effects out = effects();
   private final List<Transaction> saved = new ArrayList<>();
   private final List<TxId> withGossip = new ArrayList<>();
@@ -71,7 +71,7 @@ final class LogReaderTest implements LogReader.Local {
   private Instant now = START;
 
   LogReaderTest() {
-    cursors.onStarted(StoredState.History.NONE, START);
+    state.onStarted(StoredState.History.NONE, START);
   }
 
   @Test
@@ -140,7 +140,7 @@ final class LogReaderTest implements LogReader.Local {
     link(HUB);
     page(HUB, List.of(has(BODY)), List.of());
     reader.onPeerDown(HUB, now, out);
-    cursors.remove(HUB);
+    state.remove(HUB);
 
     link(REKEYED_HUB);
 
@@ -310,7 +310,7 @@ final class LogReaderTest implements LogReader.Local {
     pageOfLongLog(HUB, 0, BODY);
     pass(1);
 
-    assertThat(cursors.kept().state().keepsSince()).isPresent();
+    assertThat(state.idHolds().keepsSince()).isPresent();
   }
 
   @Test
@@ -319,20 +319,21 @@ final class LogReaderTest implements LogReader.Local {
     page(HUB, List.of(has(BODY)), List.of());
     reader.onUnavailable(HUB, new Frame.History.Unavailable(List.of(BODY.id()), List.of()));
     pass(5);
-    cursors.onLogGrown();
-    cursors.save(now, out);
-    cursors.onSaved(Optional.of(new LogMemory(1_500, 1_000, Optional.empty(), 500, 1_000, 500)));
-    assertThat(cursors.unservedBy(HUB, now)).hasSize(1);
+    state.onLogGrown();
+    state.save(now, out);
+    state.onSaved(Optional.of(new LogMemory(1_500, 1_000, Optional.empty(), 500, 1_000, 500)));
+    var retries = new BodyRetries(HUB, HistoryConfig.DEFAULT, state);
+    assertThat(retries.askable(now)).hasSize(1);
 
-    cursors.kept().searches().endAll();
+    state.searches().endAll();
 
-    assertThat(cursors.unservedBy(HUB, now)).isEmpty();
+    assertThat(retries.askable(now)).isEmpty();
   }
 
   @Test
   void recentEndOfALongBacklogNeitherEndsItsHoldNorMakesTrafficWaitAfterwards() {
     beginEndlessBacklog(true, 0);
-    Backlogs backlogs = cursors.kept().backlogs();
+    Backlogs backlogs = state.backlogs();
     var horizon = new LogMemory.Horizon(now.plusSeconds(1), Instant.EPOCH, now.plusSeconds(2));
     var filled = new LogMemory(9_000, 8_500, Optional.of(horizon), 8_000, 1_000, 10);
 
@@ -425,7 +426,7 @@ final class LogReaderTest implements LogReader.Local {
         OTHER, new Frame.History.Cursors(0, FOREVER, List.of(), List.of(vouched)), now);
     page(OTHER, List.of(), List.of());
     reader.onPeerDown(OTHER, now, out);
-    cursors.onComplete(now);
+    state.onComplete(now);
 
     link(HUB);
     var first = Optional.of(new PageDetails.FirstContact(500, 0, Duration.ofDays(1)));
@@ -477,7 +478,7 @@ final class LogReaderTest implements LogReader.Local {
 
   @Test
   void memberThatHasPassedOverNothingIsNoLossToANodeThatHasForgottenItsDates() {
-    cursors.onStarted(savedAt(START.plus(Duration.ofDays(1))), now);
+    state.onStarted(savedAt(START.plus(Duration.ofDays(1))), now);
     link(HUB);
     // "Never" travels as the age of 1970, and the page's time on the line makes that look younger.
     Duration age = Duration.between(Instant.EPOCH, now).minusMillis(20);
@@ -497,8 +498,8 @@ final class LogReaderTest implements LogReader.Local {
 
   @Test
   void hubThatIsCompleteSince1970IsNoLossToALeafThatHasForgottenItsDates() {
-    cursors.onStarted(StoredState.History.NONE, Instant.EPOCH);
-    cursors.hubs().enable(() -> Optional.of(List.of()), _ -> Optional.empty(), _ -> true);
+    state.onStarted(StoredState.History.NONE, Instant.EPOCH);
+    state.hubs().enable(() -> Optional.of(List.of()), _ -> Optional.empty(), _ -> true);
     link(HUB);
     // The page's time on the line makes the hub look that much younger.
     Duration age = Duration.between(Instant.EPOCH, now).minusMillis(20);
@@ -525,28 +526,32 @@ final class LogReaderTest implements LogReader.Local {
     pass(5);
 
     assertThat(losses()).containsExactly(new NodeEvent.TransactionsLost(HUB, 1, false));
-    assertThat(cursors.of(HUB).orElseThrow().passedOver()).isEqualTo(2);
+    assertThat(state.cursors().of(HUB).orElseThrow().passedOver()).isEqualTo(2);
   }
 
   @Test
   void cursorsInSeveralFramesAreAllAdopted() {
-    Cursors ofHub = new Cursors(HUB, HistoryConfig.DEFAULT, _ -> List.of());
+    HistoryState ofHub = new HistoryState(HUB, HistoryConfig.DEFAULT, _ -> List.of());
     List<PeerId> members = IntStream.range(2, 200).mapToObj(it -> peer(it)).toList();
     members.forEach(it ->
-        ofHub.put(
-            it, CatchUpState.Cursor.indirect(new LogPosition(1, 9), 4, OptionalInstant.of(now))));
+        ofHub
+            .cursors()
+            .put(
+                it,
+                CatchUpState.Cursor.indirect(new LogPosition(1, 9), 4, OptionalInstant.of(now))));
     ofHub.save(now, out);
     ofHub.onSaved(Optional.of(LogMemory.EMPTY));
     link(HUB);
 
-    for (Frame.History.Cursors frame : ofHub.shared(true, true, now)) {
+    for (Frame.History.Cursors frame : new CursorFrames(ofHub).forReader(true, true, now)) {
       assertThat(frame.cursors()).hasSizeLessThanOrEqualTo(Frame.History.Cursors.MAX);
       reader.onCursors(HUB, frame, now);
     }
     page(HUB, List.of(), List.of());
 
     assertThat(members)
-        .allMatch(it -> hasCursorAt(it, 9) && cursors.of(it).orElseThrow().passedOver() == 4);
+        .allMatch(
+            it -> hasCursorAt(it, 9) && state.cursors().of(it).orElseThrow().passedOver() == 4);
   }
 
   @Test
@@ -560,7 +565,7 @@ final class LogReaderTest implements LogReader.Local {
     reader.onCursors(HUB, new Frame.History.Cursors(0, FOREVER, List.of(stale), List.of()), now);
     page(HUB, List.of(), List.of());
 
-    assertThat(cursors.of(OTHER).orElseThrow().position()).isEqualTo(new LogPosition(1, 0));
+    assertThat(state.cursors().of(OTHER).orElseThrow().position()).isEqualTo(new LogPosition(1, 0));
   }
 
   @Test
@@ -620,7 +625,7 @@ final class LogReaderTest implements LogReader.Local {
 
     readHubThatHasReadOtherThrough(500);
 
-    assertThat(cursors.of(OTHER)).isEmpty();
+    assertThat(state.cursors().of(OTHER)).isEmpty();
     page(OTHER, List.of(has(BODY)), List.of());
     assertThat(sent(Frame.History.Get.class)).isEqualTo(1);
   }
@@ -709,12 +714,12 @@ final class LogReaderTest implements LogReader.Local {
     now = START.plus(Duration.ofDays(3));
     Instant certain = now.minus(Duration.ofDays(1));
     var horizon = new LogMemory.Horizon(certain, START, certain);
-    cursors.onLogGrown();
-    cursors.save(now, out);
-    cursors.onSaved(Optional.of(new LogMemory(1_000, 500, Optional.of(horizon))));
-    cursors.onComplete(wasUpToDate ? now : START);
+    state.onLogGrown();
+    state.save(now, out);
+    state.onSaved(Optional.of(new LogMemory(1_000, 500, Optional.of(horizon))));
+    state.onComplete(wasUpToDate ? now : START);
     link(OTHER);
-    cursors.onComplete(now);
+    state.onComplete(now);
 
     for (int i = 0; i < 4; i++) {
       Transaction missed = tx("missed " + i);
@@ -769,10 +774,10 @@ final class LogReaderTest implements LogReader.Local {
     isPrivate = false;
     now = START.plus(Duration.ofDays(3));
     var horizon = new LogMemory.Horizon(START, START, now.minus(Duration.ofDays(1)));
-    cursors.onLogGrown();
-    cursors.save(now, out);
-    cursors.onSaved(Optional.of(new LogMemory(1_000, 500, Optional.of(horizon))));
-    cursors.onComplete(now);
+    state.onLogGrown();
+    state.save(now, out);
+    state.onSaved(Optional.of(new LogMemory(1_000, 500, Optional.of(horizon))));
+    state.onComplete(now);
 
     link(OTHER);
 
@@ -788,7 +793,7 @@ final class LogReaderTest implements LogReader.Local {
     link(OTHER);
     page(OTHER, List.of(), List.of());
 
-    cursors.save(now, out);
+    state.save(now, out);
 
     assertThat(only(Effect.SaveCatchUp.class, out.written()).getLast().holdsIds())
         .isEqualTo(!areMembers);
@@ -801,8 +806,8 @@ final class LogReaderTest implements LogReader.Local {
     page(OTHER, List.of(), List.of());
     growLogTo(isStale ? 600 : 400);
 
-    cursors.onLogGrown();
-    cursors.save(now, out);
+    state.onLogGrown();
+    state.save(now, out);
 
     assertThat(only(Effect.SaveCatchUp.class, out.written()).getLast().holdsIds())
         .isEqualTo(isStale);
@@ -848,8 +853,8 @@ final class LogReaderTest implements LogReader.Local {
 
     reader.releaseIds(_ -> false, now);
 
-    assertThat(cursors.kept().state().keepsSince().isPresent()).isEqualTo(isMember);
-    assertThat(cursors.kept().state().releasedThrough())
+    assertThat(state.idHolds().keepsSince().isPresent()).isEqualTo(isMember);
+    assertThat(state.idHolds().releasedThrough())
         .as("the newest 2,000 IDs wait for the reads in progress")
         .isEqualTo(isMember ? 0 : 6_000);
   }
@@ -858,16 +863,15 @@ final class LogReaderTest implements LogReader.Local {
   void backlogThatHasJustBegunKeepsIdsThatAnotherLogDatesSlightlyEarlier() {
     beginEndlessBacklog(true, 0);
 
-    assertThat(cursors.kept().state().keepsSince().orElseThrow()).isBefore(now.minusSeconds(1));
+    assertThat(state.idHolds().keepsSince().orElseThrow()).isBefore(now.minusSeconds(1));
   }
 
   /** This node's log remembers 1,000 IDs. */
   private void beginEndlessBacklog(boolean isMember, long displaced) {
     isPrivate = isMember;
-    cursors.onLogGrown();
-    cursors.save(now, out);
-    cursors.onSaved(
-        Optional.of(new LogMemory(9_000, 0, Optional.empty(), 8_000, 1_000, displaced)));
+    state.onLogGrown();
+    state.save(now, out);
+    state.onSaved(Optional.of(new LogMemory(9_000, 0, Optional.empty(), 8_000, 1_000, displaced)));
     link(HUB);
     pageOfLongLog(HUB, 0, BODY);
     reader.onBodies(HUB, List.of(BODY), now, out);
@@ -877,9 +881,9 @@ final class LogReaderTest implements LogReader.Local {
 
   /** A cursor is recent for 500 records. */
   private void growLogTo(long end) {
-    cursors.onLogGrown();
-    cursors.save(now, out);
-    cursors.onSaved(
+    state.onLogGrown();
+    state.save(now, out);
+    state.onSaved(
         Optional.of(
             new LogMemory(
                 end,
@@ -910,7 +914,7 @@ final class LogReaderTest implements LogReader.Local {
   }
 
   private boolean hasCursorAt(PeerId log, long position) {
-    return cursors.of(log).filter(it -> it.position().position() >= position).isPresent();
+    return state.cursors().of(log).filter(it -> it.position().position() >= position).isPresent();
   }
 
   private void lastPage(
@@ -1002,6 +1006,7 @@ final class LogReaderTest implements LogReader.Local {
     }
     reader.onBatchEnded(now, out);
     reader.checkInvariants();
+    state.checkInvariants();
   }
 
   private long sent(Class<? extends Frame> kind) {

@@ -40,8 +40,9 @@ final class LogServerTest implements LogServer.Local {
 
   private final ListedLog log = new ListedLog(List.of(FIRST, SECOND), START);
   private final Set<TxId> outbox = new HashSet<>();
-  private final Cursors cursors = new Cursors(peer(0), HistoryConfig.DEFAULT, _ -> List.of());
-  private final LogServer server = new LogServer(HistoryConfig.DEFAULT, this, cursors);
+  private final HistoryState state =
+      new HistoryState(peer(0), HistoryConfig.DEFAULT, _ -> List.of());
+  private final LogServer server = new LogServer(HistoryConfig.DEFAULT, this, state);
 
   @AfterEach
   void invariantsHold() {
@@ -55,7 +56,7 @@ final class LogServerTest implements LogServer.Local {
       server.onAck(reader, new LogPosition(log.run(), 1));
     }
 
-    assertThat(cursors.holds().readers()).containsOnly(Map.entry(MEMBER, 1L));
+    assertThat(state.holds().readers()).containsOnly(Map.entry(MEMBER, 1L));
   }
 
   @Test
@@ -65,7 +66,7 @@ final class LogServerTest implements LogServer.Local {
     server.onAsk(STRANGER, ask, effects());
     server.onListed(new Input.LogListed(STRANGER, ask, Optional.of(page)), START, effects());
 
-    assertThat(cursors.hasOwnRecords(START.minusSeconds(1))).isFalse();
+    assertThat(state.times().hasOwnRecords(START.minusSeconds(1))).isFalse();
   }
 
   @Test
@@ -74,7 +75,7 @@ final class LogServerTest implements LogServer.Local {
 
     server.onAck(MEMBER, new LogPosition(log.run() + 1, 2));
 
-    assertThat(cursors.holds().readers()).containsOnly(Map.entry(MEMBER, 0L));
+    assertThat(state.holds().readers()).containsOnly(Map.entry(MEMBER, 0L));
   }
 
   @Test

@@ -15,7 +15,7 @@ import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.guard.Budgets;
-import dev.sorcha.peer.core.history.Cursors;
+import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.Inquiries;
 import dev.sorcha.peer.core.history.LeafPages;
 import dev.sorcha.peer.core.history.LogReader;
@@ -106,7 +106,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
   private final Outbox outbox;
   private final HeldIds held;
   private final Budgets budgets;
-  private final Cursors cursors;
+  private final HistoryState cursors;
   private final LogReader reader;
   private final LogServer server;
   private final LeafReads leaves;
@@ -152,7 +152,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     this.outbox = outbox;
     this.budgets = budgets;
     this.held = new HeldIds(gossip, config.gossip().seenCapacity(), config.history());
-    this.cursors = new Cursors(config.self().id(), config.history(), peers::earlierKeysOf);
+    this.cursors = new HistoryState(config.self().id(), config.history(), peers::earlierKeysOf);
     if (config.membership().isLeaf()) {
       cursors
           .hubs()
@@ -477,7 +477,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   public NodeStatus.CatchingUp status(Instant now) {
     return new NodeStatus.CatchingUp(
-            reader.backlog(now), cursors.holds().readers(), cursors.losses())
+            reader.backlog(now), cursors.holds().readers(), cursors.losses().all())
         .withUnserved(cursors.unserved().countByLog())
         .withLogsRead(reader.areLogsRead(now))
         .withPullingFromLeaves(gossip.pulls().sizeOfLeaves());

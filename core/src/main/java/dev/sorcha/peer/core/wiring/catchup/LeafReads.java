@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.gossip.Gossip;
-import dev.sorcha.peer.core.history.Cursors;
+import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.LeafBodies;
 import dev.sorcha.peer.core.history.LeafLookups;
 import dev.sorcha.peer.core.history.LeafPages;
@@ -33,7 +33,7 @@ final class LeafReads {
   private final LeafLookups lookups = new LeafLookups();
   private final LeafBodies bodies = new LeafBodies();
 
-  LeafReads(Gossip gossip, LargeBodies large, Cursors cursors) {
+  LeafReads(Gossip gossip, LargeBodies large, HistoryState cursors) {
     this.gossip = gossip;
     this.large = large;
     this.pages = new LeafPages(cursors, gossip.holdings()::isRejected);

@@ -10,7 +10,7 @@ import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.hints.HintReader;
 import dev.sorcha.peer.core.hints.HintServer;
-import dev.sorcha.peer.core.history.Cursors;
+import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.LogReader;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -30,7 +30,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
   private final Gossip gossip;
   private final Outbox outbox;
   private final LogReader logs;
-  private final Cursors cursors;
+  private final HistoryState cursors;
   private final Predicate<TxId> isRecent;
   private final HintReader reader;
   private final HintServer server = new HintServer(this);
@@ -41,7 +41,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
       Gossip gossip,
       Outbox outbox,
       LogReader logs,
-      Cursors cursors,
+      HistoryState cursors,
       Predicate<TxId> isRecent,
       LineActivity line) {
     this.config = config;

@@ -1,0 +1,271 @@
+package dev.sorcha.peer.core.history;
+
+import dev.sorcha.peer.core.boundary.CatchUpState;
+import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.IdHolds;
+import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
+import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.model.Check;
+import dev.sorcha.peer.core.model.PeerId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Holds the parts of the {@link CatchUpState}, and saves them together. Peers hear only of the
+ * saved state, so that no cursor that they rely on is ahead of this node's flushed log. After a
+ * crash, a leaf may still read a little again.
+ */
+public final class HistoryState {
+
+  private static final int MAX_OWN_ENDS = 1_000;
+
+  private final HistoryConfig config;
+  private final Cursors cursors;
+  private final Completeness times = new Completeness(this::onChanged);
+  private final ReaderHolds holds = new ReaderHolds(this);
+  private final HubPositions hubs = new HubPositions(this::onChanged);
+  private final Backlogs backlogs = new Backlogs(this::onChanged);
+  private final LossSearches searches = new LossSearches(this::onChanged);
+  private final UnservedBodies unserved =
+      new UnservedBodies(this::onChanged, id -> losses().onArrived(id));
+  private final RecordedLosses losses =
+      new RecordedLosses(this::onChanged, searches, unserved, () -> memory().end());
+
+  /** See {@link IdHolds#releasedThrough}. */
+  private long releasedThrough;
+
+  /** What the store has measured at the last save. */
+  private LogMemory memory = LogMemory.EMPTY;
+
+  private CatchUpState saved = CatchUpState.NONE;
+  private Optional<CatchUpState> saving = Optional.empty();
+  private OptionalInstant nextSave = OptionalInstant.NONE;
+  private boolean isDirty;
+
+  /** Whether a search has begun whose IDs the store does not yet keep. Implies {@code isDirty}. */
+  private boolean hasNewSearch;
+
+  // These two go to the store with the next save.
+  private boolean hasFetchedOld;
+  private boolean holdsIds;
+
+  /**
+   * Where this node's log ended at recent saves. It is empty while {@code hasFetchedOld}, because a
+   * backlog puts older transactions behind those positions.
+   */
+  private final TreeMap<Instant, Long> ownEnds = new TreeMap<>();
+
+  public HistoryState(
+      PeerId self, HistoryConfig config, Function<PeerId, List<PeerId>> earlierKeys) {
+    this.config = config;
+    this.cursors = new Cursors(self, config, earlierKeys, this);
+  }
+
+  /** Restores the state after a start. */
+  public void onStarted(StoredState.History stored, Instant now) {
+    saved = stored.catchUp().orElseGet(() -> CatchUpState.initial(now));
+    memory = stored.memory();
+    cursors.onStarted(saved);
+    holds.onStarted(saved);
+    hubs.onStarted(saved.hubs());
+    backlogs.onStarted(saved.idHolds().backlogs());
+    searches.onStarted(saved.idHolds().searches(), now);
+    releasedThrough = saved.idHolds().releasedThrough();
+    saved.unserved().forEach(unserved::add);
+    losses.onStarted(saved.losses());
+    times.onStarted(saved, now);
+    if (times.completeUntil().isAfter(now)) {
+      OptionalInstant latest = times.onClockSetBack(now);
+      hubs.limitTimesTo(latest);
+      cursors.limitTimesTo(latest);
+      isDirty = true;
+    }
+  }
+
+  Cursors cursors() {
+    return cursors;
+  }
+
+  Completeness times() {
+    return times;
+  }
+
+  public ReaderHolds holds() {
+    return holds;
+  }
+
+  public HubPositions hubs() {
+    return hubs;
+  }
+
+  Backlogs backlogs() {
+    return backlogs;
+  }
+
+  LossSearches searches() {
+    return searches;
+  }
+
+  public UnservedBodies unserved() {
+    return unserved;
+  }
+
+  public RecordedLosses losses() {
+    return losses;
+  }
+
+  public LogMemory memory() {
+    return memory;
+  }
+
+  IdHolds idHolds() {
+    return new IdHolds(searches.state(), backlogs.state(), releasedThrough);
+  }
+
+  CatchUpState saved() {
+    return saved;
+  }
+
+  /** The saved position in a peer's log, or none. */
+  LogPosition savedAt(PeerId peer) {
+    Cursor cursor = saved.cursors().get(peer);
+    return cursor != null && hubs.isCoveredBy(saved.hubs(), peer)
+        ? cursor.position()
+        : LogPosition.NONE;
+  }
+
+  long ownEndAt(Instant time) {
+    Map.Entry<Instant, Long> end = ownEnds.ceilingEntry(time);
+    return end == null ? memory.end() : end.getValue();
+  }
+
+  // Changes.
+
+  private void onChanged() {
+    isDirty = true;
+  }
+
+  void saveIf(boolean hasChanged) {
+    isDirty |= hasChanged;
+  }
+
+  /** A member is removed. Its cursor stays as evidence, for this node and those that return. */
+  public void remove(PeerId peer) {
+    cursors.onRemoved(peer);
+    holds.release(peer);
+    // Other neighbours may still list the IDs that its backlog has displaced.
+    backlogs.onPassed(peer, memory);
+  }
+
+  /** This node has everything that a neighbour had at a time. */
+  public void onComplete(Instant time) {
+    times.onComplete(time, saved.completeUntil());
+  }
+
+  void releaseIdsThrough(long position) {
+    releasedThrough = position;
+    isDirty = true;
+  }
+
+  /** The log has grown so much that {@link #memory} must be measured again at once. */
+  public void onLogGrown() {
+    isDirty = true;
+    nextSave = OptionalInstant.NONE;
+  }
+
+  /** A log has shown that this node may have missed transactions. */
+  void onShortfall(Instant now) {
+    hasNewSearch |= searches.isEmpty();
+    searches.onShortfall(memory, times.completeUntil(), now);
+  }
+
+  /**
+   * Saves at once if a search has begun. It asks as far back as this node remembers now, and what
+   * it fetches would displace those IDs before the next regular save.
+   */
+  public void saveNewSearch(Instant now, Effects out) {
+    if (hasNewSearch) {
+      nextSave = OptionalInstant.NONE;
+      save(now, out);
+    }
+  }
+
+  /** An old transaction was stored, which reconciliation must not offer after a restart. */
+  public void onFetchedOld() {
+    hasFetchedOld = true;
+    ownEnds.clear();
+  }
+
+  /**
+   * Makes the store keep more IDs than this node asks for. Logs differ in order and in length, so a
+   * read may yet list what a backlog would displace. And in a large open network, no cursor passes
+   * over what a neighbour has stored much later than this node.
+   */
+  void holdIds() {
+    holdsIds = true;
+  }
+
+  /** Saves the changes, if there are any and it is time. */
+  public void save(Instant now, Effects out) {
+    if (isDirty && saving.isEmpty() && !nextSave.isAfter(now)) {
+      CatchUpState state =
+          new CatchUpState(
+              cursors.own,
+              cursors.vouched,
+              cursors.copiedThrough,
+              holds.readers(),
+              holds.leaves(),
+              losses.all(),
+              times.firstStartTime(),
+              times.completeSince(),
+              times.completeUntil(),
+              times.untrackedUntil(),
+              times.rolledBackAt(),
+              idHolds(),
+              unserved.outstanding(),
+              hubs.state());
+      ownEnds.put(now, memory.end());
+      if (ownEnds.size() > MAX_OWN_ENDS) {
+        ownEnds.pollFirstEntry();
+      }
+      saving = Optional.of(state);
+      nextSave = OptionalInstant.of(now.plus(config.saveInterval()));
+      holdsIds |= state.idHolds().keepsSince().isPresent();
+      out.history(new Effect.SaveCatchUp(state, hasFetchedOld, holdsIds || cursors.hasStale()));
+      holdsIds = false;
+      hasNewSearch = false;
+      isDirty = false;
+      hasFetchedOld = false;
+    }
+  }
+
+  /** A save has ended. After a failure, the next one has the same changes. */
+  public void onSaved(Optional<LogMemory> measured) {
+    isDirty |= measured.isEmpty();
+    if (measured.isPresent()) {
+      memory = measured.get();
+      saved = saving.orElseThrow();
+    }
+    saving = Optional.empty();
+  }
+
+  /** Throws if an invariant of this class or one of its parts is broken. */
+  public void checkInvariants() {
+    cursors.checkInvariants();
+    times.checkInvariants();
+    Check.invariant(isDirty || !hasNewSearch, "a new search is due to be saved");
+    Check.invariant(!hasFetchedOld || ownEnds.isEmpty(), "no noted end precedes an old record");
+    Check.invariant(
+        holds.readers().size() <= CatchUpState.MAX_ROWS && losses.all().size() <= Loss.MAX,
+        "the holds and losses are within their limits");
+  }
+}
