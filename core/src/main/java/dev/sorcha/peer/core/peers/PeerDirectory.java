@@ -642,8 +642,8 @@ public final class PeerDirectory {
   }
 
   /**
-   * Number of these peers that probably exist: verified ones, and hearsay that has not failed a
-   * check. Invented peers soon drop out of this count.
+   * Number of these peers that probably exist: those that this node has heard, and hearsay that has
+   * not failed a check. Invented peers soon drop out of this count.
    */
   public int likely(Predicate<PeerId> which) {
     return (int)

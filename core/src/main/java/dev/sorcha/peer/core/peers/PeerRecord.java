@@ -180,9 +180,9 @@ final class PeerRecord {
     return info.address();
   }
 
-  /** Whether the peer probably exists: it is verified, or hearsay that has not failed a check. */
+  /** Whether the peer probably exists: it was heard, or is hearsay that has not failed a check. */
   boolean isLikely() {
-    return tried || failures == 0;
+    return tried || lastSeen.isPresent() || failures == 0;
   }
 
   boolean isReachedSince(Instant moment) {

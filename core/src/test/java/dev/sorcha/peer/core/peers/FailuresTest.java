@@ -43,6 +43,23 @@ final class FailuresTest {
     assertThat(removals()).containsExactly("4 checks failed, the last: TIMED_OUT");
   }
 
+  /** Custody waits for the peers that are counted. */
+  @Test
+  void peerThatWasLinkedCountsUntilItIsRemovedAlthoughItsAddressNeverAnswered() {
+    bench.claims(info(1));
+    bench.tells(peer(1), address(1).host(), info(2));
+    bench.goesDown(peer(1));
+    assertThat(bench.directory.likely(peer(2)::equals)).isOne();
+
+    bench.fails(peer(1), 3);
+    bench.fails(peer(2), 1);
+    assertThat(bench.directory.likely(peer(1)::equals)).isOne();
+    assertThat(bench.directory.likely(peer(2)::equals)).as("hearsay").isZero();
+
+    bench.fails(peer(1), 1);
+    assertThat(bench.directory.likely(peer(1)::equals)).isZero();
+  }
+
   @Test
   void answerResetsFailures() {
     bench.reached(info(1));
