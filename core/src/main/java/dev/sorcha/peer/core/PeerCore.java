@@ -68,7 +68,7 @@ import dev.sorcha.peer.core.wiring.dialling.OwnAddressing;
 import dev.sorcha.peer.core.wiring.dialling.SummaryPeers;
 import dev.sorcha.peer.core.wiring.relaying.CopyConfirmations;
 import dev.sorcha.peer.core.wiring.relaying.Relaying;
-import dev.sorcha.peer.core.wiring.transactions.HintedBodies;
+import dev.sorcha.peer.core.wiring.transactions.BodyRequests;
 import dev.sorcha.peer.core.wiring.transactions.IncomingTransactions;
 import dev.sorcha.peer.core.wiring.transactions.LeafSubmissions;
 import dev.sorcha.peer.core.wiring.transactions.PolledBacklogs;
@@ -125,7 +125,7 @@ public final class PeerCore {
   private final Senders senders;
   private final IncomingTransactions incoming;
   private final LeafSubmissions fromLeaves;
-  private final HintedBodies hinted;
+  private final BodyRequests requests;
   private final UnaryTransactions unaryTransactions;
   private final StoreResults stored;
   private final Imports imports;
@@ -269,13 +269,21 @@ public final class PeerCore {
             membership,
             new LeafIntake(envelopes, members::keysOfLeaf, config.gossip().maxTransactionBytes()),
             catchUp.recovery().comparisons(),
-            leafRepairs,
             gossip,
             incoming,
             senders);
-    this.hinted = new HintedBodies(catchUp.hints(), incoming, fromLeaves, senders);
+    this.requests =
+        new BodyRequests(
+            links,
+            catchUp.hints(),
+            leafRepairs,
+            refills,
+            gossip.pulls(),
+            incoming,
+            fromLeaves,
+            senders);
     this.unaryTransactions =
-        new UnaryTransactions(gossip, large, outbox, refills, submissions, incoming, senders);
+        new UnaryTransactions(gossip, large, outbox, requests, submissions, incoming, senders);
     this.stored =
         new StoreResults(
             config.gossip(), gossip, large, outbox, catchUp, submissions, imports, links);
@@ -591,14 +599,13 @@ public final class PeerCore {
       // The link is closing. No response could leave, and the next link would wait for it.
       return;
     }
-    if (hinted.onFrame(from, frame, now, out) || catchUp.onLeafRead(from, frame, now, out)) {
+    if (catchUp.onRequest(from, frame, now, out)) {
       return;
     }
     switch (frame) {
       case Frame.Hello hello -> throw new AssertionError("handled by contacts");
       case Frame.Announce announce when links.isLeaf(from) ->
           fromLeaves.onAnnounce(from, announce, now, out);
-      case Frame.Body body when links.isLeaf(from) -> fromLeaves.onBody(from, body, now, out);
       case Frame.Announce(var entries, var wantsCustody, var urgent) -> {
         if (urgent) {
           incoming.onUrgent(from, entries.stream().map(Announcement::id).toList(), now, out);
@@ -609,23 +616,15 @@ public final class PeerCore {
         List<TxId> served = gossip.server().onGet(from, ids, out);
         served.forEach(id -> submissions.onFetchedByStream(from, id, now, out));
       }
-      case Frame.Body(var claimed, var transaction) -> {
-        if (!refills.onBody(from, claimed, transaction, now, out) && !senders.isReadOnly(from)) {
-          incoming.onBody(from, claimed, transaction, now, out);
-        }
-      }
+      case Frame.Body body -> requests.onBody(from, body, now, out);
       case Frame.Credit(var eager, var bytes) -> gossip.onCredit(from, eager, bytes);
       case Frame.Push(var entries, var wantsCustody) ->
           incoming.onPush(from, entries, wantsCustody, now, out);
-      case Frame.NotFound(var ids) -> {
-        for (TxId id : ids) {
-          refills.onNotFound(from, id, now, out);
-          leafRepairs.onNotFound(from, id);
-          catchUp.recovery().comparisons().onUnobtainable(from, id);
-          incoming.onNotServed(from, id, false, now, out);
-        }
+      case Frame.NotFound(var ids) -> ids.forEach(id -> requests.onNotFound(from, id, now, out));
+      case Frame.Stored(var ids, _) -> {
+        catchUp.hints().onStored(from, ids, now, out);
+        submissions.onStored(from, ids, now, out);
       }
-      case Frame.Stored(var ids, var held) -> submissions.onStored(from, ids, now, out);
       case Frame.Declined(var ids, var reason) ->
           submissions.onDeclined(from, ids, reason, now, out);
       case Frame.AskPeers(var max) -> directory.lists().onAskPeers(from, max, now, out);
@@ -741,14 +740,12 @@ public final class PeerCore {
     switch (response) {
       case Response.Ack ack -> submissions.onAck(from, ack, now, out);
       case Response.Found(var get, var transaction) -> {
-        if (!refills.onBody(from, get.id(), transaction, now, out)) {
+        if (!requests.takesRefill(from, get.id(), transaction, now, out)) {
           incoming.onFound(from, get, transaction, now, out);
         }
       }
-      case Response.NotFound(var get) -> {
-        refills.onNotFound(from, get.id(), now, out);
-        incoming.onGetFailed(from, get.id(), /* isRefusal= */ true, out);
-      }
+      case Response.NotFound(var get) ->
+          requests.onGetFailed(from, get.id(), /* isRefusal= */ true, now, out);
       case Response.Part(var request, var chunkIndex, var size, var chunk) ->
           incoming.onPart(from, request, chunkIndex, chunk, now, out);
       case Response.NoPart(var request) -> large.onNoPart(from, request, now, out);
@@ -804,10 +801,8 @@ public final class PeerCore {
 
   private void onCallFailed(PeerId to, Request request, Failure failure, Instant now, Effects out) {
     switch (request) {
-      case Request.Get(var id) -> {
-        refills.onNotFound(to, id, now, out);
-        incoming.onGetFailed(to, id, failure.kind() == Failure.Kind.REFUSED, out);
-      }
+      case Request.Get(var id) ->
+          requests.onGetFailed(to, id, failure.kind() == Failure.Kind.REFUSED, now, out);
       // The outbox announces own submissions again until custody. Other peers announce the rest,
       // too.
       case Request.Notify notify -> {

@@ -38,7 +38,7 @@ final class DeferredBodiesTest {
     node.sends(reader, new Frame.Declined(List.of(ENTRY.id()), DeclineReason.OTHER));
     node.sends(reader, new Frame.History.Get(0, ids));
 
-    assertThat(node.written()).contains(new Effect.LoadLogBodies(reader, ids));
+    assertThat(node.written()).contains(new Effect.LoadLogBodies(reader, false, ids));
     assertThat(node.status().queue().waiting()).isOne();
   }
 
@@ -53,7 +53,7 @@ final class DeferredBodiesTest {
 
     node.sends(reader, new Frame.History.Get(0, ids));
 
-    assertThat(node.written()).contains(new Effect.LoadLogBodies(reader, ids));
+    assertThat(node.written()).contains(new Effect.LoadLogBodies(reader, false, ids));
     assertThat(node.status().queue().waiting()).isOne();
   }
 

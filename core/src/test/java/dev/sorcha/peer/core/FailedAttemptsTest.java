@@ -5,6 +5,7 @@ import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.BodiesFor;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -42,6 +43,7 @@ final class FailedAttemptsTest {
         peer, new Frame.Stored(Stream.of("a", "b", "c", "d").map(text -> tx(text).id()).toList()));
 
     assertThat(only(Effect.LoadBodies.class, node.written()))
-        .containsExactly(new Effect.LoadBodies(List.of(beyondTheWindow.id())));
+        .containsExactly(
+            new Effect.LoadBodies(List.of(beyondTheWindow.id()), new BodiesFor.Offers()));
   }
 }

@@ -410,7 +410,7 @@ final class HubTest {
     assertThat(only(Effect.Close.class, effects))
         .contains(new Effect.Close(hub.linkOf(peer(10)), CloseReason.SLOW));
     assertThat(only(Effect.LoadLogBodies.class, effects))
-        .containsExactly(new Effect.LoadLogBodies(ninth, List.of(snapshot.id())));
+        .containsExactly(new Effect.LoadLogBodies(ninth, true, List.of(snapshot.id())));
   }
 
   private List<Effect> ticksAround(Duration time) {
@@ -441,7 +441,7 @@ final class HubTest {
       hub.happens(new Input.LookedUpForLeaf(lookUp, Optional.of(List.of(Samples.has(body)))));
     }
     for (var load : only(Effect.LoadLogBodies.class, hub.written())) {
-      hub.happens(new Input.LogBodiesLoaded(leaf, load.ids(), List.of(body)));
+      hub.happens(new Input.LogBodiesLoaded(load, load.ids(), List.of(body)));
     }
     return hub.framesTo(leaf, hub.written());
   }

@@ -459,8 +459,8 @@ final class LeafComparisonTest {
           hub.happens(new Input.Kept(keep.transaction().id()));
         } else if (effect instanceof Effect.Save(Change.Keep keep)) {
           hub.happens(new Input.SaveFailed(keep, "the disk is full"));
-        } else if (effect instanceof Effect.FindMissing(var peer, var through, var ids)) {
-          hub.happens(new Input.MissingFound(peer, through, ids));
+        } else if (effect instanceof Effect.FindMissing(var peer, var requester, var ids)) {
+          hub.happens(new Input.MissingFound(peer, requester, ids));
         }
         memberLog.ifPresent(
             log -> hub.framesTo(MEMBER, List.of(effect)).forEach(frame -> serve(log, frame)));

@@ -97,8 +97,8 @@ final class LeafHintsTest {
         IntStream.range(0, count).mapToObj(i -> new Announcement(body(i).id(), 1)).toList();
     hub.sends(SHIP, new Frame.History.Hints(0, count, List.of(), hints));
     for (Effect effect : hub.written()) {
-      if (effect instanceof Effect.FindMissing(var peer, var through, var ids)) {
-        hub.happens(new Input.MissingFound(peer, through, ids));
+      if (effect instanceof Effect.FindMissing(var peer, var requester, var ids)) {
+        hub.happens(new Input.MissingFound(peer, requester, ids));
       }
     }
     return hub.framesTo(SHIP, hub.written()).stream()

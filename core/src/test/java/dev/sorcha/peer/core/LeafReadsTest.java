@@ -84,8 +84,9 @@ final class LeafReadsTest {
   void bodiesThatAreLostWithALinkDoNotBlockOneThatOpenedJustAfterIt() {
     Transaction price = tx("price");
     LinkId first = hub.linkOf(leaf);
-    assertThat(loadsFor(price)).hasSize(1);
-    hub.happens(new Input.LogBodiesLoaded(leaf, List.of(price.id()), List.of(price)));
+    var loads = loadsFor(price);
+    assertThat(loads).hasSize(1);
+    hub.happens(new Input.LogBodiesLoaded(loads.getFirst(), List.of(price.id()), List.of(price)));
     hub.peerUp(2);
     hub.happens(new Input.LinkDown(first, "gone"));
     assertThat(loadsFor(price)).hasSize(1);

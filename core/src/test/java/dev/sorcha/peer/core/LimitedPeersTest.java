@@ -16,6 +16,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Limit;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Request;
@@ -153,7 +154,7 @@ final class LimitedPeersTest {
         new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
     reader.sends(
         peer(1), new Frame.History.Page(0, List.of(listed), List.of(), 1, 1, Optional.of(details)));
-    reader.happens(new Input.MissingFound(peer(1), 1, List.of(listed.id())));
+    reader.happens(new Input.MissingFound(peer(1), new LookupFor.Page(1), List.of(listed.id())));
     reader.happens(new Input.BatchEnded());
 
     reader.happens(new Input.BytesRead(peer(1), 100_900_000));

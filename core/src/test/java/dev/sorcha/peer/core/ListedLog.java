@@ -43,12 +43,12 @@ public record ListedLog(
       case Effect.OfLeafIndex request -> request.refusal();
       case Effect.FindOrigins request -> request.refusal();
       case Effect.ListHints request -> request.refusal();
-      case Effect.LoadLogBodies(var reader, var ids) ->
+      case Effect.LoadLogBodies load ->
           new Input.LogBodiesLoaded(
-              reader, ids, ids.stream().flatMap(id -> find(id).stream()).toList());
-      case Effect.FindMissing(var peer, var through, var ids) ->
+              load, load.ids(), load.ids().stream().flatMap(id -> find(id).stream()).toList());
+      case Effect.FindMissing(var peer, var requester, var ids) ->
           new Input.MissingFound(
-              peer, through, ids.stream().filter(id -> find(id).isEmpty()).toList());
+              peer, requester, ids.stream().filter(id -> find(id).isEmpty()).toList());
       case Effect.SaveCatchUp _ ->
           new Input.CatchUpSaved(Optional.of(new LogMemory(last(), 0, Optional.empty())));
     };

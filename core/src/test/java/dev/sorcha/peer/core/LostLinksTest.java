@@ -290,15 +290,15 @@ final class LostLinksTest {
                 () ->
                     happens(
                         new Input.StoredChecked(ids.stream().filter(disk::containsKey).toList())));
-        case Effect.LoadBodies(var ids) ->
+        case Effect.LoadBodies load ->
             after(
                 1,
                 () ->
                     happens(
                         new Input.BodiesLoaded(
-                            ids,
+                            load,
                             disk.values().stream()
-                                .filter(body -> ids.contains(body.id()))
+                                .filter(body -> load.ids().contains(body.id()))
                                 .toList())));
         default -> {}
       }

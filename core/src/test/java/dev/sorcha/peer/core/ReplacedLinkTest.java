@@ -45,7 +45,8 @@ final class ReplacedLinkTest {
   /** Requests a body, and returns the links on which the node sends it. */
   private List<LinkId> fetch(PeerId reader, Transaction body) {
     node.sends(reader, new Frame.History.Get(0, List.of(body.id())));
-    node.happens(new Input.LogBodiesLoaded(reader, List.of(body.id()), List.of(body)));
+    var load = new Effect.LoadLogBodies(reader, false, List.of(body.id()));
+    node.happens(new Input.LogBodiesLoaded(load, load.ids(), List.of(body)));
     return only(Effect.Send.class, node.written()).stream()
         .filter(send -> send.frame() instanceof Frame.History.Bodies)
         .map(Effect.Send::link)

@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.boundary.Removal;
@@ -77,7 +78,7 @@ final class RolesTest {
         node.sends(from, new Frame.Recon.Open(9, 0, 1, 2, 8, 30_000, new Symbol(3, 4)));
         node.happens(new Input.BatchEnded());
         node.sends(from, new Frame.Recon.Order(5, List.of(has(t)), 1, 1));
-        node.happens(new Input.MissingFound(from, 1, List.of(t.id())));
+        node.happens(new Input.MissingFound(from, new LookupFor.Page(1), List.of(t.id())));
       }
       case NOTIFY -> node.calls(1, new Request.Notify(has(t)));
       case POST -> node.calls(1, new Request.Post(t.id(), t));

@@ -306,11 +306,11 @@ final class ScenarioTest {
                 step(new Input.Loaded(tx, Optional.ofNullable(bodies.get(tx)), reader));
             case Effect.CheckStored(var ids) ->
                 step(new Input.StoredChecked(ids.stream().filter(bodies::containsKey).toList()));
-            case Effect.LoadBodies(var ids) ->
+            case Effect.LoadBodies load ->
                 step(
                     new Input.BodiesLoaded(
-                        ids,
-                        ids.stream()
+                        load,
+                        load.ids().stream()
                             .flatMap(tx -> Optional.ofNullable(bodies.get(tx)).stream())
                             .toList()));
             case Effect.Schedule(var delay, var timer) -> timers.put(timer, now.plus(delay));

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** An instruction to an adapter. Adapters carry out the effects of one step in order. */
+/**
+ * An instruction to an adapter. Adapters carry out the effects of one step in order. A load or
+ * look-up that has several possible requesters names its own, and its result repeats the name.
+ */
 public sealed interface Effect {
 
   /** An effect for an adapter. The event loop itself carries out timers and answers. */
@@ -92,7 +95,7 @@ public sealed interface Effect {
   record Load(TxId id, LoadFor reader) implements ForAdapter {}
 
   /** Reads several bodies from disk together. Ends in {@link Input.BodiesLoaded}. */
-  record LoadBodies(List<TxId> ids) implements ForAdapter {
+  record LoadBodies(List<TxId> ids, BodiesFor requester) implements ForAdapter {
     public LoadBodies {
       ids = List.copyOf(ids);
     }
@@ -199,22 +202,27 @@ public sealed interface Effect {
   /**
    * Reads the bodies of the first of these transactions, until they have {@value #BYTES} bytes.
    * Ends in {@link Input.LogBodiesLoaded}.
+   *
+   * @param isForLeaf whether the server of leaves asks, rather than the server of the log
    */
-  record LoadLogBodies(PeerId reader, List<TxId> ids) implements OfHistory {
+  record LoadLogBodies(PeerId reader, boolean isForLeaf, List<TxId> ids) implements OfHistory {
 
     public static final int BYTES = 256 << 10;
 
     public LoadLogBodies {
       ids = List.copyOf(ids);
     }
+
+    /** The result if the read fails. */
+    public Input.LogBodiesLoaded refusal() {
+      return new Input.LogBodiesLoaded(this, List.of(), List.of());
+    }
   }
 
   /**
-   * Looks up which transactions this node lacks. Ends in {@link Input.MissingFound}.
-   *
-   * @param through the end of the page of the peer's log that names them
+   * Looks up which of a peer's transactions this node lacks. Ends in {@link Input.MissingFound}.
    */
-  record FindMissing(PeerId peer, long through, List<TxId> ids) implements OfHistory {
+  record FindMissing(PeerId peer, LookupFor requester, List<TxId> ids) implements OfHistory {
 
     public FindMissing {
       ids = List.copyOf(ids);

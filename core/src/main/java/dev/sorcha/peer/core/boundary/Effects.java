@@ -166,8 +166,8 @@ public final class Effects {
   }
 
   /** Reads several bodies from disk together. */
-  public void loadBodies(List<TxId> ids) {
-    written.add(new Effect.LoadBodies(ids));
+  public void loadBodies(List<TxId> ids, BodiesFor requester) {
+    written.add(new Effect.LoadBodies(ids, requester));
   }
 
   /** Verifies the stored bytes of transactions. */

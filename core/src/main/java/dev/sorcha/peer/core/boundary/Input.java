@@ -583,12 +583,10 @@ public sealed interface Input {
   /**
    * Bodies were read from disk.
    *
-   * @param ids the requested IDs
    * @param bodies those that are on disk and could be read
    */
-  record BodiesLoaded(List<TxId> ids, List<Transaction> bodies) implements OfStore {
+  record BodiesLoaded(Effect.LoadBodies request, List<Transaction> bodies) implements OfStore {
     public BodiesLoaded {
-      ids = List.copyOf(ids);
       bodies = List.copyOf(bodies);
     }
   }
@@ -699,7 +697,7 @@ public sealed interface Input {
    * @param ids the first of the requested transactions; none if the read has failed
    * @param bodies those of them that are stored and intact
    */
-  record LogBodiesLoaded(PeerId reader, List<TxId> ids, List<Transaction> bodies)
+  record LogBodiesLoaded(Effect.LoadLogBodies request, List<TxId> ids, List<Transaction> bodies)
       implements OfHistory {
 
     public LogBodiesLoaded {
@@ -714,11 +712,11 @@ public sealed interface Input {
    * @param hasFailed whether {@code missing} may name delivered ones that a save would not
    *     recognise
    */
-  record MissingFound(PeerId peer, long through, List<TxId> missing, boolean hasFailed)
+  record MissingFound(PeerId peer, LookupFor requester, List<TxId> missing, boolean hasFailed)
       implements OfHistory {
 
-    public MissingFound(PeerId peer, long through, List<TxId> missing) {
-      this(peer, through, missing, false);
+    public MissingFound(PeerId peer, LookupFor requester, List<TxId> missing) {
+      this(peer, requester, missing, false);
     }
 
     public MissingFound {

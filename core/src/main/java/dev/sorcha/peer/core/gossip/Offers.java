@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.gossip;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.BodiesFor;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.TxId;
@@ -149,7 +150,7 @@ final class Offers {
   /** Ends a batch: requests the chosen bodies from the store. */
   void read(Effects out) {
     endBatch();
-    batches.forEach(out::loadBodies);
+    batches.forEach(ids -> out.loadBodies(ids, new BodiesFor.Offers()));
     batches.clear();
   }
 

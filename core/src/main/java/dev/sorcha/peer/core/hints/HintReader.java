@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -57,9 +58,6 @@ public final class HintReader {
     /** Finds out whether this node may acknowledge a copy, in this step or a later one. */
     void verify(PeerId peer, TxId id, Instant now, Effects out, Consumer<Boolean> then);
   }
-
-  /** Stands for the page in a look-up of this class; no page ends there. */
-  private static final long LOOKUP = -3;
 
   /** A body that gossip has requested gets this time to show that it waits behind no others. */
   private static final Duration GRACE = Duration.ofSeconds(1);
@@ -174,10 +172,6 @@ public final class HintReader {
     source.hints.values().removeIf(it -> it.what.sizeBytes() > local.maxTransactionBytes());
   }
 
-  public boolean awaits(Input.MissingFound found) {
-    return found.through() == LOOKUP;
-  }
-
   /** A failed look-up leaves the envelopes to the ordinary pass. */
   public void onChecked(Input.MissingFound found) {
     for (Hint hint : lookups.getOrDefault(found.peer(), List.of())) {
@@ -257,7 +251,7 @@ public final class HintReader {
     }
     List<Hint> unchecked = source.in(State.UNCHECKED);
     if (!unchecked.isEmpty() && lookups.putIfAbsent(source.peer, unchecked) == null) {
-      out.history(new Effect.FindMissing(source.peer, LOOKUP, idsOf(unchecked)));
+      out.history(new Effect.FindMissing(source.peer, new LookupFor.Hints(), idsOf(unchecked)));
     }
     if (isComplete) {
       finish(source, now, out);

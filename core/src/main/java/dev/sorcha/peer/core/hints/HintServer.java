@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.hints;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.BodiesFor;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -84,7 +85,7 @@ public final class HintServer {
   private final Local local;
   private final Map<PeerId, Reader> readers = new LinkedHashMap<>();
   private final Map<PeerId, Search> searches = new LinkedHashMap<>();
-  private final Map<PeerId, List<TxId>> loading = new LinkedHashMap<>();
+  private final Set<PeerId> loading = new LinkedHashSet<>();
 
   /** The readers for which the index may have something, and those that wait for a tick. */
   private final Set<PeerId> due = new LinkedHashSet<>();
@@ -226,26 +227,19 @@ public final class HintServer {
   }
 
   private void load(PeerId peer, Reader reader, Effects out) {
-    if (!reader.requested.isEmpty() && !loading.containsKey(peer)) {
-      List<TxId> ids = List.copyOf(reader.requested);
+    if (!reader.requested.isEmpty() && loading.add(peer)) {
+      out.loadBodies(List.copyOf(reader.requested), new BodiesFor.Hints(peer));
       reader.requested.clear();
-      loading.put(peer, ids);
-      out.loadBodies(ids);
     }
   }
 
-  /** Takes the result of a load if a reader waits for it, and returns whether one does. */
-  public boolean onLoaded(Input.BodiesLoaded loaded, Instant now, Effects out) {
-    Optional<PeerId> peer =
-        loading.keySet().stream().filter(it -> loaded.ids().equals(loading.get(it))).findFirst();
-    peer.ifPresent(loading::remove);
-    peer.map(readers::get).ifPresent(reader -> serve(peer.get(), reader, loaded, now, out));
-    return peer.isPresent();
-  }
-
-  private void serve(
-      PeerId peer, Reader reader, Input.BodiesLoaded loaded, Instant now, Effects out) {
-    Set<TxId> absent = new LinkedHashSet<>(loaded.ids());
+  public void onLoaded(PeerId peer, Input.BodiesLoaded loaded, Instant now, Effects out) {
+    loading.remove(peer);
+    Reader reader = readers.get(peer);
+    if (reader == null) {
+      return;
+    }
+    Set<TxId> absent = new LinkedHashSet<>(loaded.request().ids());
     for (Transaction body : loaded.bodies()) {
       HintPage.Entry entry = reader.hinted.get(body.id());
       // A right may have been withdrawn since the hint.

@@ -105,24 +105,19 @@ public final class LeafBodies {
     }
     longBytes += reader.longBytes();
     loading.put(leaf, reader);
-    out.history(new Effect.LoadLogBodies(leaf, ids));
-  }
-
-  /** Whether the next bodies that the disk returns for this peer belong here. */
-  public boolean isLoadingFor(PeerId peer) {
-    return loading.containsKey(peer);
+    out.history(new Effect.LoadLogBodies(leaf, /* isForLeaf= */ true, ids));
   }
 
   public void onLoaded(Input.LogBodiesLoaded loaded, Effects out) {
-    Reader reader = Objects.requireNonNull(loading.remove(loaded.reader()));
-    if (reader == readers.get(loaded.reader())) {
-      send(reader, loaded, out);
+    PeerId leaf = loaded.request().reader();
+    Reader reader = Objects.requireNonNull(loading.remove(leaf));
+    if (reader == readers.get(leaf)) {
+      send(leaf, reader, loaded, out);
     }
     loadNext(out);
   }
 
-  private void send(Reader reader, Input.LogBodiesLoaded loaded, Effects out) {
-    PeerId leaf = loaded.reader();
+  private void send(PeerId leaf, Reader reader, Input.LogBodiesLoaded loaded, Effects out) {
     Set<TxId> missing = new LinkedHashSet<>(loaded.ids());
     loaded.bodies().forEach(body -> missing.remove(body.id()));
     loaded.ids().forEach(_ -> reader.requested.remove());

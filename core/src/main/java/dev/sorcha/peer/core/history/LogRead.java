@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
@@ -195,7 +196,7 @@ final class LogRead {
     if (unchecked.isEmpty()) {
       var _ = added.onChecked(List.of(), 0);
     } else {
-      out.history(new Effect.FindMissing(peer, next.position(), unchecked));
+      out.history(new Effect.FindMissing(peer, new LookupFor.Page(next.position()), unchecked));
     }
   }
 
@@ -205,7 +206,8 @@ final class LogRead {
     pages.add(added);
     listed += added.records();
     onProgress(now);
-    out.history(new Effect.FindMissing(peer, next.position(), added.unchecked()));
+    out.history(
+        new Effect.FindMissing(peer, new LookupFor.Page(next.position()), added.unchecked()));
   }
 
   /** The store has looked up the transactions of the page that ends at a position. */

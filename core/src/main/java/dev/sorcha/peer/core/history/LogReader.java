@@ -358,19 +358,20 @@ public final class LogReader {
         });
   }
 
-  public void onChecked(Input.MissingFound found, Instant now, Effects out) {
-    if (found.through() != LossDetector.LOOKUP) {
-      Optional<LogRead> read = readOf(found.peer());
-      if (read.isPresent() && found.hasFailed()) {
-        LogSource source = Objects.requireNonNull(sources.get(found.peer()));
-        source.onSaveFailed(now);
-        end(source, "the store cannot be read", now, out);
-      } else {
-        read.ifPresent(it -> it.onChecked(found.through(), found.missing(), now, out));
-      }
-      return;
+  /** The store has looked up the transactions of the page that ends at a position. */
+  public void onPageChecked(Input.MissingFound found, long through, Instant now, Effects out) {
+    Optional<LogRead> read = readOf(found.peer());
+    if (read.isPresent() && found.hasFailed()) {
+      LogSource source = Objects.requireNonNull(sources.get(found.peer()));
+      source.onSaveFailed(now);
+      end(source, "the store cannot be read", now, out);
+    } else {
+      read.ifPresent(it -> it.onChecked(through, found.missing(), now, out));
     }
-    if (losses.onChecked(found.missing(), now, out)) {
+  }
+
+  public void onShortfallChecked(List<TxId> missing, Instant now, Effects out) {
+    if (losses.onChecked(missing, now, out)) {
       notifyReaders(_ -> true, out);
     }
     sources.values().forEach(source -> adopt(source, now));

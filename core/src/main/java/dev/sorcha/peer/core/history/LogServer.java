@@ -287,7 +287,7 @@ public final class LogServer {
 
   /** Bodies were read from disk. */
   public void onLoaded(Input.LogBodiesLoaded loaded, Effects out) {
-    PeerId to = loaded.reader();
+    PeerId to = loaded.request().reader();
     Reader reader = readers.get(to);
     if (reader == null) {
       return;
@@ -336,7 +336,7 @@ public final class LogServer {
     }
     if (!reader.isLoading && reader.frames.isEmpty() && !reader.requests.isEmpty()) {
       reader.isLoading = true;
-      out.history(new Effect.LoadLogBodies(to, reader.requests.getFirst()));
+      out.history(new Effect.LoadLogBodies(to, /* isForLeaf= */ false, reader.requests.getFirst()));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
@@ -25,9 +26,6 @@ final class LossDetector {
 
   /** The wait if every known neighbour is linked. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
-
-  /** Stands for the page in a look-up of this class; no page ends there. */
-  static final long LOOKUP = -1;
 
   private final HistoryConfig config;
   private final HistoryState state;
@@ -91,7 +89,8 @@ final class LossDetector {
     if (!waitingSince.atLeast(shortfall.since()).plus(wait).isAfter(now)) {
       lookingUp = oldest;
       lookedUp = shortfall.ids().size();
-      out.history(new Effect.FindMissing(oldest.get().peer(), LOOKUP, shortfall.ids()));
+      out.history(
+          new Effect.FindMissing(oldest.get().peer(), new LookupFor.Shortfall(), shortfall.ids()));
     }
   }
 

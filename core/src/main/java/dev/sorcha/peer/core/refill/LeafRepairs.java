@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -172,9 +173,7 @@ public final class LeafRepairs {
    * @return false if the leaf has answered a request with other bytes
    */
   public boolean onBody(PeerId leaf, Frame.Body body, Effects out) {
-    if (!endRequest(leaf, body.claimed())) {
-      return true;
-    }
+    endRequest(leaf, body.claimed());
     boolean isGenuine = body.transaction().id().equals(body.claimed());
     if (isGenuine) {
       out.save(Change.Keep.repair(body.transaction(), leaf));
@@ -182,20 +181,16 @@ public final class LeafRepairs {
     return isGenuine;
   }
 
-  public void onNotFound(PeerId peer, TxId id) {
-    var _ = endRequest(peer, id);
+  public boolean isRequested(PeerId peer, TxId id) {
+    Source source = sources.get(peer);
+    return source != null && source.open.filter(it -> it.id().equals(id)).isPresent();
   }
 
-  /** Returns whether the peer was being asked for this body. */
-  private boolean endRequest(PeerId peer, TxId id) {
-    Source source = sources.get(peer);
-    if (source == null || source.open.filter(it -> it.id().equals(id)).isEmpty()) {
-      return false;
-    }
-    source.open = Optional.empty();
+  /** A leaf has answered its open request, with or without the body. */
+  public void endRequest(PeerId leaf, TxId id) {
+    Objects.requireNonNull(sources.get(leaf)).open = Optional.empty();
     if (answered.size() < MAX_ANSWERED) {
-      answered.put(id, peer);
+      answered.put(id, leaf);
     }
-    return true;
   }
 }

@@ -184,7 +184,7 @@ public final class Refills {
   }
 
   /**
-   * A body arrived.
+   * A body arrived that {@link #isRequested is requested}.
    *
    * @param claimed the ID that its sender gave
    * @return whether the body is dealt with; otherwise it is for gossip to judge
@@ -195,9 +195,6 @@ public final class Refills {
       return false;
     }
     Optional<Unanswered> request = takeCopy(new Request(from, claimed));
-    if (request.isEmpty() && !isAsked(from, claimed)) {
-      return false;
-    }
     boolean isRepair = request.filter(Unanswered::isRepair).isPresent();
     for (long number : numbersOf(question -> question.id().equals(claimed))) {
       var reader = Objects.requireNonNull(open.remove(number)).reader();
@@ -230,6 +227,13 @@ public final class Refills {
     if (question != null && question.isAsked(peer, question.id())) {
       next(number, now, out);
     }
+  }
+
+  /**
+   * Whether a body from this peer would answer an open question, or a request of an earlier one.
+   */
+  public boolean isRequested(PeerId peer, TxId id) {
+    return unanswered.containsKey(new Request(peer, id)) || isAsked(peer, id);
   }
 
   /** Whether this peer is being asked for the body. */

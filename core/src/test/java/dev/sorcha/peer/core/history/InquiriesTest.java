@@ -14,6 +14,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
@@ -208,8 +209,7 @@ final class InquiriesTest implements LogReader.Local {
     answer(HUB, 7);
     page(HUB);
     // The read asks for the body once more, but does not wait long for it.
-    long through = only(Effect.FindMissing.class, out.written()).getLast().through();
-    reader.onChecked(new Input.MissingFound(HUB, through, List.of(BODY.id())), now, out);
+    findBodyMissing();
     pass(10);
     assertThat(results().getLast()).contains(List.of(7L));
   }
@@ -369,8 +369,15 @@ final class InquiriesTest implements LogReader.Local {
             after, entries, List.of(), after + 1, after + 1, Optional.of(details)),
         now,
         out);
-    reader.onChecked(new Input.MissingFound(from, after + 1, List.of(BODY.id())), now, out);
+    findBodyMissing();
     endBatch();
+  }
+
+  private void findBodyMissing() {
+    Effect.FindMissing find = only(Effect.FindMissing.class, out.written()).getLast();
+    var page = (LookupFor.Page) find.requester();
+    reader.onPageChecked(
+        new Input.MissingFound(find.peer(), page, List.of(BODY.id())), page.through(), now, out);
   }
 
   private void pass(int seconds) {

@@ -91,7 +91,7 @@ final class LeafBodiesTest {
     while (answered < loads().size()) {
       Effect.LoadLogBodies load = loads().get(answered++);
       Transaction body = load.ids().contains(PRICE.id()) ? PRICE : SNAPSHOT;
-      bodies.onLoaded(new Input.LogBodiesLoaded(load.reader(), load.ids(), List.of(body)), out);
+      bodies.onLoaded(new Input.LogBodiesLoaded(load, load.ids(), List.of(body)), out);
       bodies.checkInvariants();
     }
     return only(Effect.Send.class, out.written()).stream().map(Effect.Send::frame).toList();

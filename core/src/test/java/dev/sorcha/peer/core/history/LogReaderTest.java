@@ -21,6 +21,7 @@ import dev.sorcha.peer.core.boundary.LeafScope;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
@@ -996,12 +997,15 @@ final class LogReaderTest implements LogReader.Local {
   private void endBatch() {
     for (; handled < out.written().size(); handled++) {
       if (out.written().get(handled) instanceof Effect.FindMissing find) {
-        reader.onChecked(
+        var found =
             canLookUp
                 ? (Input.MissingFound) new ListedLog(saved, now).handle(find, now)
-                : new Input.MissingFound(find.peer(), find.through(), find.ids(), true),
-            now,
-            out);
+                : new Input.MissingFound(find.peer(), find.requester(), find.ids(), true);
+        if (find.requester() instanceof LookupFor.Page(var through)) {
+          reader.onPageChecked(found, through, now, out);
+        } else {
+          reader.onShortfallChecked(found.missing(), now, out);
+        }
       }
     }
     reader.onBatchEnded(now, out);

@@ -53,7 +53,7 @@ public final class EffectDispatcher implements EffectHandler {
       case Effect.Save(var change) -> store.enqueue(history.byWallClock(change));
       case Effect.Load(var id, var reader) -> store.loader().load(id, reader);
       case Effect.CheckStored(var ids) -> store.loader().checkStored(ids);
-      case Effect.LoadBodies(var ids) -> store.loader().loadBodies(ids);
+      case Effect.LoadBodies request -> store.loader().loadBodies(request);
       case Effect.LoadChunk(var id, var place, var reader) ->
           store.loader().loadChunk(id, place, reader);
       case Effect.LoadContents(var id, var reader) -> store.loader().loadContents(id, reader);

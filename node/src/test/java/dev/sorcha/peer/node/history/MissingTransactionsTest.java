@@ -79,7 +79,7 @@ final class MissingTransactionsTest {
     try (TransactionStore store = open()) {
       List<TxId> ids = page(store, 0).entries().stream().map(entry -> entry.what().id()).toList();
       CompletableFuture<Input> loaded = new CompletableFuture<>();
-      store.pages().load(new Effect.LoadLogBodies(PEER, ids), loaded::complete);
+      store.pages().load(new Effect.LoadLogBodies(PEER, false, ids), loaded::complete);
 
       assertThat(ids)
           .containsExactly(transaction(1).id(), transaction(2).id(), transaction(3).id());

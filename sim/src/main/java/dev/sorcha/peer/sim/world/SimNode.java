@@ -246,7 +246,7 @@ public final class SimNode {
       case Effect.Save(var change) -> store.save(change);
       case Effect.Load(var id, var reader) -> store.load(id, reader);
       case Effect.CheckStored(var ids) -> store.checkStored(ids);
-      case Effect.LoadBodies(var ids) -> store.loadBodies(ids);
+      case Effect.LoadBodies request -> store.loadBodies(request);
       case Effect.LoadChunk(var id, var chunkIndex, var reader) ->
           store.loadChunk(id, chunkIndex, reader);
       case Effect.LoadContents(var id, var reader) -> store.loadContents(id, reader);

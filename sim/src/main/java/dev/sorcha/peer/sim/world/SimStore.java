@@ -238,10 +238,10 @@ final class SimStore {
               case Effect.OfLeafIndex request -> request.refusal();
               case Effect.FindOrigins request -> request.refusal();
               case Effect.ListHints request -> request.refusal();
-              case Effect.LoadLogBodies(var reader, var ids) -> loadFor(reader, ids);
-              case Effect.FindMissing(var peer, var through, var ids) ->
+              case Effect.LoadLogBodies request -> loadFor(request);
+              case Effect.FindMissing(var peer, var requester, var ids) ->
                   new Input.MissingFound(
-                      peer, through, ids.stream().filter(id -> !bodies.containsKey(id)).toList());
+                      peer, requester, ids.stream().filter(id -> !bodies.containsKey(id)).toList());
               case Effect.SaveCatchUp(var state, var hasFetchedOld, var holds) -> {
                 idsHeldThrough = holds ? log.last() : idsHeldThrough;
                 catchUp = Optional.of(state);
@@ -255,7 +255,8 @@ final class SimStore {
     return new LogListing(log, agenda.now()).memory(maxIds);
   }
 
-  private Input loadFor(PeerId reader, List<TxId> ids) {
+  private Input loadFor(Effect.LoadLogBodies request) {
+    List<TxId> ids = request.ids();
     List<Transaction> found = new ArrayList<>();
     int taken = 0;
     for (long bytes = 0; taken < ids.size() && bytes < Effect.LoadLogBodies.BYTES; taken++) {
@@ -265,7 +266,7 @@ final class SimStore {
         bytes += body.length;
       }
     }
-    return new Input.LogBodiesLoaded(reader, ids.subList(0, taken), found);
+    return new Input.LogBodiesLoaded(request, ids.subList(0, taken), found);
   }
 
   private void commit(Change change) {
@@ -522,12 +523,12 @@ final class SimStore {
         () -> node.receive(new Input.StoredChecked(ids.stream().filter(this::isStored).toList())));
   }
 
-  void loadBodies(List<TxId> ids) {
+  void loadBodies(Effect.LoadBodies request) {
     later(() ->
         node.receive(
             new Input.BodiesLoaded(
-                ids,
-                ids.stream()
+                request,
+                request.ids().stream()
                     .map(bodies::get)
                     .filter(Objects::nonNull)
                     .map(Transaction::of)

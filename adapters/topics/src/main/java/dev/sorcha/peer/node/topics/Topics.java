@@ -227,12 +227,12 @@ public final class Topics implements AutoCloseable {
    */
   public CompletableFuture<Input.LogBodiesLoaded> withCopies(Input.LogBodiesLoaded loaded) {
     if (loaded.bodies().size() == loaded.ids().size()
-        || leaves().rightsOf(loaded.reader()).isEmpty()) {
+        || leaves().rightsOf(loaded.request().reader()).isEmpty()) {
       return CompletableFuture.completedFuture(loaded);
     }
     return indexer
         .request(run -> run.leaves.withCopies(loaded))
-        .exceptionally(_ -> new Input.LogBodiesLoaded(loaded.reader(), List.of(), List.of()));
+        .exceptionally(_ -> loaded.request().refusal());
   }
 
   /** A whole file was imported, and all its transactions are stored. */

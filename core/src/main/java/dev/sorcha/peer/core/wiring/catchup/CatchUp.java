@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
@@ -272,9 +273,12 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     reader.onPeerDown(peer, now, out);
   }
 
-  /** Takes a frame with which a leaf reads, and returns whether it is one. */
-  public boolean onLeafRead(PeerId from, Frame frame, Instant now, Effects out) {
-    return peers.isLeaf(from) && leaves.onFrame(from, frame, now, out);
+  /**
+   * Takes a request that follows hints or with which a leaf reads, and returns whether it is one.
+   */
+  public boolean onRequest(PeerId from, Frame frame, Instant now, Effects out) {
+    return (frame instanceof Frame.Get get && hints.server().onGet(from, get.ids(), out))
+        || (peers.isLeaf(from) && leaves.onFrame(from, frame, now, out));
   }
 
   public void onSendQueueAdvanced(PeerId peer) {
@@ -320,16 +324,20 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     switch (input) {
       case Input.LogListed listed -> server.onListed(listed, now, out);
       case Input.OfLeafIndex ofIndex -> leaves.onInput(ofIndex, now, out);
-      case Input.LogBodiesLoaded loaded when leaves.bodies().isLoadingFor(loaded.reader()) ->
+      case Input.LogBodiesLoaded loaded when loaded.request().isForLeaf() ->
           leaves.bodies().onLoaded(loaded, out);
       case Input.LogBodiesLoaded loaded -> server.onLoaded(loaded, out);
       case Input.HistoryLeft(var peer) -> {
         server.onLeft(peer, out);
         leaves.bodies().onLeft(peer, out);
       }
-      case Input.MissingFound found when hints.reader().awaits(found) ->
-          hints.reader().onChecked(found);
-      case Input.MissingFound found -> reader.onChecked(found, now, out);
+      case Input.MissingFound found -> {
+        switch (found.requester()) {
+          case LookupFor.Page(var through) -> reader.onPageChecked(found, through, now, out);
+          case LookupFor.Shortfall() -> reader.onShortfallChecked(found.missing(), now, out);
+          case LookupFor.Hints() -> hints.reader().onChecked(found);
+        }
+      }
       case Input.HintsListed listed -> hints.server().onListed(listed, out);
       case Input.PriorityIndexed(var topics) -> hints.server().onIndexed(topics);
       case Input.StreamsCompared compared -> recovery.onCompared(compared, now, out);

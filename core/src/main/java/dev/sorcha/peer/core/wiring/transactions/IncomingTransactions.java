@@ -112,7 +112,7 @@ public final class IncomingTransactions {
   }
 
   /** A body arrived in answer to a request, or without one. */
-  public void onBody(PeerId from, TxId claimed, Transaction transaction, Instant now, Effects out) {
+  void onBody(PeerId from, TxId claimed, Transaction transaction, Instant now, Effects out) {
     boolean isUnasked = gossip.bodies().isUnasked(from, claimed, transaction);
     boolean isTaken = isUnasked && senders.takeUnaskedBody(from, now, out).isEmpty();
     onBody(from, claimed, transaction, isTaken, now, out);
@@ -210,7 +210,7 @@ public final class IncomingTransactions {
     }
   }
 
-  public void onNotServed(PeerId from, TxId id, boolean silent, Instant now, Effects out) {
+  void onNotServed(PeerId from, TxId id, boolean silent, Instant now, Effects out) {
     gossip.bodies().onNotServed(from, id, out);
     if (!silent) {
       gossip.refetches().onRefused(from, id);
@@ -223,8 +223,7 @@ public final class IncomingTransactions {
     }
   }
 
-  /** A call for a body has failed, or the peer has answered it without the body. */
-  public void onGetFailed(PeerId from, TxId id, boolean isRefusal, Effects out) {
+  void onGetFailed(PeerId from, TxId id, boolean isRefusal, Effects out) {
     gossip.bodies().onNotServed(from, id, out);
     if (isRefusal) {
       gossip.refetches().onRefused(from, id);

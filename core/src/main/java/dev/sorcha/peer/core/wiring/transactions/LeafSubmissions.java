@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeEvent;
-import dev.sorcha.peer.core.boundary.Offence;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.leaves.LeafComparisons;
 import dev.sorcha.peer.core.leaves.LeafIntake;
@@ -14,7 +13,6 @@ import dev.sorcha.peer.core.members.MembershipControl;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.core.refill.LeafRepairs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +29,6 @@ public final class LeafSubmissions {
   private final MembershipControl membership;
   private final LeafIntake intake;
   private final LeafComparisons comparisons;
-  private final LeafRepairs repairs;
   private final Gossip gossip;
   private final IncomingTransactions incoming;
   private final Senders senders;
@@ -41,7 +38,6 @@ public final class LeafSubmissions {
       MembershipControl membership,
       LeafIntake intake,
       LeafComparisons comparisons,
-      LeafRepairs repairs,
       Gossip gossip,
       IncomingTransactions incoming,
       Senders senders) {
@@ -49,7 +45,6 @@ public final class LeafSubmissions {
     this.membership = membership;
     this.intake = intake;
     this.comparisons = comparisons;
-    this.repairs = repairs;
     this.gossip = gossip;
     this.incoming = incoming;
     this.senders = senders;
@@ -86,13 +81,10 @@ public final class LeafSubmissions {
     gossip.onAnnounce(leaf, taken, /* wantsCustody= */ true, now, out);
   }
 
-  public void onBody(PeerId leaf, Frame.Body body, Instant now, Effects out) {
+  /** A body that gossip has requested has arrived. */
+  void onBody(PeerId leaf, Frame.Body body, Instant now, Effects out) {
     TxId id = body.claimed();
-    if (!repairs.onBody(leaf, body, out)) {
-      senders.onOffence(leaf, Offence.WRONG_BYTES, "other bytes for the repair of " + id, now, out);
-      return;
-    }
-    if (!gossip.pulls().wasAsked(leaf, id) || gossip.holdings().isSaving(id)) {
+    if (gossip.holdings().isSaving(id)) {
       return;
     }
     gossip.pulls().onLeafServed(leaf, id, body.transaction().size(), now);
@@ -115,6 +107,11 @@ public final class LeafSubmissions {
         .get()
         .offence()
         .ifPresent(it -> senders.onOffence(leaf, it, "an invalid envelope for " + id, now, out));
+  }
+
+  /** The comparison of a leaf's streams fetches through gossip. */
+  void onNotFound(PeerId peer, TxId id) {
+    comparisons.onUnobtainable(peer, id);
   }
 
   /** Applies the same checks to a body that was requested after a hint. */

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.wiring.transactions;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.BodiesFor;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
@@ -170,8 +171,10 @@ public final class StoreResults {
   }
 
   public void onBodiesLoaded(Input.BodiesLoaded loaded, Instant now, Effects out) {
-    if (!catchUp.hints().server().onLoaded(loaded, now, out)) {
-      submissions.onBodiesLoaded(loaded.ids(), loaded.bodies(), now, out);
+    switch (loaded.request().requester()) {
+      case BodiesFor.Offers() ->
+          submissions.onBodiesLoaded(loaded.request().ids(), loaded.bodies(), now, out);
+      case BodiesFor.Hints(var peer) -> catchUp.hints().server().onLoaded(peer, loaded, now, out);
     }
   }
 

@@ -8,7 +8,6 @@ import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.Outbox;
-import dev.sorcha.peer.core.refill.Refills;
 import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +20,7 @@ public final class UnaryTransactions {
   private final Gossip gossip;
   private final LargeBodies large;
   private final Outbox outbox;
-  private final Refills refills;
+  private final BodyRequests requests;
   private final Submissions submissions;
   private final IncomingTransactions incoming;
   private final Senders senders;
@@ -30,14 +29,14 @@ public final class UnaryTransactions {
       Gossip gossip,
       LargeBodies large,
       Outbox outbox,
-      Refills refills,
+      BodyRequests requests,
       Submissions submissions,
       IncomingTransactions incoming,
       Senders senders) {
     this.gossip = gossip;
     this.large = large;
     this.outbox = outbox;
-    this.refills = refills;
+    this.requests = requests;
     this.submissions = submissions;
     this.incoming = incoming;
     this.senders = senders;
@@ -49,8 +48,7 @@ public final class UnaryTransactions {
    */
   public Optional<Duration> mustWait(PeerId from, Request request, Instant now, Effects out) {
     boolean isAnswer =
-        (request instanceof Request.Post post
-                && (gossip.pulls().wasAsked(from, post.id()) || refills.isAsked(from, post.id())))
+        (request instanceof Request.Post post && requests.isAnswer(from, post.id()))
             || (request instanceof Request.PostPart part && large.isAsked(from, part.id()));
     boolean isCounted = request instanceof Request.Stream stream && stream.isForGet();
     return isAnswer || isCounted ? Optional.empty() : senders.takeCall(from, request, now, out);
@@ -96,7 +94,7 @@ public final class UnaryTransactions {
   public void onPost(
       PeerId from, Request.Post post, ReplyTo<Response> replyTo, Instant now, Effects out) {
     boolean isBanned = senders.isBanned(from, now);
-    if (!isBanned && refills.onBody(from, post.id(), post.body(), now, out)) {
+    if (!isBanned && requests.takesRefill(from, post.id(), post.body(), now, out)) {
       out.respond(replyTo, new Response.Posted(post, true));
     } else if (isBanned || senders.isReadOnly(from)) {
       out.respond(replyTo, new Response.Posted(post, false));

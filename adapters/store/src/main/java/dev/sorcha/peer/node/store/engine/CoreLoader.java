@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.engine;
 
+import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LoadFor;
 import dev.sorcha.peer.core.boundary.PieceFor;
@@ -108,12 +109,14 @@ public final class CoreLoader {
   }
 
   /** Reads bodies up to 1 MiB; ends in a BodiesLoaded with those that could be read. */
-  public void loadBodies(List<TxId> ids) {
+  public void loadBodies(Effect.LoadBodies request) {
     Function<TxId, List<Transaction>> one =
         id -> StoreReader.orElse(() -> bodies.small(List.of(id)), List.of());
     reader.readAsync(
-        () -> new Input.BodiesLoaded(ids, ids.stream().map(one).flatMap(List::stream).toList()),
-        new Input.BodiesLoaded(ids, List.of()),
+        () ->
+            new Input.BodiesLoaded(
+                request, request.ids().stream().map(one).flatMap(List::stream).toList()),
+        new Input.BodiesLoaded(request, List.of()),
         sink);
   }
 

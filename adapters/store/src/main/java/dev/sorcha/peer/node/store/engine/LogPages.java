@@ -104,9 +104,9 @@ public final class LogPages {
           List<LogRecord> read = new ArrayList<>();
           int taken = records.read(request.ids(), Effect.LoadLogBodies.BYTES, read);
           return new Input.LogBodiesLoaded(
-              request.reader(), request.ids().subList(0, taken), bodies.verified(read));
+              request, request.ids().subList(0, taken), bodies.verified(read));
         },
-        new Input.LogBodiesLoaded(request.reader(), List.of(), List.of()),
+        request.refusal(),
         then);
   }
 
@@ -126,10 +126,10 @@ public final class LogPages {
               needsBodies || absent.isEmpty()
                   ? absent
                   : reader.queryOnThisThread(on -> DisplacedIds.unknown(on, absent));
-          return new Input.MissingFound(request.peer(), request.through(), missing);
+          return new Input.MissingFound(request.peer(), request.requester(), missing);
         },
         new Input.MissingFound(
-            request.peer(), request.through(), request.ids(), /* hasFailed= */ true),
+            request.peer(), request.requester(), request.ids(), /* hasFailed= */ true),
         then);
   }
 

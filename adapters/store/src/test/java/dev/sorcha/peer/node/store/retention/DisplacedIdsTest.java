@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.engine.OpenStore;
@@ -102,7 +103,8 @@ final class DisplacedIdsTest {
 
       OpenStore.run(shell, "ALTER TABLE displaced_ids RENAME COLUMN unreadable TO hash");
 
-      assertThat(findMissing(open, ids(30))).isEqualTo(new Input.MissingFound(ALICE, 1, List.of()));
+      assertThat(findMissing(open, ids(30)))
+          .isEqualTo(new Input.MissingFound(ALICE, new LookupFor.Page(1), List.of()));
     }
   }
 
@@ -192,7 +194,10 @@ final class DisplacedIdsTest {
 
   private static Input.MissingFound findMissing(OpenStore open, List<TxId> ids) {
     CompletableFuture<Input> found = new CompletableFuture<>();
-    open.store.pages().findMissing(new Effect.FindMissing(ALICE, 1, ids), false, found::complete);
+    open.store
+        .pages()
+        .findMissing(
+            new Effect.FindMissing(ALICE, new LookupFor.Page(1), ids), false, found::complete);
     return (Input.MissingFound) found.join();
   }
 

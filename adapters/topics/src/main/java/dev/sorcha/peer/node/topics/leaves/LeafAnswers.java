@@ -150,11 +150,11 @@ public final class LeafAnswers {
         index.copyOf(entry.get()).ifPresent(copy -> found.put(id, copy));
       }
     }
-    if (mustListAgain(loaded.reader(), loaded.ids(), found.keySet())) {
-      return new Input.LogBodiesLoaded(loaded.reader(), List.of(), List.of());
+    if (mustListAgain(loaded.request().reader(), loaded.ids(), found.keySet())) {
+      return loaded.request().refusal();
     }
     return new Input.LogBodiesLoaded(
-        loaded.reader(),
+        loaded.request(),
         loaded.ids(),
         loaded.ids().stream().filter(found::containsKey).map(found::get).toList());
   }
