@@ -51,7 +51,6 @@ import dev.sorcha.peer.core.wiring.bodies.Imports;
 import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
 import dev.sorcha.peer.core.wiring.bodies.Repairing;
 import dev.sorcha.peer.core.wiring.catchup.CatchUp;
-import dev.sorcha.peer.core.wiring.catchup.CatchUpPeers;
 import dev.sorcha.peer.core.wiring.connections.ArchiveLinks;
 import dev.sorcha.peer.core.wiring.connections.AuditConnections;
 import dev.sorcha.peer.core.wiring.connections.Conditions;
@@ -189,7 +188,12 @@ public final class PeerCore {
     this.catchUp =
         new CatchUp(
             config,
-            new CatchUpPeers(directory, links, knownPeers, dialling, summaries),
+            directory,
+            links,
+            members,
+            knownPeers,
+            dialling,
+            summaries,
             gossip,
             large,
             outbox,
@@ -398,7 +402,7 @@ public final class PeerCore {
       }
       case Input.SendQueueAdvanced(var peer) -> {
         liveness.onSendQueueAdvanced(peer, now);
-        catchUp.onSendQueueAdvanced(peer);
+        catchUp.leafBodies().onSendQueueAdvanced(peer);
       }
       case Input.LineBusy(var peer) -> outbox.custody().onBusy(peer, now);
       case Input.LineMeasured(var peer, var isFast) -> gossip.onLineMeasured(peer, isFast);
@@ -550,7 +554,7 @@ public final class PeerCore {
       case Timer.RefillExpired(var number, var peer) -> refills.onExpired(number, peer, now, out);
       case Timer.HistoryDue() -> {
         catchUp.onDue(now, out);
-        for (PeerId leaf : catchUp.findStalledLeaves(now)) {
+        for (PeerId leaf : catchUp.leafBodies().findStalled(now)) {
           lifecycle.cutOff(leaf, CloseReason.SLOW, "it keeps other leaves waiting", now, out);
         }
         archives.onDue(now, out);

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.NeighbourLogs;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.Check;
@@ -32,7 +33,7 @@ import java.util.random.RandomGenerator;
  * is fetched twice. It passes the turn on when it waits for others or for a single page, so that a
  * silent peer delays nobody, and when it has had the turn for a minute.
  */
-public final class LogReader {
+public final class LogReader implements NeighbourLogs {
 
   /** What the reader needs from the rest of this node. */
   public interface Local {
@@ -217,7 +218,7 @@ public final class LogReader {
     return sources.values().stream().anyMatch(it -> it.followedAt().isPresent());
   }
 
-  /** Whether a round with this peer must wait, because it would fetch a backlog out of order. */
+  @Override
   public boolean isBusyWith(PeerId peer, Instant now) {
     LogSource source = sources.get(peer);
     if (source == null || isSuspended || priority.isActive()) {
@@ -263,22 +264,25 @@ public final class LogReader {
     state.backlogs().onFetchedAhead(now);
   }
 
-  /** Whether any log is being read. */
+  @Override
+  public boolean leavesClaimsToRead(PeerId peer, Instant now) {
+    return state.memory().beginsWithBacklog()
+        && priority.canReadLater(peer)
+        && !isTransient(peer, now);
+  }
+
+  @Override
   public boolean isReading() {
     return !reading.isEmpty();
   }
 
-  /** A peer's log has something that this node may lack. */
+  @Override
   public void plan(PeerId peer, Instant now) {
     Optional.ofNullable(sources.get(peer)).ifPresent(source -> source.plan(now, 0));
     needsStep = true;
   }
 
-  /**
-   * A round of reconciliation has ended, so the cursor can move at little cost.
-   *
-   * @param round its number if this node has all that the peer compared; otherwise 0
-   */
+  @Override
   public void onRoundEnded(PeerId peer, long round, Instant now) {
     LogSource source = sources.get(peer);
     if (source != null && source.kind() == LogSource.Kind.LOG) {
@@ -343,7 +347,7 @@ public final class LogReader {
     }
   }
 
-  /** A page of IDs has arrived from version 0.1.0. Gossip fetches all of them. */
+  @Override
   public void onOrder(PeerId from, Frame.Recon.Order order, Instant now, Effects out) {
     readOf(from)
         .ifPresent(read -> {
@@ -483,7 +487,8 @@ public final class LogReader {
   }
 
   /** Tells a member to read on, because its cursor would otherwise hold retention back. */
-  public void notifyMember(PeerId member, Effects out) {
+  @Override
+  public void onUncomparedRecords(PeerId member, Effects out) {
     notifyReaders(peer -> peer.equals(member) && local.isMember(peer), out);
   }
 

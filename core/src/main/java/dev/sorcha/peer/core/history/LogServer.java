@@ -26,6 +26,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -37,27 +39,28 @@ import java.util.stream.Stream;
  */
 public final class LogServer {
 
-  /** What the server needs to know about the transactions of this node. */
-  public interface Local {
-    /** Whether this node offers transactions at all, as a read-only one does not. */
-    boolean offers();
+  /**
+   * What the server needs to know about this node.
+   *
+   * @param offers whether it offers transactions at all, as a read-only one does not
+   * @param withholdsRejected whether it leaves out what it has rejected, so that nobody may adopt
+   *     its cursors
+   * @param isMember whether a peer belongs to this private network, and so may hold retention back
+   * @param isRecent whether reconciliation offers a transaction; all others are old
+   * @param isRejected whether a subscriber has rejected a transaction, so that no peer gets it
+   * @param isBeingSent whether the outbox is sending it, so that it must not cross the line again
+   */
+  public record Local(
+      boolean offers,
+      boolean withholdsRejected,
+      Predicate<PeerId> isMember,
+      Predicate<TxId> isRecent,
+      Predicate<TxId> isRejected,
+      BiPredicate<PeerId, TxId> isBeingSent,
+      Rounds rounds) {}
 
-    /** Whether a peer is a member of this private network, and so may hold retention back. */
-    boolean isMember(PeerId peer);
-
-    /** Whether reconciliation offers a transaction. All others are old. */
-    boolean isRecent(TxId id);
-
-    /** Whether this node leaves out what it has rejected, so that nobody may adopt its cursors. */
-    boolean withholdsRejected();
-
-    /** Whether a subscriber has rejected a transaction, so that no peer gets it. */
-    boolean isRejected(TxId id);
-
-    /** Whether the outbox is sending a transaction, which must not cross the line twice. */
-    boolean isBeingSentTo(PeerId peer, TxId id);
-
-    /** Whether a round has shown that a peer has a transaction. */
+  /** Says whether a round of reconciliation has shown that a peer has a transaction. */
+  public interface Rounds {
     Coverage coverage(PeerId peer, long round, TxId id);
   }
 
@@ -164,13 +167,13 @@ public final class LogServer {
         state.times().onRollbackShown(now);
       }
       // A new or restored member holds retention back before its first acknowledgement.
-      if (local.isMember(to)
+      if (local.isMember.test(to)
           && listed.start() < state.holds().readers().getOrDefault(to, Long.MAX_VALUE)) {
         state.holds().hold(to, listed.start());
       }
       if (details.isLast() && query.wantsCursors()) {
         new CursorFrames(state)
-            .forReader(local.isMember(to), !local.withholdsRejected(), now)
+            .forReader(local.isMember.test(to), !local.withholdsRejected(), now)
             .forEach(frame -> out.send(to, frame));
       }
       if (!details.isLast() && query.pages() > 1) {
@@ -186,7 +189,10 @@ public final class LogServer {
   /** A peer has saved its cursor in this node's log. */
   public void onAck(PeerId from, LogPosition cursor) {
     Reader reader = readers.get(from);
-    if (reader != null && reader.run != 0 && reader.run == cursor.run() && local.isMember(from)) {
+    if (reader != null
+        && reader.run != 0
+        && reader.run == cursor.run()
+        && local.isMember.test(from)) {
       state.holds().hold(from, cursor.position());
     }
   }
@@ -200,19 +206,19 @@ public final class LogServer {
     long next = page.next();
     for (HistoryPage.Entry entry : page.entries()) {
       TxId id = entry.what().id();
-      Coverage coverage = round == 0 ? Coverage.UNKNOWN : local.coverage(to, round, id);
+      Coverage coverage = round == 0 ? Coverage.UNKNOWN : local.rounds.coverage(to, round, id);
       if (coverage == Coverage.LATER) {
         next = entry.position() - 1;
         break;
       }
-      if (coverage == Coverage.HELD || local.isRejected(id)) {
+      if (coverage == Coverage.HELD || local.isRejected.test(id)) {
         continue;
       }
       if (!entry.hasBody()) {
         pruned.add(id);
         continue;
       }
-      (local.isRecent(id) ? recent : old).add(entry.what());
+      (local.isRecent.test(id) ? recent : old).add(entry.what());
       if (entry.what().sizeBytes() > Frame.MAX_WHOLE
           && reader.large.add(id)
           && reader.large.size() > MAX_LARGE) {
@@ -273,8 +279,8 @@ public final class LogServer {
     reader.isDeferring &= get.after() > reader.requestedAfter;
     reader.requestedAfter = get.after();
     for (TxId id : ids) {
-      reader.isDeferring |= reader.run != 0 && local.isBeingSentTo(from, id);
-      (local.isRejected(id) ? rejected : reader.isDeferring ? deferred : served).add(id);
+      reader.isDeferring |= reader.run != 0 && local.isBeingSent.test(from, id);
+      (local.isRejected.test(id) ? rejected : reader.isDeferring ? deferred : served).add(id);
     }
     if (served.size() < ids.size()) {
       out.send(from, new Frame.History.Unavailable(rejected, deferred));

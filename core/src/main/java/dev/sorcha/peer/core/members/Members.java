@@ -124,6 +124,11 @@ public final class Members {
     return Optional.ofNullable(admittedLeaves.get(peer));
   }
 
+  /** False for a leaf that is not known to have the right to a topic. */
+  public boolean mayReceive(PeerId peer, String topic) {
+    return !isLeaf(peer) || rightsOf(peer).orElse(LeafRights.NONE).mayReceive(topic);
+  }
+
   /** The statements about this node's rights, if it is a leaf. */
   public Optional<LeafGrants> ownGrants() {
     return ownGrants;

@@ -692,6 +692,10 @@ public final class PeerDirectory {
         .toList();
   }
 
+  public boolean isArchive(PeerId peer) {
+    return claimOf(peer).filter(claim -> claim.capabilities().archive()).isPresent();
+  }
+
   /** The address of a peer, if the peer has named it itself or this node has reached it there. */
   public Optional<PeerAddress> addressOf(PeerId peer) {
     return table

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Coverage;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.boundary.Held;
+import dev.sorcha.peer.core.boundary.NeighbourLogs;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.fallback.EarlierReleases;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -38,39 +40,6 @@ import java.util.stream.Stream;
  * that is older than the node's memory. Whatever a round leaves out is found in the peer's log.
  */
 public final class Reconcile {
-
-  /** The reader of the neighbours' logs. */
-  public interface Logs {
-    /** Whether a peer's log is being read, so that a round must wait. */
-    boolean isBusyWith(PeerId peer, Instant now);
-
-    boolean isReading();
-
-    /** Whether the outbox is sending a backlog, which a round must not overtake. */
-    boolean isSendingBacklog();
-
-    /**
-     * Whether what a peer names is left to the read that follows the round. After a long backlog,
-     * gossip would fetch many bodies that the store then drops as duplicates.
-     */
-    boolean leavesClaimsToRead(PeerId peer, Instant now);
-
-    /** Reads a peer's log, and ends in {@link #onLogRead}. */
-    void read(PeerId peer, Instant now);
-
-    /**
-     * A round has ended.
-     *
-     * @param round its number if this node has all that the peer named; otherwise 0
-     */
-    void onRoundEnded(PeerId peer, long round, Instant now);
-
-    /** This node's log has records that no round will make the peer read. */
-    void onUncomparedRecords(PeerId peer, Effects out);
-
-    /** A page of IDs has arrived from version 0.1.0. */
-    void onOrder(PeerId from, Recon.Order order, Instant now, Effects out);
-  }
 
   /** Interval between checks for due and stuck rounds. */
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -92,7 +61,7 @@ public final class Reconcile {
   private final LinkedHashSet<Partner> claimants = new LinkedHashSet<>();
 
   private final Rounds rounds;
-  private final Logs logs;
+  private final NeighbourLogs logs;
   private final EarlierReleases earlier;
   private Instant nextRound = Instant.MIN;
   private boolean ticking;
@@ -100,8 +69,17 @@ public final class Reconcile {
   /** The end of this node's delivery log at the last check. */
   private long end;
 
+  /**
+   * @param isSendingBacklog whether the outbox is sending a backlog, which a round must not
+   *     overtake
+   */
   public Reconcile(
-      ReconcileConfig config, PeerId self, Held held, Logs logs, RandomGenerator random) {
+      ReconcileConfig config,
+      PeerId self,
+      Held held,
+      NeighbourLogs logs,
+      BooleanSupplier isSendingBacklog,
+      RandomGenerator random) {
     this.config = config;
     this.self = self;
     this.held = held;
@@ -109,7 +87,8 @@ public final class Reconcile {
     this.logs = logs;
     this.earlier =
         new EarlierReleases(config.announces(), config.quietInterval(), held, random.nextLong());
-    this.rounds = new Rounds(config, held, random, logs, earlier, partners.values());
+    this.rounds =
+        new Rounds(config, held, random, logs, isSendingBacklog, earlier, partners.values());
   }
 
   /**
@@ -241,7 +220,7 @@ public final class Reconcile {
         yield Heard.NOTHING;
       }
       case Recon.Skipped _ -> {
-        logs.read(from, now);
+        logs.plan(from, now);
         yield Heard.NOTHING;
       }
       case Recon.Order order -> {

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.boundary.Held;
+import dev.sorcha.peer.core.boundary.NeighbourLogs;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeEvent.RoundResult;
 import dev.sorcha.peer.core.boundary.Symbol;
@@ -20,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /** The rounds of a node, begun by either end, from the first coded symbol to the agreement. */
@@ -43,7 +45,8 @@ final class Rounds {
   private final ReconcileConfig config;
   private final Held held;
   private final RandomGenerator random;
-  private final Reconcile.Logs logs;
+  private final NeighbourLogs logs;
+  private final BooleanSupplier isSendingBacklog;
   private final EarlierReleases earlier;
 
   /** All peers with a link. */
@@ -62,13 +65,15 @@ final class Rounds {
       ReconcileConfig config,
       Held held,
       RandomGenerator random,
-      Reconcile.Logs logs,
+      NeighbourLogs logs,
+      BooleanSupplier isSendingBacklog,
       EarlierReleases earlier,
       Collection<Partner> partners) {
     this.config = config;
     this.held = held;
     this.random = random;
     this.logs = logs;
+    this.isSendingBacklog = isSendingBacklog;
     this.earlier = earlier;
     this.partners = partners;
     this.secret = new ShortIds(random.nextLong(), random.nextLong());
@@ -111,7 +116,7 @@ final class Rounds {
     partner.reset();
     partner.told.clear();
     partner.agreesAfterRead = !earlier.includes(partner.id);
-    logs.read(partner.id, now);
+    logs.plan(partner.id, now);
   }
 
   private long newKey() {
@@ -265,7 +270,7 @@ final class Rounds {
 
   private List<Announcement> offered(Partner partner, Snapshot set, long[] names, Effects out) {
     // The set has only the newest part of a long backlog. The log and the outbox keep the order.
-    if (names.length > 0 && logs.isSendingBacklog() && !earlier.includes(partner.id)) {
+    if (names.length > 0 && isSendingBacklog.getAsBoolean() && !earlier.includes(partner.id)) {
       set.withhold();
       logs.onUncomparedRecords(partner.id, out);
       return List.of();
@@ -425,7 +430,7 @@ final class Rounds {
     if (earlier.includes(partner.id)) {
       propose(partner, now, out);
       // Its side of the agreement also covers what it has stored since this node last read.
-      logs.read(partner.id, now);
+      logs.plan(partner.id, now);
     } else {
       agree(partner, number, now, out);
     }

@@ -31,7 +31,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-final class LogServerTest implements LogServer.Local {
+final class LogServerTest {
 
   private static final PeerId MEMBER = peer(1);
   private static final PeerId STRANGER = peer(2);
@@ -42,7 +42,16 @@ final class LogServerTest implements LogServer.Local {
   private final Set<TxId> outbox = new HashSet<>();
   private final HistoryState state =
       new HistoryState(peer(0), HistoryConfig.DEFAULT, _ -> List.of());
-  private final LogServer server = new LogServer(HistoryConfig.DEFAULT, this, state);
+  private final LogServer.Local local =
+      new LogServer.Local(
+          true,
+          false,
+          MEMBER::equals,
+          _ -> false,
+          _ -> false,
+          (_, id) -> outbox.contains(id),
+          (_, _, _) -> Coverage.UNKNOWN);
+  private final LogServer server = new LogServer(HistoryConfig.DEFAULT, local, state);
 
   @AfterEach
   void invariantsHold() {
@@ -182,41 +191,6 @@ final class LogServerTest implements LogServer.Local {
     server.onGet(reader, new Frame.History.Get(0, List.of(FIRST.id())), out);
     return only(Effect.Send.class, out.written()).stream()
         .anyMatch(it -> it.frame() instanceof Frame.History.Refused);
-  }
-
-  @Override
-  public boolean offers() {
-    return true;
-  }
-
-  @Override
-  public boolean isMember(PeerId peer) {
-    return peer.equals(MEMBER);
-  }
-
-  @Override
-  public boolean isRecent(TxId id) {
-    return false;
-  }
-
-  @Override
-  public boolean withholdsRejected() {
-    return false;
-  }
-
-  @Override
-  public boolean isRejected(TxId id) {
-    return false;
-  }
-
-  @Override
-  public boolean isBeingSentTo(PeerId peer, TxId id) {
-    return outbox.contains(id);
-  }
-
-  @Override
-  public Coverage coverage(PeerId peer, long round, TxId id) {
-    return Coverage.UNKNOWN;
   }
 
   private static Effects effects() {

@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.boundary.Held;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.NeighbourLogs;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.Symbol;
 import dev.sorcha.peer.core.model.PeerId;
@@ -448,7 +449,7 @@ final class ReconcileTest {
   }
 
   /** One node: the transactions that it holds, and those on their way to it. */
-  private final class End implements Held, Router, Reconcile.Logs {
+  private final class End implements Held, Router, NeighbourLogs {
     final PeerId other;
     final Reconcile machine;
     final ArrayDeque<Recon> incoming = new ArrayDeque<>();
@@ -475,6 +476,7 @@ final class ReconcileTest {
               self,
               this,
               this,
+              () -> false,
               new SplittableRandom(self.hex().charAt(0)));
     }
 
@@ -531,11 +533,6 @@ final class ReconcileTest {
     }
 
     @Override
-    public boolean isSendingBacklog() {
-      return false;
-    }
-
-    @Override
     public boolean leavesClaimsToRead(PeerId peer, Instant now) {
       return false;
     }
@@ -546,7 +543,7 @@ final class ReconcileTest {
     }
 
     @Override
-    public void read(PeerId peer, Instant at) {
+    public void plan(PeerId peer, Instant at) {
       isReading = true;
       reads++;
     }

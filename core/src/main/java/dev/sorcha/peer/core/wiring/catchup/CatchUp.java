@@ -1,7 +1,5 @@
 package dev.sorcha.peer.core.wiring.catchup;
 
-import dev.sorcha.peer.core.boundary.Announcement;
-import dev.sorcha.peer.core.boundary.Coverage;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
@@ -18,128 +16,75 @@ import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.guard.Budgets;
 import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.Inquiries;
+import dev.sorcha.peer.core.history.LeafBodies;
 import dev.sorcha.peer.core.history.LeafPages;
 import dev.sorcha.peer.core.history.LogReader;
 import dev.sorcha.peer.core.history.LogServer;
 import dev.sorcha.peer.core.history.StreamQuestions;
-import dev.sorcha.peer.core.members.LeafGrants;
+import dev.sorcha.peer.core.link.Links;
+import dev.sorcha.peer.core.link.Streams;
+import dev.sorcha.peer.core.members.Members;
+import dev.sorcha.peer.core.model.Check;
+import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.Outbox;
+import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.reconcile.Reconcile;
+import dev.sorcha.peer.core.summary.Summaries;
 import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
+import dev.sorcha.peer.core.wiring.dialling.Dialling;
+import dev.sorcha.peer.core.wiring.dialling.KnownPeers;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Connects the reader and the server of logs to the machines that know peers and transactions, and
- * lets members hold retention back.
+ * Passes links, frames, the store's results and the clock to the state machines that catch up. The
+ * other classes of this package give those machines what they need from the rest of the node.
  */
-public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcile.Logs {
+public final class CatchUp {
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** Bytes of a transaction on a page. */
   private static final int ENTRY_BYTES = 64;
 
-  /** What this class asks about peers. */
-  public interface Peers extends LeafRecovery.Peers {
-    boolean isMember(PeerId peer);
-
-    boolean isRemoved(PeerId peer);
-
-    List<PeerId> earlierKeysOf(PeerId key);
-
-    /** The present key of the member that has had this key; empty if that member is removed. */
-    Optional<PeerId> presentKeyOf(PeerId key);
-
-    /** The newest key of the leaf that has had this key; empty if it is removed or no leaf. */
-    Optional<PeerId> newestKeyOfLeaf(PeerId key);
-
-    boolean isReadOnly(PeerId peer);
-
-    boolean isArchive(PeerId peer);
-
-    boolean isLeaf(PeerId peer);
-
-    Optional<LeafGrants> ownGrants();
-
-    /** False for a leaf that is not known to have the right to a topic. */
-    boolean mayReceive(PeerId peer, String topic);
-
-    boolean answersStreams(PeerId peer);
-
-    boolean waitsForBacklog(PeerId peer);
-
-    /** What a linked peer has last reported; empty for a hub of an earlier release. */
-    Optional<NodeCondition> conditionOf(PeerId peer);
-
-    /** The reachable peers other than leaves, which have nothing to catch up from. */
-    List<PeerId> reachable();
-
-    List<PeerId> linkedLeaves();
-
-    boolean isStandalone();
-
-    boolean knowsArchive();
-
-    boolean isLargeNetwork(Instant now);
-
-    boolean isPartitionSuspected();
-
-    /**
-     * The members that have no link to this node, and say through others that they lack nothing.
-     */
-    Set<PeerId> upToDateElsewhere(Instant now);
-  }
-
   private final NodeConfig config;
-  private final Peers peers;
+  private final PeerDirectory directory;
+  private final Links links;
+  private final Members members;
+  private final KnownPeers knownPeers;
   private final Gossip gossip;
   private final LargeBodies large;
-  private final Outbox outbox;
-  private final HeldIds held;
-  private final Budgets budgets;
-  private final HistoryState cursors;
+  private final HistoryState state;
+  private final LogReading reading;
   private final LogReader reader;
+  private final Reconcile reconcile;
   private final LogServer server;
   private final LeafReads leaves;
+  private final LeafRecovery recovery;
   private final Inquiries inquiries;
   private final StreamQuestions questions;
-  private final LeafRecovery recovery;
   private final PriorityHints hints;
-  private final Reconcile reconcile;
+  private final HoldRelease holds;
 
-  /** Since when each member with a hold has been up to date elsewhere. */
-  private final LinkedHashMap<PeerId, Instant> elsewhere = new LinkedHashMap<>();
-
-  /** The number of stored transactions since the log's memory was last measured. */
-  private long unmeasured;
-
-  /** The end of the seen set after the previous batch. */
-  private long countedThrough;
-
-  /**
-   * The number of old transactions that this batch has stored. They displace IDs on disk, but are
-   * not held.
-   */
-  private long keptOld;
-
+  /** Whether the timer runs. It does whenever a log is being read, and is never stopped. */
   private boolean isTicking;
 
-  /** When this node, if it is a leaf, next asks its hubs without being told to. */
+  /** When this node next asks its hubs without being told to. Only a leaf has such a time. */
   private OptionalInstant pollAt = OptionalInstant.NONE;
 
   public CatchUp(
       NodeConfig config,
-      Peers peers,
+      PeerDirectory directory,
+      Links links,
+      Members members,
+      KnownPeers knownPeers,
+      Dialling dialling,
+      Summaries summaries,
       Gossip gossip,
       LargeBodies large,
       Outbox outbox,
@@ -147,33 +92,57 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       LineActivity line,
       RandomGenerator random) {
     this.config = config;
-    this.peers = peers;
+    this.directory = directory;
+    this.links = links;
+    this.members = members;
+    this.knownPeers = knownPeers;
     this.gossip = gossip;
     this.large = large;
-    this.outbox = outbox;
-    this.budgets = budgets;
-    this.held = new HeldIds(gossip, config.gossip().seenCapacity(), config.history());
-    this.cursors = new HistoryState(config.self().id(), config.history(), peers::earlierKeysOf);
+    Streams streams = links.streams();
+    this.state = new HistoryState(config.self().id(), config.history(), members::earlierKeysOf);
     if (config.membership().isLeaf()) {
-      cursors
+      state
           .hubs()
           .enable(
-              () -> peers.ownGrants().map(it -> it.rights().receive()),
-              pattern -> peers.ownGrants().flatMap(it -> it.addedAt(pattern)),
-              hub -> peers.conditionOf(hub).filter(NodeCondition::isCurrent).isPresent());
+              () -> members.ownGrants().map(it -> it.rights().receive()),
+              pattern -> members.ownGrants().flatMap(it -> it.addedAt(pattern)),
+              hub -> streams.conditionOf(hub).filter(NodeCondition::isCurrent).isPresent());
     }
-    this.reader = new LogReader(config.history(), this, line, cursors, random);
+    this.reading =
+        new LogReading(
+            config,
+            directory,
+            members,
+            dialling,
+            gossip,
+            large,
+            outbox,
+            budgets,
+            state,
+            id -> hints().reader().isArriving(id),
+            line,
+            random);
+    this.reader = reading.reader;
+    this.reconcile = reading.reconcile;
     gossip.bodies().leaveBacklogsTo(reader::onSubmissionOf);
-    gossip.pause().applyTo(reader.priority()::canReadLater, peers::waitsForBacklog);
-    this.server = new LogServer(config.history(), this, cursors);
-    this.leaves = new LeafReads(gossip, large, cursors);
-    this.inquiries =
-        new Inquiries(config.history(), reader, line, peers::answersStreams, peers::linkedLeafOf);
-    this.recovery = new LeafRecovery(config, peers, gossip, inquiries);
+    gossip.pause().applyTo(reader.priority()::canReadLater, streams::waitsForBacklog);
+    var served =
+        new LogServer.Local(
+            config.roles().distributes(),
+            config.gossip().obeysVerdicts(),
+            members::isPresent,
+            reading.held::isOffered,
+            gossip.holdings()::isRejected,
+            outbox::isBeingSentTo,
+            reconcile::coverage);
+    this.server = new LogServer(config.history(), served, state);
+    this.leaves = new LeafReads(gossip, large, state);
+    this.recovery = new LeafRecovery(config, streams, members, gossip, reader, line);
+    this.inquiries = recovery.inquiries();
+    this.questions = new StreamQuestions(members::isPresent, members::mayReceive);
     this.hints =
-        new PriorityHints(config, peers, gossip, outbox, reader, cursors, held::isOffered, line);
-    this.questions = new StreamQuestions(peers::isMember, peers::mayReceive);
-    this.reconcile = new Reconcile(config.reconcile(), config.self().id(), held, this, random);
+        new PriorityHints(config, members, gossip, outbox, reader, state, served.isRecent(), line);
+    this.holds = new HoldRelease(config, state, members, streams, summaries);
   }
 
   public Reconcile reconcile() {
@@ -188,18 +157,6 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     return recovery;
   }
 
-  /**
-   * A log no longer lists an entry of the outbox that many newer records have followed. So no
-   * answer settles a hole while a member is still sending a large body that it had announced.
-   */
-  public void onInquiryAsked(Input.InquiryAsked asked, Instant now, Effects out) {
-    recovery.onInquiryAsked(asked, () -> large.isArrivingFrom(this::isFullMember, now), now, out);
-  }
-
-  private boolean isFullMember(PeerId peer) {
-    return peers.isMember(peer) && !peers.isLeaf(peer);
-  }
-
   public PriorityHints hints() {
     return hints;
   }
@@ -208,20 +165,24 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     return server;
   }
 
+  public LeafBodies leafBodies() {
+    return leaves.bodies();
+  }
+
   public void onStarted(StoredState.History stored, Instant now) {
-    held.onStarted(stored, now);
-    cursors.onStarted(stored, now);
-    countedThrough = held.end();
+    state.onStarted(stored, now);
+    reading.onStarted(stored, now);
   }
 
   // Peers.
 
   /** A hello showed that the peer understands our frames. May be called repeatedly. */
-  public void onOurs(PeerId peer, boolean servesLog, Instant now, Effects out) {
-    if (peers.sendsHints(peer)) {
+  public void onOurs(PeerId peer, Instant now, Effects out) {
+    boolean servesLog = links.streams().servesLog(peer);
+    if (links.streams().sendsHints(peer)) {
       hints.reader().onPeerUp(peer);
     }
-    if (peers.isLeaf(peer)) {
+    if (members.isLeaf(peer)) {
       recovery.onLeafUp(peer);
       reconcile.onPeerDown(peer);
       reader.onPeerDown(peer, now, out);
@@ -229,8 +190,8 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       return;
     }
     if (config.membership().isLeaf()) {
-      if (servesLog && !peers.isReadOnly(peer)) {
-        reader.onPeerUp(peer, true, peers.isArchive(peer), now);
+      if (servesLog && !knownPeers.isReadOnly(peer)) {
+        reader.onPeerUp(peer, true, directory.isArchive(peer), now);
       }
       startTicking(out);
       return;
@@ -238,10 +199,10 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     if (!config.reconcile().on()) {
       return;
     }
-    if (peers.isReadOnly(peer)) {
+    if (knownPeers.isReadOnly(peer)) {
       reader.onPeerDown(peer, now, out);
     } else {
-      reader.onPeerUp(peer, servesLog, peers.isArchive(peer), now);
+      reader.onPeerUp(peer, servesLog, directory.isArchive(peer), now);
     }
     reconcile.onPeerUp(peer, servesLog, now, out);
     startTicking(out);
@@ -265,7 +226,6 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
     reconcile.onPeerDown(peer);
     server.onPeerDown(peer);
     leaves.onLinkGone(peer, out);
-    inquiries.onPeerDown(peer);
     questions.onPeerDown(peer);
     recovery.onPeerDown(peer);
     hints.reader().onPeerDown(peer);
@@ -278,15 +238,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
    */
   public boolean onRequest(PeerId from, Frame frame, Instant now, Effects out) {
     return (frame instanceof Frame.Get get && hints.server().onGet(from, get.ids(), out))
-        || (peers.isLeaf(from) && leaves.onFrame(from, frame, now, out));
-  }
-
-  public void onSendQueueAdvanced(PeerId peer) {
-    leaves.bodies().onSendQueueAdvanced(peer);
-  }
-
-  public List<PeerId> findStalledLeaves(Instant now) {
-    return leaves.bodies().findStalled(now);
+        || (members.isLeaf(from) && leaves.onFrame(from, frame, now, out));
   }
 
   /** Returns a provable fault of the sender, if there is one. */
@@ -296,7 +248,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       case Frame.History.Get get -> server.onGet(from, get, out);
       case Frame.History.Ack(var cursor) -> server.onAck(from, cursor);
       case Frame.History.Page page -> {
-        expect(from, (long) ENTRY_BYTES * (page.old().size() + page.recent().size()), now);
+        reading.expect(from, (long) ENTRY_BYTES * (page.old().size() + page.recent().size()), now);
         reader.onPage(from, page, now, out);
       }
       case Frame.History.Bodies(var bodies) -> {
@@ -345,7 +297,7 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
       case Input.StreamQuestionAnswered(var peer, var passed) ->
           questions.onAnswered(peer, passed, out);
       case Input.CatchUpSaved(var memory) -> {
-        cursors.onSaved(memory);
+        state.onSaved(memory);
         reader.acknowledge(out);
       }
     }
@@ -353,116 +305,67 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   /** A transaction is on this node's disk. */
   public void onKept(TxId id, Instant now, Effects out) {
-    if (reader.isReading()) {
-      // Gossip has fetched a large one, and would offer it as new.
-      if (gossip.holdings().isSeen(id)
-          && gossip.seen().isLargerThan(id, Frame.MAX_WHOLE)
-          && reader.firstSeen(id).isPresent()) {
-        gossip.seen().gone(id);
-      }
-      reader.onStored(id, now);
-    }
-    cursors.unserved().onStored(id);
-    if (!held.isOffered(id)) {
-      reader.onStoredOld();
-      keptOld++;
-    }
+    reading.onKept(id, now);
     reconcile.onKnown(id, now, out);
+    recovery.comparisons().onStored();
   }
 
   public void onBatchEnded(Instant now, Effects out) {
-    held.onTime(now);
-    countStored(now);
+    reading.countStored(now);
     hints.server().onBatchEnded(out);
     hints.reader().onBatchEnded(now, out);
     // An inquiry requests reads, and ends with them.
     inquiries.advance(now, out);
     reader.onBatchEnded(now, out);
     inquiries.advance(now, out);
-    gossip.pause().setPaused(reader.priority().isActive());
-    if (unmeasured > config.gossip().seenCapacity() / 8) {
-      unmeasured = 0;
-      reader.onLogGrown();
-      cursors.onLogGrown();
-      cursors.save(now, out);
-    }
-    cursors.saveNewSearch(now, out);
-  }
-
-  private void countStored(Instant now) {
-    long recent = held.end() - countedThrough;
-    if (recent + keptOld > 0) {
-      reader.priority().onStored(recent, keptOld, now);
-      unmeasured += recent + keptOld;
-      countedThrough = held.end();
-      keptOld = 0;
-    }
+    reading.finishBatch(now, out);
   }
 
   public void onDue(Instant now, Effects out) {
     out.schedule(TICK, new Timer.HistoryDue());
     if (config.membership().isLeaf() && !pollAt.isAfter(now)) {
       pollAt = OptionalInstant.of(now.plus(LeafPages.POLL_INTERVAL));
-      peers.reachable().forEach(hub -> reader.plan(hub, now));
+      links.reachable().forEach(hub -> reader.plan(hub, now));
     }
     reader.onTick(now, out);
     inquiries.onTick(now);
     hints.server().onTick();
     questions.onTick(now, out);
     recovery.onTick(now, out);
-    if (!peers.reachable().isEmpty() && !peers.isPartitionSuspected()) {
-      reader.completeAt(now).ifPresent(cursors::onComplete);
+    if (!links.reachable().isEmpty() && !directory.isPartitionSuspected()) {
+      reader.completeAt(now).ifPresent(state::onComplete);
     }
-    releaseHolds(now);
-    reader.releaseIds(peers::isRemoved, now);
-    cursors.save(now, out);
+    holds.onTick(now);
+    reader.releaseIds(members::isRemoved, now);
+    state.save(now, out);
   }
 
-  /** A member that follows another node's log is held by that node. */
-  private void releaseHolds(Instant now) {
-    List<PeerId> holders = new ArrayList<>(cursors.holds().readers().keySet());
-    holders.addAll(cursors.holds().leaves().keySet());
-    if (holders.isEmpty()) {
-      return;
-    }
-    Set<PeerId> away = peers.upToDateElsewhere(now);
-    elsewhere.keySet().retainAll(away);
-    for (PeerId member : holders) {
-      if (peers.isRemoved(member)) {
-        peers
-            .newestKeyOfLeaf(member)
-            .ifPresentOrElse(
-                key -> cursors.holds().moveLeafHold(member, key), () -> retire(member));
-      } else if (away.contains(member)
-          && elsewhere
-              .computeIfAbsent(member, _ -> now)
-              .plus(config.history().stallTimeout())
-              .isBefore(now)) {
-        cursors.holds().release(member);
-      }
-    }
+  // Questions about this node.
+
+  /**
+   * A log no longer lists an entry of the outbox that many newer records have followed. So no
+   * answer settles a hole while a member is still sending a large body that it had announced.
+   */
+  public void onInquiryAsked(Input.InquiryAsked asked, Instant now, Effects out) {
+    recovery.onInquiryAsked(asked, () -> large.isArrivingFrom(this::isFullMember, now), now, out);
   }
 
-  /** A member may stay away after a change of key, and still needs what it has not read. */
-  private void retire(PeerId key) {
-    peers
-        .presentKeyOf(key)
-        .filter(present -> !present.equals(config.self().id()))
-        .ifPresent(present -> cursors.holds().moveHold(key, present));
-    cursors.remove(key);
+  private boolean isFullMember(PeerId peer) {
+    return members.isPresent(peer) && !members.isLeaf(peer);
   }
 
   public Report.Neighbours neighbours(Instant now) {
     List<PeerId> answering = inquiries.answering();
     return new Report.Neighbours(
-        (!peers.reachable().isEmpty() || peers.isStandalone()) && !isFetching(now),
+        (!links.reachable().isEmpty() || directory.state() == NetworkState.STANDALONE)
+            && !isFetching(now),
         // The first archive node of a network has nobody to wait for.
-        reader.awaitsArchive() && (!config.history().serves() || peers.knowsArchive()),
+        reader.awaitsArchive() && (!config.history().serves() || !directory.archives().isEmpty()),
         answering,
-        peers.reachable().stream()
-            .filter(it -> !answering.contains(it) && !peers.isReadOnly(it))
+        links.reachable().stream()
+            .filter(it -> !answering.contains(it) && !knownPeers.isReadOnly(it))
             .toList(),
-        peers.linkedLeaves());
+        links.leaves());
   }
 
   /**
@@ -485,154 +388,18 @@ public final class CatchUp implements LogReader.Local, LogServer.Local, Reconcil
 
   public NodeStatus.CatchingUp status(Instant now) {
     return new NodeStatus.CatchingUp(
-            reader.backlog(now), cursors.holds().readers(), cursors.losses().all())
-        .withUnserved(cursors.unserved().countByLog())
+            reader.backlog(now), state.holds().readers(), state.losses().all())
+        .withUnserved(state.unserved().countByLog())
         .withLogsRead(reader.areLogsRead(now))
         .withPullingFromLeaves(gossip.pulls().sizeOfLeaves());
   }
 
   public void checkInvariants() {
-    cursors.checkInvariants();
-    reader.checkInvariants();
+    state.checkInvariants();
+    reading.checkInvariants();
     server.checkInvariants();
     leaves.bodies().checkInvariants();
-  }
-
-  // What the reader needs.
-
-  @Override
-  public boolean isStored(TxId id) {
-    return gossip.holdings().isSeen(id);
-  }
-
-  @Override
-  public boolean isArriving(PeerId from, Announcement what) {
-    return gossip.holdings().isSaving(what.id())
-        || gossip.pulls().isPendingAtNonLeaf(what.id())
-        || hints.reader().isArriving(what.id())
-        || (what.sizeBytes() > Frame.MAX_WHOLE && large.isExpected(from, what.id()));
-  }
-
-  @Override
-  public long arrivedBytes(Announcement what) {
-    return what.sizeBytes() > Frame.MAX_WHOLE
-        ? large.arriving(what.id()).map(Report.Arriving::bytes).orElse(0L)
-        : 0;
-  }
-
-  @Override
-  public void fetch(PeerId from, List<Announcement> entries, Instant now, Effects out) {
-    gossip.bodies().onListed(from, entries, now, out);
-  }
-
-  @Override
-  public void save(PeerId from, Transaction body, Optional<Instant> firstSeen, Effects out) {
-    firstSeen.ifPresent(_ -> cursors.onFetchedOld());
-    gossip.bodies().onRead(from, body, firstSeen, out);
-  }
-
-  @Override
-  public void expect(PeerId from, long bytes, Instant now) {
-    // Any other log counts against the limit, or a stranger could fill the disk through it.
-    if (config.history().wantsFullHistory() && peers.isArchive(from)) {
-      budgets.expect(from, bytes, now);
-    }
-  }
-
-  @Override
-  public long maxTransactionBytes() {
-    return config.gossip().maxTransactionBytes();
-  }
-
-  @Override
-  public boolean isLargeNetwork(Instant now) {
-    // A leaf has few links in a network of any size, and they all last.
-    return !config.membership().isLeaf() && peers.isLargeNetwork(now);
-  }
-
-  @Override
-  public void onLogRead(PeerId peer, Instant now, Effects out) {
-    reconcile.onLogRead(peer, now, out);
-  }
-
-  // What the server needs.
-
-  @Override
-  public boolean offers() {
-    return config.roles().distributes();
-  }
-
-  @Override
-  public boolean isMember(PeerId peer) {
-    return peers.isMember(peer);
-  }
-
-  @Override
-  public boolean withholdsRejected() {
-    return config.gossip().obeysVerdicts();
-  }
-
-  @Override
-  public boolean isRecent(TxId id) {
-    return held.isOffered(id);
-  }
-
-  @Override
-  public boolean isRejected(TxId id) {
-    return gossip.holdings().isRejected(id);
-  }
-
-  @Override
-  public boolean isBeingSentTo(PeerId peer, TxId id) {
-    return outbox.isBeingSentTo(peer, id);
-  }
-
-  @Override
-  public Coverage coverage(PeerId peer, long round, TxId id) {
-    return reconcile.coverage(peer, round, id);
-  }
-
-  // What reconciliation needs.
-
-  @Override
-  public boolean isBusyWith(PeerId peer, Instant now) {
-    return reader.isBusyWith(peer, now);
-  }
-
-  @Override
-  public boolean leavesClaimsToRead(PeerId peer, Instant now) {
-    return cursors.memory().beginsWithBacklog()
-        && reader.priority().canReadLater(peer)
-        && (peers.isMember(peer) || !peers.isLargeNetwork(now));
-  }
-
-  @Override
-  public boolean isSendingBacklog() {
-    return outbox.hasUnofferedBacklog();
-  }
-
-  @Override
-  public boolean isReading() {
-    return reader.isReading();
-  }
-
-  @Override
-  public void read(PeerId peer, Instant now) {
-    reader.plan(peer, now);
-  }
-
-  @Override
-  public void onRoundEnded(PeerId peer, long round, Instant now) {
-    reader.onRoundEnded(peer, round, now);
-  }
-
-  @Override
-  public void onUncomparedRecords(PeerId peer, Effects out) {
-    reader.notifyMember(peer, out);
-  }
-
-  @Override
-  public void onOrder(PeerId from, Frame.Recon.Order order, Instant now, Effects out) {
-    reader.onOrder(from, order, now, out);
+    Check.invariant(isTicking || !reader.isReading(), "the timer watches every read");
+    Check.invariant(config.membership().isLeaf() || !pollAt.isPresent(), "only a leaf polls");
   }
 }

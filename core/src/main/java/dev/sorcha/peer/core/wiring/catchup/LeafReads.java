@@ -33,10 +33,10 @@ final class LeafReads {
   private final LeafLookups lookups = new LeafLookups();
   private final LeafBodies bodies = new LeafBodies();
 
-  LeafReads(Gossip gossip, LargeBodies large, HistoryState cursors) {
+  LeafReads(Gossip gossip, LargeBodies large, HistoryState state) {
     this.gossip = gossip;
     this.large = large;
-    this.pages = new LeafPages(cursors, gossip.holdings()::isRejected);
+    this.pages = new LeafPages(state, gossip.holdings()::isRejected);
   }
 
   LeafBodies bodies() {

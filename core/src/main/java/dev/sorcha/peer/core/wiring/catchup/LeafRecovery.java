@@ -4,12 +4,16 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.history.Inquiries;
+import dev.sorcha.peer.core.history.LogReader;
 import dev.sorcha.peer.core.leaves.HubQuestions;
 import dev.sorcha.peer.core.leaves.LeafComparisons;
 import dev.sorcha.peer.core.leaves.LeafIntake;
+import dev.sorcha.peer.core.link.Streams;
+import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
@@ -30,32 +34,27 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   /** A busy leaf always has younger bodies on their way. */
   private static final Duration BACKLOG_AGE = Duration.ofSeconds(1);
 
-  /** What this class asks about peers. */
-  public interface Peers {
-    /** Whether a peer's hello offers the comparison. */
-    boolean comparesStreams(PeerId peer);
-
-    boolean sendsHints(PeerId peer);
-
-    /** A leaf has no rights until its admission is known. */
-    LeafRights rightsOf(PeerId leaf);
-
-    /** The linked leaf whose messages have this origin. */
-    Optional<PeerId> linkedLeafOf(PeerId origin);
-  }
-
   private final NodeConfig config;
-  private final Peers peers;
+  private final Streams streams;
+  private final Members members;
   private final Gossip gossip;
   private final Inquiries inquiries;
   private final LeafComparisons comparisons = new LeafComparisons(this);
   private final HubQuestions questions;
 
-  LeafRecovery(NodeConfig config, Peers peers, Gossip gossip, Inquiries inquiries) {
+  LeafRecovery(
+      NodeConfig config,
+      Streams streams,
+      Members members,
+      Gossip gossip,
+      LogReader reader,
+      LineActivity line) {
     this.config = config;
-    this.peers = peers;
+    this.streams = streams;
+    this.members = members;
     this.gossip = gossip;
-    this.inquiries = inquiries;
+    this.inquiries =
+        new Inquiries(config.history(), reader, line, streams::answersStreams, this::linkedLeafOf);
     this.questions = new HubQuestions(config.self().id());
   }
 
@@ -63,13 +62,23 @@ public final class LeafRecovery implements LeafComparisons.Hub {
     return comparisons;
   }
 
+  Inquiries inquiries() {
+    return inquiries;
+  }
+
+  /** The linked leaf whose messages have this origin. */
+  private Optional<PeerId> linkedLeafOf(PeerId origin) {
+    return members.keysOfLeaf(origin).stream().filter(streams::answersStreams).findFirst();
+  }
+
   void onLeafUp(PeerId leaf) {
-    if (peers.comparesStreams(leaf)) {
+    if (streams.comparesStreams(leaf)) {
       comparisons.onLeafUp(leaf);
     }
   }
 
   void onPeerDown(PeerId peer) {
+    inquiries.onPeerDown(peer);
     comparisons.onPeerDown(peer);
     questions.onPeerDown(peer);
   }
@@ -78,20 +87,17 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   void onInquiryAsked(
       Input.InquiryAsked asked, BooleanSupplier awaitsBody, Instant now, Effects out) {
     for (StreamMark mark : asked.marks()) {
-      peers.linkedLeafOf(mark.origin()).ifPresent(leaf -> comparisons.onHole(leaf, mark));
+      linkedLeafOf(mark.origin()).ifPresent(leaf -> comparisons.onHole(leaf, mark));
     }
     inquiries.onAsked(asked, mark -> mayComeFromLeaf(mark) || awaitsBody.getAsBoolean(), now, out);
   }
 
   private boolean mayComeFromLeaf(StreamMark mark) {
-    return peers
-        .linkedLeafOf(mark.origin())
-        .filter(it -> comparisons.maySupply(it, mark))
-        .isPresent();
+    return linkedLeafOf(mark.origin()).filter(it -> comparisons.maySupply(it, mark)).isPresent();
   }
 
   void onQuestion(PeerId hub, Frame.History.Compare frame, Effects out) {
-    if (config.membership().isLeaf() && peers.comparesStreams(hub)) {
+    if (config.membership().isLeaf() && streams.comparesStreams(hub)) {
       questions.onQuestion(hub, frame, out);
     }
   }
@@ -116,13 +122,13 @@ public final class LeafRecovery implements LeafComparisons.Hub {
 
   @Override
   public LeafRights rightsOf(PeerId leaf) {
-    return peers.rightsOf(leaf);
+    return members.rightsOf(leaf).orElse(LeafRights.NONE);
   }
 
   /** Without hints, the hub could not tell a lost envelope from one in the leaf's backlog. */
   @Override
   public PriorityTopics priorityOf(PeerId leaf) {
-    return peers.sendsHints(leaf) ? config.priority() : PriorityTopics.NONE;
+    return streams.sendsHints(leaf) ? config.priority() : PriorityTopics.NONE;
   }
 
   @Override

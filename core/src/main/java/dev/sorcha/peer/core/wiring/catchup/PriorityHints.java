@@ -12,6 +12,8 @@ import dev.sorcha.peer.core.hints.HintReader;
 import dev.sorcha.peer.core.hints.HintServer;
 import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.LogReader;
+import dev.sorcha.peer.core.members.Members;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -26,30 +28,30 @@ import java.util.function.Predicate;
 public final class PriorityHints implements HintReader.Local, HintServer.Local {
 
   private final NodeConfig config;
-  private final CatchUp.Peers peers;
+  private final Members members;
   private final Gossip gossip;
   private final Outbox outbox;
   private final LogReader logs;
-  private final HistoryState cursors;
+  private final HistoryState state;
   private final Predicate<TxId> isRecent;
   private final HintReader reader;
   private final HintServer server = new HintServer(this);
 
   PriorityHints(
       NodeConfig config,
-      CatchUp.Peers peers,
+      Members members,
       Gossip gossip,
       Outbox outbox,
       LogReader logs,
-      HistoryState cursors,
+      HistoryState state,
       Predicate<TxId> isRecent,
       LineActivity line) {
     this.config = config;
-    this.peers = peers;
+    this.members = members;
     this.gossip = gossip;
     this.outbox = outbox;
     this.logs = logs;
-    this.cursors = cursors;
+    this.state = state;
     this.isRecent = isRecent;
     this.reader = new HintReader(this, line);
   }
@@ -63,7 +65,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
   }
 
   void onAsk(PeerId from, Frame.History.AskHints ask) {
-    if (config.sendsHints() && peers.isMember(from)) {
+    if (config.sendsHints() && members.isPresent(from)) {
       server.onAsk(from, ask);
     }
   }
@@ -72,7 +74,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
     // Other hints are recent at their sender, and so overtake a backlog no further than gossip
     // does.
     if (config.membership().isLeaf()
-        || (!hints.forCustody().isEmpty() && peers.isMember(from) && !peers.isLeaf(from))) {
+        || (!hints.forCustody().isEmpty() && members.isPresent(from) && !members.isLeaf(from))) {
       logs.onFetchedAhead(now);
     }
     reader.onHints(from, hints, now);
@@ -110,12 +112,12 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
 
   @Override
   public Optional<Frame.History.AskHints> requestFor(PeerId peer, long after, Instant now) {
-    if (logs.isSuspended() || !peers.isMember(peer)) {
+    if (logs.isSuspended() || !members.isPresent(peer)) {
       return Optional.empty();
     }
-    if (peers.isLeaf(peer)) {
+    if (members.isLeaf(peer)) {
       return Optional.of(new Frame.History.AskHints(after, Optional.empty()))
-          .filter(_ -> !peers.rightsOf(peer).publish().isEmpty());
+          .filter(_ -> !members.rightsOf(peer).orElse(LeafRights.NONE).publish().isEmpty());
     }
     return logs.positionIn(peer, now)
         .map(read -> new Frame.History.AskHints(after, Optional.of(read)));
@@ -123,12 +125,12 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
 
   @Override
   public LogMemory memory() {
-    return cursors.memory();
+    return state.memory();
   }
 
   @Override
   public boolean isLeaf(PeerId peer) {
-    return peers.isLeaf(peer);
+    return members.isLeaf(peer);
   }
 
   @Override
@@ -165,7 +167,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
   public void verify(PeerId peer, TxId id, Instant now, Effects out, Consumer<Boolean> then) {
     gossip.checkStored(
         peer,
-        !peers.isLeaf(peer),
+        !members.isLeaf(peer),
         id,
         now,
         out,
@@ -176,7 +178,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
 
   @Override
   public boolean mayReceive(PeerId peer, String topic) {
-    return peers.mayReceive(peer, topic);
+    return members.mayReceive(peer, topic);
   }
 
   /**
@@ -186,7 +188,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
   @Override
   public boolean isOfferedTo(PeerId peer, TxId id) {
     // The index may hear of a commit before gossip does.
-    return !isRejected(id) && (peers.isLeaf(peer) || isRecent.test(id) || isSaving(id));
+    return !isRejected(id) && (members.isLeaf(peer) || isRecent.test(id) || isSaving(id));
   }
 
   @Override

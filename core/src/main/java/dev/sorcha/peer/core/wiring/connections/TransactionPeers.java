@@ -64,7 +64,7 @@ public final class TransactionPeers {
     if (!links.isLeaf(peer)) {
       gossip.onOurs(peer);
     }
-    catchUp.onOurs(peer, links.streams().servesLog(peer), now, out);
+    catchUp.onOurs(peer, now, out);
   }
 
   void onRerouted(PeerId peer, boolean streams, Effects out) {

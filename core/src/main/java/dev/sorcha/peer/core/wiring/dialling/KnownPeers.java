@@ -3,9 +3,7 @@ package dev.sorcha.peer.core.wiring.dialling;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.link.Links;
-import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.members.Members;
-import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -87,39 +85,9 @@ public final class KnownPeers implements PeerSnapshot {
     return links.streams().conditionOf(peer).filter(NodeCondition::cannotStore).isEmpty();
   }
 
-  public List<PeerId> keysOfLeaf(PeerId member) {
-    return members.keysOfLeaf(member);
-  }
-
-  public Optional<PeerId> newestKeyOfLeaf(PeerId key) {
-    return members.newestKeyOfLeaf(key);
-  }
-
-  public Optional<PeerId> presentKeyOf(PeerId key) {
-    return members.presentKeyOf(key);
-  }
-
-  public List<PeerId> earlierKeysOf(PeerId key) {
-    return members.earlierKeysOf(key);
-  }
-
   /** Whether a peer is a present member of this private network. */
   public boolean isMember(PeerId peer) {
     return members.isPresent(peer);
-  }
-
-  /** Whether a certificate or the member list says that a peer is a leaf. */
-  public boolean isLeaf(PeerId peer) {
-    return members.isLeaf(peer);
-  }
-
-  /** The rights of a leaf; empty until its admission is known. */
-  public Optional<LeafRights> rightsOf(PeerId peer) {
-    return members.rightsOf(peer);
-  }
-
-  public Optional<LeafGrants> ownGrants() {
-    return members.ownGrants();
   }
 
   /** Whether a peer may only fetch transactions, by its certificate or its own word. */

@@ -78,7 +78,6 @@ public final class StoreResults {
       gossip.refetches().onArrived(id);
     }
     catchUp.onKept(id, now, out);
-    catchUp.recovery().comparisons().onStored();
     imports.onKept(id, kept.flushed(), kept.already(), out);
   }
 
@@ -89,7 +88,6 @@ public final class StoreResults {
     large.onDropped(id);
     unsaved.onKept(id);
     catchUp.onKept(id, now, out);
-    catchUp.recovery().comparisons().onStored();
   }
 
   /** An fsync has returned. */
