@@ -50,7 +50,7 @@ public final class BacklogPriority {
         state.backlogs().crowded(state.memory().capacity()).stream()
             .filter(log -> mayBeAwaited(log, now))
             .flatMap(log -> Optional.ofNullable(sources.get(log)).stream())
-            .filter(source -> !source.read().orElseThrow().needsGossip())
+            .filter(source -> !source.current().needsGossip())
             .findFirst();
     if (wasActive && !isActive()) {
       sources.values().stream().filter(LogSource::isLinkedLog).forEach(it -> it.plan(now, 0));

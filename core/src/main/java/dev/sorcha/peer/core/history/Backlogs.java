@@ -75,13 +75,6 @@ final class Backlogs {
     return state;
   }
 
-  /** A page may show a backlog long before it is complete, because a large body takes time. */
-  void onOpenPage(PeerId log, ReadPage page, LogMemory memory) {
-    if (page.lackedOld()) {
-      begin(log, page, memory);
-    }
-  }
-
   void onFetchedAhead(Instant now) {
     fetchedAheadAt = OptionalInstant.of(now);
   }
@@ -90,37 +83,37 @@ final class Backlogs {
    * A log that was last read to its end at this time has further pages. If a hint has brought a
    * transaction since, they are a backlog that it has overtaken, however young they are.
    */
-  void onBehind(PeerId log, OptionalInstant readUntil, ReadPage page, LogMemory memory) {
+  void onBehind(PeerId log, OptionalInstant readUntil, OptionalInstant oldAt, LogMemory memory) {
     if (fetchedAheadAt.isPresent() && !readUntil.isAfter(fetchedAheadAt)) {
-      begin(log, page, memory);
+      begin(log, oldAt, memory);
       Optional.ofNullable(backlogs.get(log)).ifPresent(it -> it.isHinted = true);
     }
   }
 
-  private void begin(PeerId log, ReadPage page, LogMemory memory) {
+  /** A log has listed old transactions of this date that this node lacks. */
+  void begin(PeerId log, OptionalInstant oldAt, LogMemory memory) {
     if (!backlogs.containsKey(log) && backlogs.size() < CatchUpState.MAX_ROWS) {
-      backlogs.put(
-          log,
-          new Backlog(
-              new IdHolds.Backlog(
-                  memory.forgottenThrough(), page.oldAt(), OptionalInstant.NONE, 0)));
+      var begun = new IdHolds.Backlog(memory.forgottenThrough(), oldAt, OptionalInstant.NONE, 0);
+      backlogs.put(log, new Backlog(begun));
       onChanged.run();
     }
   }
 
   /** A page of a log is complete. */
-  void onPage(PeerId log, ReadPage page, LogMemory memory) {
-    onOpenPage(log, page, memory);
+  void onPage(PeerId log, OptionalInstant oldAt, int records, boolean lackedOld, LogMemory memory) {
+    if (lackedOld) {
+      begin(log, oldAt, memory);
+    }
     Backlog backlog = backlogs.get(log);
-    if (backlog == null || page.records() == 0) {
+    if (backlog == null || records == 0) {
       return;
     }
-    backlog.isPassed &= !page.lackedOld();
-    backlog.since = backlog.since.earlier(page.oldAt());
-    backlog.keptSince = backlog.keptSince.earlier(page.oldAt());
-    OptionalInstant oldest = page.oldAt().earlier(backlog.oldestInWindow.orElse(page.oldAt()));
+    backlog.isPassed &= !lackedOld;
+    backlog.since = backlog.since.earlier(oldAt);
+    backlog.keptSince = backlog.keptSince.earlier(oldAt);
+    OptionalInstant oldest = oldAt.earlier(backlog.oldestInWindow.orElse(oldAt));
     backlog.oldestInWindow = Optional.of(oldest);
-    backlog.recordsInWindow += page.records();
+    backlog.recordsInWindow += records;
     if (backlog.recordsInWindow > memory.capacity() / WINDOW_PART) {
       backlog.since = oldest;
       backlog.keptSince = backlog.isHinted ? backlog.keptSince : backlog.since;

@@ -43,7 +43,7 @@ final class IdRelease {
       // The newer half can still be recent in a log that is being read.
       endHolds(memory.forgottenThrough() - memory.capacity() * MAX_CAPACITIES / 2);
     }
-    if (sources.values().stream().allMatch(it -> it.shortfall().isEmpty())) {
+    if (sources.values().stream().noneMatch(LogSource::hasShortfall)) {
       Predicate<Instant> areAllRead =
           time -> awaitReads(state.cursors().logs().filter(isRemoved.negate()), time, now);
       state.searches().endFinished(state.times().completeUntil(), areAllRead);

@@ -119,8 +119,8 @@ final class LogRead {
   }
 
   /** Returns a new read of the same log. */
-  LogRead from(LogPosition after, Instant now) {
-    return new LogRead(peer, kind, after, joinPosition, config, local, now);
+  LogRead from(LogPosition after, long join, Instant now) {
+    return new LogRead(peer, kind, after, join, config, local, now);
   }
 
   // Pages.
@@ -250,7 +250,7 @@ final class LogRead {
   }
 
   void onCursors(Frame.History.Cursors frame, int maxEntries, Instant now) {
-    offer = offer.or(() -> Optional.of(new CursorOffer()));
+    offer = offer.or(() -> Optional.of(new CursorOffer(peer)));
     offer.get().add(frame, maxEntries, askedAt, now);
   }
 
@@ -281,7 +281,7 @@ final class LogRead {
         }
       }
       if (!ids.isEmpty()) {
-        progressAt = isQuietBefore(ids.size()) ? now : progressAt;
+        progressAt = count(ReadPage.State.REQUESTED) == ids.size() ? now : progressAt;
         fetchingBytes += bytes;
         local.expect(peer, bytes, now);
         hasRequestedBodies = true;
@@ -291,10 +291,6 @@ final class LogRead {
         return;
       }
     }
-  }
-
-  private boolean isQuietBefore(int requested) {
-    return count(ReadPage.State.REQUESTED) == requested;
   }
 
   /** Saves a body. Returns false if it was not requested. */
@@ -347,7 +343,7 @@ final class LogRead {
   }
 
   private void settle(ReadPage page, TxId id) {
-    fetchingBytes -= page.costOf(id);
+    fetchingBytes -= ReadPage.cost(page.listed(id));
   }
 
   /**
@@ -363,7 +359,7 @@ final class LogRead {
         if (page.is(id, ReadPage.State.SAVING)) {
           settle(page, id);
         } else if (page.isFetchedByGossip(id)) {
-          fetchedByGossip = OptionalLong.of(page.sizeOf(id));
+          fetchedByGossip = OptionalLong.of(page.listed(id).sizeBytes());
         }
         page.remove(id);
         lastBodyAt = now;

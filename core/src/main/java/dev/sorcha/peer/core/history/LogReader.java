@@ -182,7 +182,7 @@ public final class LogReader implements NeighbourLogs {
     LogSource source = sources.get(successor);
     if (source != null
         && source.isLinkedLog()
-        && source.isAtFirstContact()
+        && source.account().isAtFirstContact()
         && !losses.isJudging(source)
         && state.cursors().inheritLate(successor)) {
       source.read().ifPresent(_ -> end(source, "its earlier key has a cursor", now, out));
@@ -209,7 +209,7 @@ public final class LogReader implements NeighbourLogs {
       source.read().ifPresent(_ -> end(source, "the link has closed", now, out));
       source.onUnlinked();
       progress.onUnlinked(peer);
-      sources.values().removeIf(it -> it == source && it.shortfall().isEmpty());
+      sources.values().removeIf(it -> it == source && !it.hasShortfall());
     }
   }
 
@@ -315,7 +315,7 @@ public final class LogReader implements NeighbourLogs {
   public boolean isFetchingFromMember(Instant before) {
     return reading.stream()
         .filter(source -> local.isMember(source.peer()))
-        .map(source -> source.read().orElseThrow())
+        .map(LogSource::current)
         .anyMatch(read -> read.lacksSome() && read.startedAt().isBefore(before));
   }
 
@@ -379,7 +379,7 @@ public final class LogReader implements NeighbourLogs {
       notifyReaders(_ -> true, out);
     }
     sources.values().forEach(source -> adopt(source, now));
-    sources.values().removeIf(it -> !it.isLinked() && it.shortfall().isEmpty());
+    sources.values().removeIf(it -> !it.isLinked() && !it.hasShortfall());
   }
 
   /**
@@ -426,16 +426,14 @@ public final class LogReader implements NeighbourLogs {
 
   /** When a transaction reached a neighbour, if it is an old one that a read waits for. */
   public Optional<Instant> firstSeen(TxId id) {
-    return reading.stream()
-        .flatMap(source -> source.read().orElseThrow().firstSeen(id).stream())
-        .findFirst();
+    return reading.stream().flatMap(source -> source.current().firstSeen(id).stream()).findFirst();
   }
 
   /** A transaction is on this node's disk. */
   public void onStored(TxId id, Instant now) {
     boolean isCounted = false;
     for (LogSource source : reading) {
-      LogRead read = source.read().orElseThrow();
+      LogRead read = source.current();
       OptionalLong size = read.onStored(id, now);
       if (size.isPresent() && !isCounted) {
         isCounted = true;
@@ -459,7 +457,7 @@ public final class LogReader implements NeighbourLogs {
   /** A transaction could not be saved, because the disk is full or has failed. */
   public void onSaveFailed(TxId id, String detail, Instant now, Effects out) {
     for (LogSource source : List.copyOf(reading)) {
-      if (source.read().orElseThrow().has(id)) {
+      if (source.current().has(id)) {
         source.onSaveFailed(now);
         end(source, "not saved: " + detail, now, out);
       }
@@ -505,7 +503,7 @@ public final class LogReader implements NeighbourLogs {
   /** Runs once a second. */
   public void onTick(Instant now, Effects out) {
     for (LogSource source : List.copyOf(reading)) {
-      LogRead read = source.read().orElseThrow();
+      LogRead read = source.current();
       read.onTick(now, out);
       if (read.isSilent(line, now) || read.isStalled(now)) {
         source.fullRead().end(FullRead.Status.FAILED);
@@ -587,7 +585,7 @@ public final class LogReader implements NeighbourLogs {
   }
 
   private void complete(LogSource source, Instant now, Effects out) {
-    if (source.read().orElseThrow().isBehind(now) || isTransient(source.peer(), now)) {
+    if (source.current().isBehind(now) || isTransient(source.peer(), now)) {
       state.holdIds();
     }
     if (source.completePages(now, out)) {
@@ -598,7 +596,7 @@ public final class LogReader implements NeighbourLogs {
   }
 
   private void adopt(LogSource from, Instant now) {
-    for (CursorOffer.Entry offered : from.takeOffered(now)) {
+    for (CursorOffer.Entry offered : from.account().takeOffered(now)) {
       LogPosition position = offered.cursor().position();
       Optional<LogSource> other = Optional.ofNullable(sources.get(offered.log()));
       if (!offered.isAdoptable()
@@ -606,13 +604,13 @@ public final class LogReader implements NeighbourLogs {
           || !other.map(it -> it.mayAdopt(position)).orElse(true)) {
         state.cursors().vouch(offered.log(), offered.cursor());
       } else if (state.cursors().adopt(offered.log(), offered.cursor(), now)) {
-        other.ifPresent(it -> it.onAdopted(position, local, now));
+        other.ifPresent(it -> it.onAdopted(position, now));
       }
     }
   }
 
   private void end(LogSource source, String reason, Instant now, Effects out) {
-    LogRead read = source.read().orElseThrow();
+    LogRead read = source.current();
     if (!read.isQuiet()) {
       abandoned.addLast(source.peer());
       if (abandoned.size() > MAX_ABANDONED) {
@@ -637,7 +635,7 @@ public final class LogReader implements NeighbourLogs {
   public boolean areLogsRead(Instant now) {
     return isUpToDate()
         && !isBehind(now)
-        && sources.values().stream().allMatch(it -> it.shortfall().isEmpty());
+        && sources.values().stream().noneMatch(LogSource::hasShortfall);
   }
 
   /** Whether this node has no link to an archive node, and needs one. */

@@ -61,12 +61,13 @@ final class LossDetector {
   void onTick(Instant now, Effects out) {
     Optional<LogSource> oldest =
         sources.values().stream()
-            .filter(source -> source.shortfall().isPresent())
-            .min(Comparator.comparing(source -> source.shortfall().orElseThrow().since()));
+            .filter(LogSource::hasShortfall)
+            .min(
+                Comparator.comparing(source -> source.account().shortfall().orElseThrow().since()));
     if (oldest.isEmpty() || lookingUp.isPresent()) {
       return;
     }
-    Shortfall shortfall = oldest.get().shortfall().orElseThrow();
+    Shortfall shortfall = oldest.get().account().shortfall().orElseThrow();
     List<LogSource> others =
         sources.values().stream()
             .filter(it ->
@@ -111,7 +112,7 @@ final class LossDetector {
   boolean onChecked(List<TxId> lacking, Instant now, Effects out) {
     LogSource source = lookingUp.orElseThrow();
     lookingUp = Optional.empty();
-    Shortfall shortfall = source.shortfall().orElseThrow();
+    Shortfall shortfall = source.account().shortfall().orElseThrow();
     // A read that is still in progress may have added some.
     List<TxId> stillLacking =
         Stream.concat(lacking.stream(), shortfall.ids().stream().skip(lookedUp)).toList();
@@ -120,7 +121,7 @@ final class LossDetector {
         shortfall.judge(
             isReported ? List.of() : stillLacking,
             loss -> state.cursors().covers(loss, shortfall.since()),
-            source::settle,
+            source.account()::settle,
             random);
     for (Shortfall.Lost lost : losses) {
       Loss loss = lost.loss();
@@ -131,7 +132,7 @@ final class LossDetector {
           new NodeEvent.TransactionsLost(
               loss.source(), loss.count(), !loss.source().equals(source.peer())));
     }
-    source.onJudged();
+    source.account().onJudged();
     return !losses.isEmpty();
   }
 }

@@ -68,7 +68,7 @@ final class ReadPage {
   private boolean isChecked;
   private boolean lackedSome;
   private boolean lackedOld;
-  private int oversized;
+  private boolean hasOversized;
 
   /**
    * @param isStored whether a transaction is on this node's disk, as far as memory tells
@@ -148,27 +148,21 @@ final class ReadPage {
             || entries.values().stream().anyMatch(it -> it.isOld && ids.contains(it.what.id()));
     List<Announcement> tooLarge = new ArrayList<>();
     for (Entry entry : List.copyOf(entries.values())) {
-      if (!ids.contains(entry.what.id())) {
-        remove(entry.what.id());
+      TxId id = entry.what.id();
+      if (!ids.contains(id)) {
+        remove(id);
       } else if (entry.what.sizeBytes() > maxBytes) {
         tooLarge.add(entry.what);
-        remove(entry.what.id());
+        remove(id);
       } else {
-        move(
-            entry.what.id(),
-            isServed(entry.what.id()) && !isLeftToGossip(entry) ? State.WANTED : State.AWAITED);
+        // A broken link may have carried a part of a recent long body, and only gossip resumes it.
+        boolean mayResume = !entry.isOld && isLong(entry.what);
+        move(id, isServed(id) && !mayResume ? State.WANTED : State.AWAITED);
       }
     }
-    oversized = tooLarge.size();
+    hasOversized = !tooLarge.isEmpty();
     lackedSome = !lacking.isEmpty();
     return tooLarge;
-  }
-
-  /**
-   * A link that broke may have carried a part of a recent long body, and only gossip resumes it.
-   */
-  private static boolean isLeftToGossip(Entry entry) {
-    return !entry.isOld && isLong(entry.what);
   }
 
   /** Whether a body travels in a frame of its own, which may take minutes. */
@@ -184,12 +178,11 @@ final class ReadPage {
 
   /** Whether the read has left a body to gossip, rather than found it on its way anyway. */
   boolean isFetchedByGossip(TxId id) {
-    return is(id, State.AWAITED)
-        && (!isServed(id) || isLong(Objects.requireNonNull(entries.get(id)).what));
+    return is(id, State.AWAITED) && (!isServed(id) || isLong(listed(id)));
   }
 
-  long sizeOf(TxId id) {
-    return Objects.requireNonNull(entries.get(id)).what.sizeBytes();
+  Announcement listed(TxId id) {
+    return Objects.requireNonNull(entries.get(id)).what;
   }
 
   /** The transactions in a state, in the order of the log. */
@@ -202,10 +195,6 @@ final class ReadPage {
   /** The bytes that a transaction takes on the line and in memory. */
   static long cost(Announcement what) {
     return Frame.Push.cost(what.sizeBytes());
-  }
-
-  long costOf(TxId id) {
-    return cost(Objects.requireNonNull(entries.get(id)).what);
   }
 
   int count(State state) {
@@ -227,10 +216,15 @@ final class ReadPage {
         details.map(it -> arrivedAt.minus(it.oldAge())).or(() -> retried.map(Unserved::firstSeen)));
   }
 
+  /** The same as it is stored: what version 0.1.0 has not dated counts as older than all else. */
+  Instant oldAtInStore() {
+    return oldAt().orEpoch();
+  }
+
   /** When an old transaction reached the neighbour at the latest; empty for any other. */
   Optional<Instant> firstSeen(TxId id) {
     Entry entry = entries.get(id);
-    return entry != null && entry.isOld ? Optional.of(oldAt().orEpoch()) : Optional.empty();
+    return entry != null && entry.isOld ? Optional.of(oldAtInStore()) : Optional.empty();
   }
 
   void move(TxId id, State state) {
@@ -258,7 +252,7 @@ final class ReadPage {
 
   /** When the unserved transactions reached the neighbour at the latest. */
   Instant unservedFirstSeen() {
-    return unserved.stream().allMatch(it -> it.isOld) ? oldAt().orEpoch() : arrivedAt;
+    return unserved.stream().allMatch(it -> it.isOld) ? oldAtInStore() : arrivedAt;
   }
 
   Set<TxId> missing() {
@@ -284,8 +278,8 @@ final class ReadPage {
             .isEmpty();
   }
 
-  int oversized() {
-    return oversized;
+  boolean hasOversized() {
+    return hasOversized;
   }
 
   /** The number of transactions that are neither stored nor missing. */

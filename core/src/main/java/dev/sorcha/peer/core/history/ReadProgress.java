@@ -55,19 +55,19 @@ final class ReadProgress {
 
   /** Whether a read fetches a backlog. Later reads on a link only move the cursor, as a rule. */
   private static boolean isBacklog(LogSource source) {
-    LogRead read = source.read().orElseThrow();
+    LogRead read = source.current();
     return read.lacksSome()
         && (!source.isRead() || read.done() + read.remaining() > HistoryPage.MAX);
   }
 
   void onStep(LogSource source, Effects out) {
     if (isBacklog(source) && begun.add(source.peer())) {
-      out.publish(new NodeEvent.HistoryBegun(source.peer(), source.read().orElseThrow().start()));
+      out.publish(new NodeEvent.HistoryBegun(source.peer(), source.current().start()));
     }
   }
 
   void onEnded(LogSource source, String reason, Instant now, Effects out) {
-    LogRead read = source.read().orElseThrow();
+    LogRead read = source.current();
     if (read.isFinished() && archives.contains(source.peer())) {
       historyReadAt = Optional.of(now);
     }
@@ -141,8 +141,8 @@ final class ReadProgress {
 
   Optional<NodeStatus.Backlog> backlog(Collection<LogSource> reading, Instant now) {
     return reading.stream()
-        .filter(source -> begun.contains(source.peer()) || isSlow(source.read().orElseThrow(), now))
-        .map(source -> source.read().orElseThrow())
+        .filter(source -> begun.contains(source.peer()) || isSlow(source.current(), now))
+        .map(LogSource::current)
         .max(Comparator.comparingLong(LogRead::remaining))
         .map(read -> read.progress(now));
   }
