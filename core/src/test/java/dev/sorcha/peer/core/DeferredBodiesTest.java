@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -58,9 +57,7 @@ final class DeferredBodiesTest {
   }
 
   private void readPage() {
-    var query =
-        new LogQuery(
-            0, 1, 0, false, false, Optional.empty(), Optional.empty(), true, Duration.ZERO, START);
+    var query = Samples.query(0, Duration.ZERO);
     node.sends(reader, new Frame.History.Ask(0, Optional.of(query)));
     Effect.ListLog request = only(Effect.ListLog.class, node.written()).getFirst();
     node.happens(new ListedLog(List.of(ENTRY, LATER), START).handle(request, START));

@@ -19,7 +19,6 @@ import dev.sorcha.peer.core.boundary.LeafPage;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogMemory;
-import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Statement;
@@ -309,9 +308,7 @@ final class HubTest {
   @Test
   void holdOfALeafPassesToItsReplacementAndEndsWithItsRemoval() {
     PeerId former = leafUp(2);
-    var query =
-        new LogQuery(
-            1, 1, 0, false, false, Optional.empty(), Optional.empty(), true, YEAR, Samples.START);
+    var query = Samples.query(1, YEAR);
     var details =
         new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
     hub.sends(former, new Frame.History.Ask(7, Optional.of(query)));

@@ -11,7 +11,6 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LeafPage;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogPosition;
-import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
@@ -100,9 +99,7 @@ final class LeafReadsTest {
   }
 
   private void asks(PeerId from, long run, long after) {
-    var query =
-        new LogQuery(
-            run, 1, 0, false, false, Optional.empty(), Optional.empty(), true, YEAR, Samples.START);
+    var query = Samples.query(run, YEAR);
     hub.sends(from, new Frame.History.Ask(after, Optional.of(query)));
   }
 

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.model.Capabilities;
@@ -13,8 +14,10 @@ import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Peers, transactions and effects for tests. */
@@ -97,5 +100,12 @@ public final class Samples {
         .filter(kind::isInstance)
         .map(kind::cast)
         .toList();
+  }
+
+  /** The query for one page by a reader with a recent cursor, which names no limits or patterns. */
+  public static LogQuery query(long run, Duration joinedAge) {
+    Optional<Duration> none = Optional.empty();
+    return new LogQuery(
+        run, 1, 0, false, false, none, none, true, joinedAge, START, Optional.empty());
   }
 }

@@ -39,9 +39,7 @@ public interface Held {
   }
 
   /** A time at or before the arrival of all known transactions. */
-  default Instant earliestArrival() {
-    return Instant.EPOCH;
-  }
+  Instant earliestArrival();
 
   /** The first position whose transaction may have arrived at this time or later. */
   default long firstSince(Instant time) {
@@ -49,14 +47,10 @@ public interface Held {
   }
 
   /** A time at or before the arrival of the transaction at this position. */
-  default Instant arrivalAt(long position) {
-    return Instant.EPOCH;
-  }
+  Instant arrivalAt(long position);
 
   /** The position of a transaction; -1 if it is unknown. */
-  default long positionOf(TxId id) {
-    return -1;
-  }
+  long positionOf(TxId id);
 
   /** The first position after those that may have been fetched from archive nodes. */
   default long firstAfterHistory() {

@@ -12,13 +12,13 @@ import java.util.function.UnaryOperator;
  *
  * @param patterns those for which its cursor at that hub holds
  * @param completeAt when it last had everything in them from that hub while the hub was up to date;
- *     the epoch if never
+ *     none if never
  * @param earlier what it had read at earlier changes of its rights, oldest first
  * @param isRewound whether the cursor went back for a wider right, and has not reached the end
  *     since
  */
 public record HubReading(
-    List<String> patterns, Instant completeAt, List<Earlier> earlier, boolean isRewound) {
+    List<String> patterns, OptionalInstant completeAt, List<Earlier> earlier, boolean isRewound) {
 
   public HubReading {
     patterns = List.copyOf(patterns);
@@ -26,7 +26,7 @@ public record HubReading(
   }
 
   /** The position and the time of completeness of one pattern. */
-  public record Earlier(LeafQuery.Mark mark, Instant completeAt) {
+  public record Earlier(LeafQuery.Mark mark, OptionalInstant completeAt) {
     private boolean isWithin(List<String> patterns) {
       return TopicPatterns.matches(patterns, mark.pattern());
     }
@@ -37,7 +37,7 @@ public record HubReading(
   }
 
   public static HubReading of(List<String> patterns) {
-    return new HubReading(patterns, Instant.EPOCH, List.of(), false);
+    return new HubReading(patterns, OptionalInstant.NONE, List.of(), false);
   }
 
   /** Whether the cursor has passed over some topic of these patterns. */
@@ -56,7 +56,7 @@ public record HubReading(
     boolean rewinds = needsRewindFor(next);
     return new HubReading(
         next,
-        rewinds ? Instant.EPOCH : completeAt,
+        rewinds ? OptionalInstant.NONE : completeAt,
         all.subList(Math.max(0, all.size() - LeafQuery.MAX_MARKS), all.size()),
         isRewound || rewinds);
   }
@@ -79,7 +79,7 @@ public record HubReading(
   public HubReading finished(Optional<Instant> upToDateAt) {
     return new HubReading(
         patterns,
-        upToDateAt.orElse(completeAt),
+        upToDateAt.map(OptionalInstant::of).orElse(completeAt),
         earlier.stream().filter(it -> !it.isWithin(patterns)).toList(),
         false);
   }
@@ -94,7 +94,7 @@ public record HubReading(
   }
 
   /** Returns the same positions with corrected times. */
-  public HubReading withTimes(UnaryOperator<Instant> correction) {
+  public HubReading withTimes(UnaryOperator<OptionalInstant> correction) {
     return new HubReading(
         patterns,
         correction.apply(completeAt),

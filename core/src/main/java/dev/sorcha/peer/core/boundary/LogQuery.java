@@ -36,32 +36,6 @@ public record LogQuery(
 
   public static final int MAX_PAGES = 12;
 
-  /** The query of a reader that names no patterns. */
-  public LogQuery(
-      long run,
-      int pages,
-      long agreedRound,
-      boolean wantsHistory,
-      boolean wantsCursors,
-      Optional<Duration> maxAge,
-      Optional<Duration> startAge,
-      boolean isCursorRecent,
-      Duration joinedAge,
-      Instant sentAt) {
-    this(
-        run,
-        pages,
-        agreedRound,
-        wantsHistory,
-        wantsCursors,
-        maxAge,
-        startAge,
-        isCursorRecent,
-        joinedAge,
-        sentAt,
-        Optional.empty());
-  }
-
   /** Returns the same query for a position of a run, and a number of pages. */
   public LogQuery of(long otherRun, int otherPages) {
     return new LogQuery(

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.boundary.Held;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,15 +49,15 @@ final class SampledLosses {
   }
 
   void onPeerUp(Instant now) {
-    firstLinkAt = earlier(firstLinkAt, now);
+    firstLinkAt = Times.earlier(firstLinkAt, now);
   }
 
   void onExpired(Recon.Expired expired, Instant now) {
     Instant since =
         held.noticesLossesSince()
             .map(OptionalInstant::orEpoch)
-            .orElseGet(() -> earlier(held.earliestArrival(), firstLinkAt));
-    Duration maxAge = Duration.between(earlier(since, now), now);
+            .orElseGet(() -> Times.earlier(held.earliestArrival(), firstLinkAt));
+    Duration maxAge = Duration.between(Times.earlier(since, now), now);
     for (Recon.Expired.Entry entry : expired.entries()) {
       if (entry.age().compareTo(maxAge) < 0
           && !held.holds(entry.id())
@@ -86,9 +87,5 @@ final class SampledLosses {
             Duration.between(newest.getFirst().getValue(), now)));
     suspects.clear();
     pausedUntil = now.plus(pause);
-  }
-
-  private static Instant earlier(Instant one, Instant other) {
-    return one.isBefore(other) ? one : other;
   }
 }

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.gossip;
 
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 
@@ -53,7 +54,7 @@ final class LeafPace {
     long nanos =
         bytesPerSecond == 0 ? 0 : Math.max(MIN_BYTES, bytes) * 1_000_000_000L / bytesPerSecond;
     use.hintsPaidAt =
-        later(use.hintsPaidAt, now.minusSeconds(1))
+        Times.later(use.hintsPaidAt, now.minusSeconds(1))
             .plusNanos(2 * Math.max(nanos, 1_000_000_000L / MAX_PER_SECOND));
     onAsked(leaf, bytes, bytesPerSecond, now);
     return true;
@@ -64,7 +65,8 @@ final class LeafPace {
     if (bytesPerSecond > 0) {
       Use use = useOf(leaf);
       use.paidAt =
-          later(use.paidAt, now.minusSeconds(1)).plusNanos(bytes * 1_000_000_000L / bytesPerSecond);
+          Times.later(use.paidAt, now.minusSeconds(1))
+              .plusNanos(bytes * 1_000_000_000L / bytesPerSecond);
     }
   }
 
@@ -74,7 +76,7 @@ final class LeafPace {
     if (use == null) {
       return Instant.MIN;
     }
-    return use.asked < MAX_PER_SECOND ? use.paidAt : later(use.paidAt, use.secondEndsAt);
+    return use.asked < MAX_PER_SECOND ? use.paidAt : Times.later(use.paidAt, use.secondEndsAt);
   }
 
   private Use useOf(PeerId leaf) {
@@ -84,9 +86,5 @@ final class LeafPace {
       uses.pollFirstEntry();
     }
     return use;
-  }
-
-  private static Instant later(Instant one, Instant other) {
-    return one.isAfter(other) ? one : other;
   }
 }

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.fallback.UnaryReplay;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -326,16 +327,12 @@ final class Neighbour {
 
   /** When the next waiting list is due; {@link Instant#MAX} if there is none. */
   Instant dueAt(int neighbours) {
-    return earlier(
-        earlier(announcementsDueAt(), acks.dueAt(takesPushes(), neighbours)), replay.dueAt());
+    return Times.earlier(
+        Times.earlier(announcementsDueAt(), acks.dueAt(takesPushes(), neighbours)), replay.dueAt());
   }
 
   private Instant announcementsDueAt() {
     return announcements.dueAt(takesPushes());
-  }
-
-  private static Instant earlier(Instant one, Instant other) {
-    return one.isBefore(other) ? one : other;
   }
 
   /**

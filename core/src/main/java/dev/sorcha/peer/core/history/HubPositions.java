@@ -73,7 +73,7 @@ public final class HubPositions {
   }
 
   void limitTimesTo(OptionalInstant latest) {
-    readings.replaceAll((_, it) -> it.withTimes(time -> latest.atMost(time).orEpoch()));
+    readings.replaceAll((_, it) -> it.withTimes(time -> time.earlier(latest)));
   }
 
   /** Moves a reading to the new key of its hub, and returns the key that had it. */
@@ -148,11 +148,8 @@ public final class HubPositions {
       // withdrawn.
       List<String> own = ownPatterns.get().orElse(patternsAt(hub));
       if (!TopicPatterns.matchesAll(own, patternsAt(hub))) {
-        var _ =
-            onPatterns(
-                hub,
-                patternsAt(hub).stream().filter(it -> TopicPatterns.matches(own, it)).toList(),
-                cursor);
+        var kept = patternsAt(hub).stream().filter(it -> TopicPatterns.matches(own, it)).toList();
+        var _ = onPatterns(hub, kept, cursor);
       }
     }
     page.scope()

@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -49,7 +51,7 @@ public final class LeafBodies {
     long frameBytes;
 
     /** When a long frame must have left. It is set once another leaf waits for room. */
-    Instant deadline = Instant.MAX;
+    Optional<Instant> deadline = Optional.empty();
 
     long longBytes() {
       return frameBytes > SHORT_FRAME_BYTES ? frameBytes : 0;
@@ -146,15 +148,16 @@ public final class LeafBodies {
   private void endTurn(PeerId leaf, Reader reader) {
     longBytes -= reader.longBytes();
     reader.frameBytes = 0;
-    reader.deadline = Instant.MAX;
+    reader.deadline = Optional.empty();
     readers.putLast(leaf, reader);
   }
 
   /** Other frames share a leaf's line, so their time does not count against its long frame. */
   public void onSendQueueAdvanced(PeerId peer) {
     Reader reader = readers.get(peer);
-    if (reader != null && !reader.deadline.equals(Instant.MAX)) {
-      reader.deadline = reader.deadline.plus(LineActivity.slowestTime(LineActivity.PROGRESS_BYTES));
+    if (reader != null) {
+      Duration others = LineActivity.slowestTime(LineActivity.PROGRESS_BYTES);
+      reader.deadline = reader.deadline.map(it -> it.plus(others));
     }
   }
 
@@ -165,13 +168,13 @@ public final class LeafBodies {
     }
     List<PeerId> stalled = new ArrayList<>();
     readers.forEach((leaf, reader) -> {
-      if (now.isAfter(reader.deadline)) {
+      if (reader.deadline.filter(now::isAfter).isPresent()) {
         stalled.add(leaf);
-      } else if (reader.deadline.equals(Instant.MAX)
+      } else if (reader.deadline.isEmpty()
           && reader.longBytes() > 0
           && !loading.containsKey(leaf)) {
-        reader.deadline =
-            now.plus(LineActivity.slowestTime(reader.frameBytes)).plus(LineActivity.LONG_PAUSE);
+        Duration sending = LineActivity.slowestTime(reader.frameBytes);
+        reader.deadline = Optional.of(now.plus(sending).plus(LineActivity.LONG_PAUSE));
       }
     });
     return stalled;

@@ -139,18 +139,16 @@ final class LogAccount {
     state.backlogs().onPage(peer, page.oldAt(), page.records(), page.lackedOld(), memory);
     hasBacklog |= wasUpToDate && page.lackedOld();
     page.details().ifPresent(details -> noteDetails(page, details, now));
-    if (reached.position() <= joinPosition) {
-      if (!page.missing().isEmpty()) {
-        skip(new SkippedRange(peer, reached, page.oldAtInStore()), now);
-      }
-    } else if (source.kind() != Kind.EARLIER_RELEASE) {
-      if (!page.missing().isEmpty()) {
-        var range = new SkippedRange(peer, reached, page.arrivedAt());
-        openShortfall(now).addMissing(page.missing(), range);
-      }
-      if (page.hasOversized()) {
-        state.losses().record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
-      }
+    boolean isBeforeJoin = reached.position() <= joinPosition;
+    boolean mayBeLoss = !isBeforeJoin && source.kind() != Kind.EARLIER_RELEASE;
+    if (isBeforeJoin && !page.missing().isEmpty()) {
+      skip(new SkippedRange(peer, reached, page.oldAtInStore()), now);
+    }
+    if (mayBeLoss && !page.missing().isEmpty()) {
+      openShortfall(now).addMissing(page.missing(), reached, page.arrivedAt());
+    }
+    if (mayBeLoss && page.hasOversized()) {
+      state.losses().record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
     }
     if (page.leavesOut()) {
       state.searches().onIncomplete(peer);
@@ -176,7 +174,7 @@ final class LogAccount {
       var copy =
           omission
               .source()
-              .map(source -> new SkippedRange.Copy(source, omission.sourceThrough(), newest));
+              .map(log -> new SkippedRange.Copy(log, omission.sourceThrough(), newest));
       skip(
           new SkippedRange(peer, reached, copy.isPresent() ? page.arrivedAt() : newest, copy), now);
     }

@@ -7,8 +7,9 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.NeighbourLogs;
-import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
+import dev.sorcha.peer.core.history.LogSource.Kind;
+import dev.sorcha.peer.core.history.LogSource.Relation;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Reads the log of each neighbour from a cursor, oldest first, and fetches what this node lacks. A
@@ -44,9 +46,7 @@ public final class LogReader implements NeighbourLogs {
     boolean isArriving(PeerId from, Announcement what);
 
     /** The bytes of a large body that are here while the rest is not. */
-    default long arrivedBytes(Announcement what) {
-      return 0;
-    }
+    long arrivedBytes(Announcement what);
 
     /** Lets gossip fetch transactions without announcing them. */
     void fetch(PeerId from, List<Announcement> entries, Instant now, Effects out);
@@ -126,12 +126,16 @@ public final class LogReader implements NeighbourLogs {
     this.random = random;
     this.losses = new LossDetector(config, state, sources, random);
     this.release = new IdRelease(config, state, sources);
-    this.progress = new ReadProgress(config);
+    this.progress = new ReadProgress(config, reading);
     this.priority = new BacklogPriority(state, sources);
   }
 
   public BacklogPriority priority() {
     return priority;
+  }
+
+  public ReadProgress progress() {
+    return progress;
   }
 
   // Links.
@@ -144,31 +148,25 @@ public final class LogReader implements NeighbourLogs {
   public void onPeerUp(PeerId peer, boolean servesLog, boolean isArchive, Instant now) {
     if (!sources.containsKey(peer)) {
       state.cursors().inherit(peer);
+      sources.put(peer, new LogSource(peer, config, state, furthest, random));
     }
-    LogSource source =
-        sources.computeIfAbsent(peer, _ -> new LogSource(peer, config, state, furthest, random));
+    LogSource source = source(peer);
     if (source.isLinked()) {
       return;
     }
-    LogSource.Kind kind =
-        servesLog
-            ? LogSource.Kind.LOG
-            : isArchive && config.wantsFullHistory()
-                ? LogSource.Kind.EARLIER_ARCHIVE
-                : LogSource.Kind.EARLIER_RELEASE;
+    boolean hasWantedHistory = isArchive && config.wantsFullHistory();
+    Kind earlier = hasWantedHistory ? Kind.EARLIER_ARCHIVE : Kind.EARLIER_RELEASE;
+    Kind kind = servesLog ? Kind.LOG : earlier;
     boolean isReturning =
         local.isMember(peer) && state.cursors().neighbours().anyMatch(peer::equals);
     boolean mayBeBrief =
-        local.isLargeNetwork(now)
-            && !isReturning
-            && isUpToDate()
-            && !(isArchive && config.wantsFullHistory());
+        local.isLargeNetwork(now) && !isReturning && isUpToDate() && !hasWantedHistory;
     source.onLinked(kind, relationTo(peer, now));
     if (local.isMember(peer)) {
       state.cursors().onMemberLinked();
     }
     progress.onLinked(peer, isArchive);
-    if (kind != LogSource.Kind.EARLIER_RELEASE) {
+    if (kind != Kind.EARLIER_RELEASE) {
       source.plan(mayBeBrief ? now.plus(LASTING_LINK) : now, 0);
     }
     needsStep = true;
@@ -191,15 +189,23 @@ public final class LogReader implements NeighbourLogs {
     }
   }
 
-  private LogSource.Relation relationTo(PeerId peer, Instant now) {
+  private LogSource source(PeerId known) {
+    return Objects.requireNonNull(sources.get(known));
+  }
+
+  private Stream<PeerId> linkedLogs() {
+    return sources.values().stream().filter(LogSource::isLinkedLog).map(LogSource::peer);
+  }
+
+  private Relation relationTo(PeerId peer, Instant now) {
     if (local.isMember(peer)) {
-      return LogSource.Relation.MEMBER;
+      return Relation.MEMBER;
     }
-    return local.isLargeNetwork(now) ? LogSource.Relation.TRANSIENT : LogSource.Relation.STRANGER;
+    return local.isLargeNetwork(now) ? Relation.TRANSIENT : Relation.STRANGER;
   }
 
   private boolean isTransient(PeerId peer, Instant now) {
-    return relationTo(peer, now) == LogSource.Relation.TRANSIENT;
+    return relationTo(peer, now) == Relation.TRANSIENT;
   }
 
   public void onPeerDown(PeerId peer, Instant now, Effects out) {
@@ -243,7 +249,7 @@ public final class LogReader implements NeighbourLogs {
     }
     // The first notice may precede the commit.
     dueNotices = 2;
-    return sources.values().stream().filter(LogSource::isLinkedLog).map(LogSource::peer).toList();
+    return linkedLogs().toList();
   }
 
   /** Whether a peer's log was read to its end on its present link. */
@@ -285,7 +291,7 @@ public final class LogReader implements NeighbourLogs {
   @Override
   public void onRoundEnded(PeerId peer, long round, Instant now) {
     LogSource source = sources.get(peer);
-    if (source != null && source.kind() == LogSource.Kind.LOG) {
+    if (source != null && source.kind() == Kind.LOG) {
       source.plan(source.isRead() ? now : now.plus(LASTING_LINK), round);
       needsStep = true;
     }
@@ -293,16 +299,12 @@ public final class LogReader implements NeighbourLogs {
 
   /** The linked members that serve their logs. */
   List<PeerId> memberLogs() {
-    return sources.values().stream()
-        .filter(LogSource::isLinkedLog)
-        .map(LogSource::peer)
-        .filter(local::isMember)
-        .toList();
+    return linkedLogs().filter(local::isMember).toList();
   }
 
   /** Requests a full read of one of the {@link #memberLogs}. */
   FullRead readFully(PeerId peer, Instant now) {
-    FullRead read = Objects.requireNonNull(sources.get(peer)).fullRead();
+    FullRead read = source(peer).fullRead();
     read.request();
     if (isSuspended) {
       read.end(FullRead.Status.NOT_SAVED);
@@ -327,23 +329,18 @@ public final class LogReader implements NeighbourLogs {
   }
 
   public void onPage(PeerId from, Frame.History.Page page, Instant now, Effects out) {
-    Optional<LogRead> read = readOf(from).filter(it -> it.awaits(page));
-    if (read.isEmpty() || !state.hubs().accepts(from, page)) {
+    LogRead read = readOf(from).orElse(null);
+    if (read == null || !read.awaits(page) || !state.hubs().accepts(from, page)) {
       return;
     }
     if (page.details().isPresent()) {
-      read.get().onPage(page, page.details().get().run(), page.details().get().isLast(), now, out);
+      read.onPage(page, page.details().get().run(), page.details().get().isLast(), now, out);
     } else if (page.end() < page.after()) {
       // The archive node has another database than before.
-      read.get()
-          .onPage(
-              new Frame.History.Page(page.after(), List.of(), List.of(), 0, page.end()),
-              0,
-              false,
-              now,
-              out);
+      var toStart = new Frame.History.Page(page.after(), List.of(), List.of(), 0, page.end());
+      read.onPage(toStart, 0, false, now, out);
     } else {
-      read.get().onPage(page, 0, page.next() <= page.after(), now, out);
+      read.onPage(page, 0, page.next() <= page.after(), now, out);
     }
   }
 
@@ -395,11 +392,7 @@ public final class LogReader implements NeighbourLogs {
         fetchedSinceTick++;
       } else if (read.filter(LogRead::hasRequestedBodies).isPresent()
           && !abandoned.contains(from)) {
-        end(
-            Objects.requireNonNull(sources.get(from)),
-            "it sent other transactions than requested",
-            now,
-            out);
+        end(source(from), "it sent other transactions than requested", now, out);
         return Optional.of(body.id());
       }
     }
@@ -412,9 +405,8 @@ public final class LogReader implements NeighbourLogs {
 
   public void onRefused(PeerId from, Instant now, Effects out) {
     if (readOf(from).isPresent()) {
-      LogSource source = Objects.requireNonNull(sources.get(from));
-      source.fullRead().onRefused();
-      end(source, "the peer is busy", now, out);
+      source(from).fullRead().onRefused();
+      end(source(from), "the peer is busy", now, out);
     }
   }
 
@@ -524,7 +516,7 @@ public final class LogReader implements NeighbourLogs {
     fetchedSinceTick = 0;
     for (LogSource source : sources.values()) {
       source.planPostponedRetries(now);
-      if (source.kind() == LogSource.Kind.EARLIER_RELEASE && local.isMember(source.peer())) {
+      if (source.kind() == Kind.EARLIER_RELEASE && local.isMember(source.peer())) {
         state.cursors().onUntracked(source.peer(), now);
       }
     }
@@ -538,11 +530,7 @@ public final class LogReader implements NeighbourLogs {
    * The source of a backlog is told too, so that its cursor keeps up with what this log forgets.
    */
   private void notifyReaders(Predicate<PeerId> isTold, Effects out) {
-    for (LogSource source : sources.values()) {
-      if (source.isLinkedLog() && isTold.test(source.peer())) {
-        out.send(source.peer(), new Frame.History.More());
-      }
-    }
+    linkedLogs().filter(isTold).forEach(peer -> out.send(peer, new Frame.History.More()));
   }
 
   /** Ends a batch: moves cursors, passes the turn on, and sends requests. */
@@ -628,7 +616,11 @@ public final class LogReader implements NeighbourLogs {
 
   /** Whether this node has yet to catch up with the linked logs. */
   public boolean isBehind(Instant now) {
-    return progress.isBehind(sources.values(), local.isLargeNetwork(now));
+    // In a large network, new links open all the time, so one log that was read is enough.
+    return progress.hasBacklog()
+        || (sources.values().stream().anyMatch(it -> it.isLinkedLog() && !it.isRead())
+            && !(local.isLargeNetwork(now)
+                && sources.values().stream().anyMatch(LogSource::isRead)));
   }
 
   /** Whether this node has caught up, and has judged whatever the logs could not supply. */
@@ -638,50 +630,16 @@ public final class LogReader implements NeighbourLogs {
         && sources.values().stream().noneMatch(LogSource::hasShortfall);
   }
 
-  /** Whether this node has no link to an archive node, and needs one. */
-  public boolean wantsArchive(Instant now) {
-    return progress.wantsArchive(now);
-  }
-
-  /** Whether this node wants the whole history, and has not read it since its start. */
-  public boolean awaitsArchive() {
-    return config.wantsFullHistory() && !progress.hasHistory();
-  }
-
-  /** Whether this node has the whole history, and reads nothing at the moment. */
-  public boolean isResting() {
-    return progress.hasHistory() && reading.isEmpty();
-  }
-
   /**
    * When this node last had everything of a linked neighbour. What gossip has brought since may be
    * incomplete, for example after a disk error. Without a log to read, only gossip can tell.
    */
   public Optional<Instant> completeAt(Instant now) {
-    return sources.values().stream().allMatch(it -> it.kind() == LogSource.Kind.EARLIER_RELEASE)
+    return sources.values().stream().allMatch(it -> it.kind() == Kind.EARLIER_RELEASE)
         ? Optional.of(now)
         : sources.values().stream()
             .flatMap(it -> it.followedAt().stream())
             .max(Comparator.naturalOrder());
-  }
-
-  /**
-   * The progress with the history of archive nodes.
-   *
-   * @param readers the number of peers that fetch from this node
-   */
-  public NodeStatus.History history(int readers) {
-    return progress.history(reading, readers);
-  }
-
-  /** Whether a read has found a backlog. */
-  public boolean hasBacklog() {
-    return progress.hasBacklog(reading);
-  }
-
-  /** The progress of the read that has the most left to do, if one has a backlog or is slow. */
-  public Optional<NodeStatus.Backlog> backlog(Instant now) {
-    return progress.backlog(reading, now);
   }
 
   /** Throws if an invariant of the reader is broken. */

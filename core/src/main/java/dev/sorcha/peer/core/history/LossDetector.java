@@ -79,7 +79,7 @@ final class LossDetector {
     }
     // An earlier release offers its transactions by reconciliation, which also takes time.
     boolean areAllLinked =
-        state.cursors().neighbours().allMatch(this::isLinked)
+        state.cursors().neighbours().map(sources::get).allMatch(it -> it != null && it.isLinked())
             && sources.values().stream()
                 .noneMatch(it -> it.kind() == LogSource.Kind.EARLIER_RELEASE);
     boolean areAllRead =
@@ -97,11 +97,6 @@ final class LossDetector {
 
   boolean isJudging(LogSource source) {
     return lookingUp.equals(Optional.of(source));
-  }
-
-  private boolean isLinked(PeerId peer) {
-    LogSource source = sources.get(peer);
-    return source != null && source.isLinked();
   }
 
   /**

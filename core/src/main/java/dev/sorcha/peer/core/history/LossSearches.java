@@ -32,18 +32,14 @@ final class LossSearches {
   private static final int SHARED_PART = 8;
 
   private static final class Search {
-    final long after;
-    final OptionalInstant since;
-    final OptionalInstant surelySince;
+    final IdHolds.Search begun;
     final LinkedHashSet<Long> losses;
     final LinkedHashSet<PeerId> incomplete;
     Instant noticedAt;
     long stored;
 
     Search(IdHolds.Search state) {
-      after = state.after();
-      since = state.since();
-      surelySince = state.surelySince();
+      begun = state;
       losses = new LinkedHashSet<>(state.losses());
       incomplete = new LinkedHashSet<>(state.incomplete());
       noticedAt = state.noticedAt();
@@ -53,9 +49,9 @@ final class LossSearches {
     IdHolds.Search state() {
       return new IdHolds.Search(
           noticedAt,
-          after,
-          since,
-          surelySince,
+          begun.after(),
+          begun.since(),
+          begun.surelySince(),
           stored,
           List.copyOf(losses),
           List.copyOf(incomplete));
@@ -182,13 +178,13 @@ final class LossSearches {
 
   /** The position of this node's log after which every ID is kept; the maximum without a search. */
   long keptAfter() {
-    return searches.stream().mapToLong(it -> it.after).min().orElse(Long.MAX_VALUE);
+    return searches.stream().mapToLong(it -> it.begun.after()).min().orElse(Long.MAX_VALUE);
   }
 
   /** Moves the limit of a request back, as far as the searches have kept the IDs. */
   OptionalInstant widen(OptionalInstant limit, boolean hasCursor) {
     return searches.stream()
-        .map(it -> hasCursor ? it.since : it.surelySince)
+        .map(it -> hasCursor ? it.begun.since() : it.begun.surelySince())
         .reduce(limit, OptionalInstant::earlier);
   }
 

@@ -12,8 +12,8 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 
-/** Tells operators how far the reads have come, by events and figures. It decides nothing. */
-final class ReadProgress {
+/** Tells operators how far the reads have come, by events and figures. */
+public final class ReadProgress {
 
   /**
    * On a thin line, even one message can take minutes. A read is shown after this time. A guess.
@@ -21,6 +21,7 @@ final class ReadProgress {
   private static final Duration SLOW_READ = Duration.ofSeconds(10);
 
   private final HistoryConfig config;
+  private final Collection<LogSource> reading;
 
   /** The linked archive nodes. */
   private final LinkedHashSet<PeerId> archives = new LinkedHashSet<>();
@@ -34,7 +35,8 @@ final class ReadProgress {
   private long transactions;
   private long bytes;
 
-  ReadProgress(HistoryConfig config) {
+  ReadProgress(HistoryConfig config, Collection<LogSource> reading) {
+    this.reading = reading;
     this.config = config;
   }
 
@@ -86,22 +88,18 @@ final class ReadProgress {
     }
   }
 
-  /** In a large network, new links open all the time, so one log that was read is enough. */
-  boolean isBehind(Collection<LogSource> sources, boolean isLargeNetwork) {
-    boolean isAnyRead = false;
-    boolean isAnyUnread = false;
-    for (LogSource source : sources) {
-      isAnyRead |= source.isRead();
-      isAnyUnread |= source.isLinkedLog() && !source.isRead();
-    }
-    return !begun.isEmpty() || (isAnyUnread && !(isLargeNetwork && isAnyRead));
+  /** Whether this node wants the whole history, and has not read it since its start. */
+  public boolean awaitsArchive() {
+    return config.wantsFullHistory() && historyReadAt.isEmpty();
   }
 
-  boolean hasHistory() {
-    return historyReadAt.isPresent();
+  /** Whether this node has the whole history, and reads nothing at the moment. */
+  public boolean isResting() {
+    return historyReadAt.isPresent() && reading.isEmpty();
   }
 
-  boolean wantsArchive(Instant now) {
+  /** Whether this node has no link to an archive node, and needs one. */
+  public boolean wantsArchive(Instant now) {
     return config.wantsFullHistory()
         && archives.isEmpty()
         && historyReadAt
@@ -109,11 +107,12 @@ final class ReadProgress {
             .isEmpty();
   }
 
-  NodeStatus.History history(Collection<LogSource> reading, int readers) {
+  /** The progress with the history of archive nodes, and how many peers fetch from this node. */
+  public NodeStatus.History history(int readers) {
     Optional<LogSource> from =
         reading.stream()
             .filter(source -> config.wantsFullHistory() && archives.contains(source.peer()))
-            .filter(source -> !hasHistory() || begun.contains(source.peer()))
+            .filter(source -> awaitsArchive() || begun.contains(source.peer()))
             .findFirst();
     Optional<LogRead> read = from.flatMap(LogSource::read);
     NodeStatus.HistoryPhase phase;
@@ -122,7 +121,7 @@ final class ReadProgress {
     } else if (from.isPresent()) {
       phase = NodeStatus.HistoryPhase.FETCHING;
     } else {
-      phase = hasHistory() ? NodeStatus.HistoryPhase.COMPLETE : NodeStatus.HistoryPhase.WAITING;
+      phase = awaitsArchive() ? NodeStatus.HistoryPhase.WAITING : NodeStatus.HistoryPhase.COMPLETE;
     }
     return new NodeStatus.History(
         config.serves(),
@@ -135,11 +134,13 @@ final class ReadProgress {
         readers);
   }
 
-  boolean hasBacklog(Collection<LogSource> reading) {
-    return reading.stream().anyMatch(source -> begun.contains(source.peer()));
+  /** Whether a read has found a backlog. */
+  public boolean hasBacklog() {
+    return !begun.isEmpty();
   }
 
-  Optional<NodeStatus.Backlog> backlog(Collection<LogSource> reading, Instant now) {
+  /** The progress of the read that has the most left to do, if one has a backlog or is slow. */
+  public Optional<NodeStatus.Backlog> backlog(Instant now) {
     return reading.stream()
         .filter(source -> begun.contains(source.peer()) || isSlow(source.current(), now))
         .map(LogSource::current)

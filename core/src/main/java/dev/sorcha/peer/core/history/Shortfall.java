@@ -52,13 +52,13 @@ final class Shortfall {
   }
 
   /** Adds transactions of a page whose bodies the neighbour no longer has. */
-  void addMissing(Set<TxId> missing, SkippedRange page) {
+  void addMissing(Set<TxId> missing, LogPosition pageEnd, Instant storedBy) {
     if (missing.size() > MAX_IDS - ids.size()) {
-      add(page);
+      add(new SkippedRange(peer, pageEnd, storedBy));
     }
     count += missing.stream().filter(id -> !ids.contains(id)).count();
     missing.stream().limit(MAX_IDS - ids.size()).forEach(ids::add);
-    through = page.through();
+    through = pageEnd;
   }
 
   /** Adds a range of the neighbour's log, or one that the neighbour has passed over in another. */

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -175,7 +176,7 @@ final class Bootstraps {
       Duration redial = config.redialInterval();
       out.publish(
           new NodeEvent.BootstrapSilent(
-              nodes.size(), redial.isZero() ? pause : Jitter.min(pause, redial)));
+              nodes.size(), redial.isZero() ? pause : Times.shorter(pause, redial)));
     }
     tries++;
     lengthenPause();
@@ -187,7 +188,7 @@ final class Bootstraps {
   }
 
   private void lengthenPause() {
-    pause = Jitter.min(pause.multipliedBy(2), config.bootstrapRetryMax());
+    pause = Times.shorter(pause.multipliedBy(2), config.bootstrapRetryMax());
   }
 
   /** All bootstrap nodes except the skipped addresses, for a request of the operator. */

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.peers;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ final class Departed {
     /** Brings the next try forward, but keeps it this far from the last one. */
     void expedite(Duration interval, Instant now) {
       Instant soonest = triedAt.plus(interval);
-      nextTry = Jitter.earlier(nextTry, soonest.isAfter(now) ? soonest : now);
+      nextTry = Times.earlier(nextTry, soonest.isAfter(now) ? soonest : now);
     }
 
     /** An entry for a row that leaves the table. */
@@ -123,7 +124,7 @@ final class Departed {
    */
   boolean restore(Entry entry, Instant now) {
     if (entries.size() < max) {
-      entry.nextTry = Jitter.earlier(entry.nextTry, now.plus(MAX_PAUSE));
+      entry.nextTry = Times.earlier(entry.nextTry, now.plus(MAX_PAUSE));
       entries.put(entry.info.id(), entry);
       return true;
     }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ final class Discovery {
   }
 
   private Duration watchfulPause() {
-    return Jitter.min(config.firstDiscovery().multipliedBy(4), config.refreshInterval());
+    return Times.shorter(config.firstDiscovery().multipliedBy(4), config.refreshInterval());
   }
 
   /** The timer for the next round fired. */
@@ -209,7 +210,7 @@ final class Discovery {
    * most peers, but news travels only on links.
    */
   private void askBootstrap(Instant now, Effects out) {
-    Duration apart = Jitter.max(BOOTSTRAP_APART, BOOTSTRAP_APART_EACH.multipliedBy(table.size()));
+    Duration apart = Times.longer(BOOTSTRAP_APART, BOOTSTRAP_APART_EACH.multipliedBy(table.size()));
     if (now.isBefore(bootstrapAskedAt.plus(apart))) {
       return;
     }
@@ -331,7 +332,7 @@ final class Discovery {
       pause = config.firstDiscovery();
     } else if (added > 0) {
       quietRounds = 0;
-      pause = Jitter.min(pause.multipliedBy(2), watchfulPause());
+      pause = Times.shorter(pause.multipliedBy(2), watchfulPause());
     } else {
       lengthenPause();
     }
@@ -345,7 +346,7 @@ final class Discovery {
   private void lengthenPause() {
     quietRounds++;
     Duration max = isWatchful() ? watchfulPause() : config.refreshInterval();
-    pause = Jitter.min(pause.multipliedBy(2), max);
+    pause = Times.shorter(pause.multipliedBy(2), max);
   }
 
   /** The state of discovery, for display. */

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.peers;
 
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.random.RandomGenerator;
 
 /** Pauses with backoff and random jitter. */
@@ -28,18 +28,6 @@ final class Jitter {
     for (int i = 1; i < failures && pause.compareTo(max) < 0; i++) {
       pause = pause.multipliedBy(2);
     }
-    return min(pause, max);
-  }
-
-  static Instant earlier(Instant a, Instant b) {
-    return a.isBefore(b) ? a : b;
-  }
-
-  static Duration min(Duration a, Duration b) {
-    return a.compareTo(b) <= 0 ? a : b;
-  }
-
-  static Duration max(Duration a, Duration b) {
-    return a.compareTo(b) >= 0 ? a : b;
+    return Times.shorter(pause, max);
   }
 }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -396,7 +397,7 @@ public final class PeerChecks {
 
   private Duration tick() {
     Duration each = config.refreshInterval().dividedBy(Math.max(1, table.size()));
-    return Jitter.max(MIN_TICK, Jitter.min(each, MAX_TICK));
+    return Times.longer(MIN_TICK, Times.shorter(each, MAX_TICK));
   }
 
   /** Feeler: checks a random peer known only by hearsay. */
@@ -405,7 +406,7 @@ public final class PeerChecks {
       return;
     }
     Duration pause =
-        tooFew ? Jitter.min(HURRIED_FEELER, config.feelerInterval()) : config.feelerInterval();
+        tooFew ? Times.shorter(HURRIED_FEELER, config.feelerInterval()) : config.feelerInterval();
     scheduleFeeler(Jitter.around(pause, random), now, out);
     if (config.isOutboundOnly() && !tooFew) {
       return;

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -120,9 +121,9 @@ final class PeerRecord {
 
   /** Restores the fields that are kept on disk. Times are capped at the present. */
   void restore(StoredPeer stored, Instant now) {
-    lastSeen = stored.lastSeen().map(at -> Jitter.earlier(at, now));
+    lastSeen = stored.lastSeen().map(at -> Times.earlier(at, now));
     savedSeen = lastSeen.orElse(Instant.MIN);
-    reachedAt = stored.reachedAt().map(at -> Jitter.earlier(at, now));
+    reachedAt = stored.reachedAt().map(at -> Times.earlier(at, now));
     failures = stored.failures();
     // The kind of failure is not on disk. Silence is the safe assumption: a restart must not remove
     // peers while many are silent together. The next check corrects it.

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,9 +89,9 @@ final class TableFile {
     List<PeerId> leftOut = new ArrayList<>();
     for (StoredPeer peer : triedFirst) {
       NetGroup source = new NetGroup(peer.source());
-      Instant firstSeen = Jitter.earlier(peer.firstSeen(), now);
+      Instant firstSeen = Times.earlier(peer.firstSeen(), now);
       if (peer.standing() == StoredPeer.Standing.DEPARTED) {
-        Optional<Instant> lastSeen = peer.lastSeen().map(at -> Jitter.earlier(at, now));
+        Optional<Instant> lastSeen = peer.lastSeen().map(at -> Times.earlier(at, now));
         Departed.Entry entry =
             new Departed.Entry(
                 peer.info(),

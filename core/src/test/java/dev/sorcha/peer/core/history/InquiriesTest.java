@@ -23,7 +23,6 @@ import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Inquiries with the real reader, against scripted members. */
-final class InquiriesTest implements LogReader.Local {
+final class InquiriesTest {
   private static final PeerId HUB = peer(1);
   private static final PeerId OTHER = peer(2);
   private static final PeerId RELEASE = peer(3);
@@ -49,9 +48,10 @@ final class InquiriesTest implements LogReader.Local {
       new HistoryState(peer(0), HistoryConfig.DEFAULT, _ -> List.of());
   private boolean isSending;
   private boolean isArriving;
+  private final LocalNode node = new LocalNode();
   private final LogReader reader =
       new LogReader(
-          HistoryConfig.DEFAULT, this, (_, _) -> isSending, state, new SplittableRandom(1));
+          HistoryConfig.DEFAULT, node, (_, _) -> isSending, state, new SplittableRandom(1));
   private final Inquiries inquiries =
       new Inquiries(
           HistoryConfig.DEFAULT,
@@ -63,6 +63,8 @@ final class InquiriesTest implements LogReader.Local {
   private Instant now = START;
 
   InquiriesTest() {
+    node.isMember = peer -> !peer.equals(STRANGER);
+    node.isArriving = _ -> isArriving;
     state.onStarted(StoredState.History.NONE, START);
   }
 
@@ -418,41 +420,4 @@ final class InquiriesTest implements LogReader.Local {
   private static LinkId linkTo(PeerId peer) {
     return new LinkId(List.of(HUB, OTHER, RELEASE, STRANGER, LEAF).indexOf(peer) + 1L);
   }
-
-  @Override
-  public boolean isStored(TxId id) {
-    return false;
-  }
-
-  @Override
-  public boolean isArriving(PeerId from, Announcement what) {
-    return isArriving;
-  }
-
-  @Override
-  public void fetch(PeerId from, List<Announcement> entries, Instant at, Effects effects) {}
-
-  @Override
-  public void save(PeerId from, Transaction body, Optional<Instant> firstSeen, Effects effects) {}
-
-  @Override
-  public void expect(PeerId from, long bytes, Instant at) {}
-
-  @Override
-  public long maxTransactionBytes() {
-    return 10 << 20;
-  }
-
-  @Override
-  public boolean isMember(PeerId peer) {
-    return !peer.equals(STRANGER);
-  }
-
-  @Override
-  public boolean isLargeNetwork(Instant at) {
-    return false;
-  }
-
-  @Override
-  public void onLogRead(PeerId peer, Instant at, Effects effects) {}
 }

@@ -33,7 +33,6 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -44,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reader against scripted members. Whole networks are in the lifetime tests. */
-final class LogReaderTest implements LogReader.Local {
+final class LogReaderTest {
 
   private static final PeerId HUB = peer(1);
   private static final PeerId OTHER = peer(2);
@@ -57,18 +56,13 @@ final class LogReaderTest implements LogReader.Local {
           peer(0),
           HistoryConfig.DEFAULT,
           key -> this.knowsNewKey && key.equals(REKEYED_HUB) ? List.of(HUB) : List.of());
+  private final LocalNode node = new LocalNode();
   private final LogReader reader =
-      new LogReader(HistoryConfig.DEFAULT, this, (_, _) -> false, state, new SplittableRandom(1));
+      new LogReader(HistoryConfig.DEFAULT, node, (_, _) -> false, state, new SplittableRandom(1));
   private final Effects out = effects();
-  private final List<Transaction> saved = new ArrayList<>();
-  private final List<TxId> withGossip = new ArrayList<>();
-  private long maxBytes = 1_000_000;
   private boolean knowsNewKey = true;
   private int handled;
-  private long arrivedBytes;
   private boolean canLookUp = true;
-  private boolean isLargeNetwork;
-  private boolean isPrivate = true;
   private Instant now = START;
 
   LogReaderTest() {
@@ -83,7 +77,7 @@ final class LogReaderTest implements LogReader.Local {
 
     page(HUB, List.of(has(BODY)), List.of());
     reader.onBodies(HUB, List.of(BODY), now, out);
-    assertThat(saved).containsExactly(BODY);
+    assertThat(node.saved).containsExactly(BODY);
   }
 
   @Test
@@ -93,7 +87,7 @@ final class LogReaderTest implements LogReader.Local {
     Transaction other = tx("other");
 
     assertThat(reader.onBodies(HUB, List.of(BODY, other), now, out)).contains(other.id());
-    assertThat(saved).containsExactly(BODY);
+    assertThat(node.saved).containsExactly(BODY);
   }
 
   @Test
@@ -137,7 +131,7 @@ final class LogReaderTest implements LogReader.Local {
 
   @Test
   void logOfAMemberWithANewKeyIsReadFromTheCursorOfItsEarlierKey() {
-    saved.add(BODY);
+    node.saved.add(BODY);
     link(HUB);
     page(HUB, List.of(has(BODY)), List.of());
     reader.onPeerDown(HUB, now, out);
@@ -151,11 +145,11 @@ final class LogReaderTest implements LogReader.Local {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void forgottenRecordIsNoLossOnceANewKeyIsKnownToContinueItsLog(boolean learnsOfIt) {
-    saved.add(BODY);
+    node.saved.add(BODY);
     link(HUB);
     page(HUB, List.of(has(BODY)), List.of());
     reader.onPeerDown(HUB, now, out);
-    saved.clear();
+    node.saved.clear();
     knowsNewKey = false;
     link(REKEYED_HUB);
     page(REKEYED_HUB, List.of(), List.of(BODY.id()));
@@ -174,35 +168,31 @@ final class LogReaderTest implements LogReader.Local {
     link(HUB);
     var details =
         new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
-    reader.onPage(
-        HUB,
-        new Frame.History.Page(0, List.of(), List.of(what), 1, 1, Optional.of(details)),
-        now,
-        out);
+    send(HUB, 0, List.of(), List.of(what), 1, 1, details);
 
     pass(60);
-    assertThat(withGossip).containsExactly(BODY.id());
+    assertThat(node.withGossip).containsExactly(BODY.id());
     assertThat(sent(Frame.History.Get.class)).isZero();
 
-    withGossip.clear();
+    node.withGossip.clear();
     pass(60);
     assertThat(sent(Frame.History.Get.class)).isEqualTo(1);
   }
 
   @Test
   void timeLeftOfAResumedDownloadFollowsTheBytesOfThisRead() {
-    maxBytes = 5_000_000;
-    saved.add(BODY);
-    arrivedBytes = 1_340_000;
+    node.saved.add(BODY);
+    node.arrivedBytes = 1_340_000;
     link(HUB);
     page(HUB, List.of(has(BODY), new Announcement(tx("file").id(), 5_000_000)), List.of());
     pass(20);
-    assertThat(reader.backlog(now).orElseThrow().timeLeft()).isEmpty();
+    assertThat(reader.progress().backlog(now).orElseThrow().timeLeft()).isEmpty();
 
-    arrivedBytes = 1_500_000;
+    node.arrivedBytes = 1_500_000;
 
-    assertThat(reader.backlog(now).orElseThrow().remainingBytes()).isEqualTo(3_500_000);
-    assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(438));
+    assertThat(reader.progress().backlog(now).orElseThrow().remainingBytes()).isEqualTo(3_500_000);
+    assertThat(reader.progress().backlog(now).orElseThrow().timeLeft())
+        .hasValue(Duration.ofSeconds(438));
   }
 
   @Test
@@ -211,15 +201,16 @@ final class LogReaderTest implements LogReader.Local {
     link(HUB);
     page(HUB, List.of(has(first), new Announcement(tx("second").id(), 100_000)), List.of());
     pass(15);
-    reader.onBodies(HUB, List.of(first), now, out);
-    reader.onStored(first.id(), now);
-    assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(15));
+    supply(HUB, first);
+    assertThat(reader.progress().backlog(now).orElseThrow().timeLeft())
+        .hasValue(Duration.ofSeconds(15));
 
     pass(10);
-    assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(5));
+    assertThat(reader.progress().backlog(now).orElseThrow().timeLeft())
+        .hasValue(Duration.ofSeconds(5));
 
     pass(10);
-    assertThat(reader.backlog(now).orElseThrow().timeLeft())
+    assertThat(reader.progress().backlog(now).orElseThrow().timeLeft())
         .as("once the body is overdue")
         .hasValue(Duration.ofSeconds(35));
   }
@@ -231,20 +222,18 @@ final class LogReaderTest implements LogReader.Local {
     pass(8);
     page(HUB, List.of(has(first), new Announcement(tx("second").id(), 60_000)), List.of());
     pass(1);
-    reader.onBodies(HUB, List.of(first), now, out);
-    reader.onStored(first.id(), now);
+    supply(HUB, first);
 
-    assertThat(reader.backlog(now).orElseThrow().timeLeft()).hasValue(Duration.ofSeconds(3));
+    assertThat(reader.progress().backlog(now).orElseThrow().timeLeft())
+        .hasValue(Duration.ofSeconds(3));
   }
 
   @Test
   void loggedTotalsIncludeTheLargeBodiesThatGossipFetches() {
-    maxBytes = 5_000_000;
     Announcement large = new Announcement(tx("file").id(), 2_000_000);
     link(HUB);
     page(HUB, List.of(has(BODY), large), List.of());
-    reader.onBodies(HUB, List.of(BODY), now, out);
-    reader.onStored(BODY.id(), now);
+    supply(HUB, BODY);
     reader.onStored(large.id(), now);
     endBatch();
 
@@ -257,52 +246,48 @@ final class LogReaderTest implements LogReader.Local {
 
   @Test
   void timeLeftIsUnknownUntilTheLastRecordIsListed() {
-    maxBytes = 5_000_000;
     link(HUB);
     var first = new PageDetails.FirstContact(0, 0, Duration.between(Instant.EPOCH, now));
     var details =
         new PageDetails(
             1, false, List.of(), Duration.ZERO, List.of(), List.of(), Optional.of(first));
     List<Announcement> listed = List.of(new Announcement(BODY.id(), 2_000_000));
-    reader.onPage(
-        HUB, new Frame.History.Page(0, listed, List.of(), 1, 2, Optional.of(details)), now, out);
+    send(HUB, 0, listed, List.of(), 1, 2, details);
     endBatch();
     pass(10);
-    arrivedBytes = 1_900_000;
+    node.arrivedBytes = 1_900_000;
 
-    assertThat(reader.backlog(now).orElseThrow().timeLeft()).isEmpty();
-    assertThat(reader.backlog(now).orElseThrow().remainingBytes()).isEqualTo(100_000);
+    assertThat(reader.progress().backlog(now).orElseThrow().timeLeft()).isEmpty();
+    assertThat(reader.progress().backlog(now).orElseThrow().remainingBytes()).isEqualTo(100_000);
   }
 
   @Test
   void singleDownloadOnAnEstablishedLinkIsShownOnceItIsSlow() {
-    maxBytes = 5_000_000;
     link(HUB);
     page(HUB, List.of(), List.of());
     reader.plan(HUB, now);
     pass(2);
     page(HUB, List.of(new Announcement(BODY.id(), 5_000_000)), List.of());
-    assertThat(reader.backlog(now)).isEmpty();
+    assertThat(reader.progress().backlog(now)).isEmpty();
 
     pass(10);
 
-    assertThat(reader.backlog(now).orElseThrow().remaining()).isOne();
-    assertThat(reader.hasBacklog()).isFalse();
+    assertThat(reader.progress().backlog(now).orElseThrow().remaining()).isOne();
+    assertThat(reader.progress().hasBacklog()).isFalse();
   }
 
   @Test
   void largeBodyIsNotGivenUpAtTheFirstCheckThatFindsItsTransferResting() {
-    maxBytes = 2L * Frame.MAX_WHOLE;
     link(HUB);
     page(HUB, List.of(new Announcement(BODY.id(), Frame.MAX_WHOLE + 1)), List.of());
     pass(60);
 
     now = now.plus(HistoryConfig.DEFAULT.stallTimeout());
-    withGossip.clear();
+    node.withGossip.clear();
     pass(60);
 
     assertThat(losses()).isEmpty();
-    assertThat(withGossip).containsExactly(BODY.id());
+    assertThat(node.withGossip).containsExactly(BODY.id());
   }
 
   @Test
@@ -320,9 +305,7 @@ final class LogReaderTest implements LogReader.Local {
     page(HUB, List.of(has(BODY)), List.of());
     reader.onUnavailable(HUB, new Frame.History.Unavailable(List.of(BODY.id()), List.of()));
     pass(5);
-    state.onLogGrown();
-    state.save(now, out);
-    state.onSaved(Optional.of(new LogMemory(1_500, 1_000, Optional.empty(), 500, 1_000, 500)));
+    measure(new LogMemory(1_500, 1_000, Optional.empty(), 500, 1_000, 500));
     var retries = new BodyRetries(HUB, HistoryConfig.DEFAULT, state);
     assertThat(retries.askable(now)).hasSize(1);
 
@@ -388,8 +371,7 @@ final class LogReaderTest implements LogReader.Local {
     page(HUB, List.of(), List.of(BODY.id()));
     page(OTHER, List.of(has(BODY)), List.of());
     pass(20);
-    reader.onBodies(OTHER, List.of(BODY), now, out);
-    reader.onStored(BODY.id(), now);
+    supply(OTHER, BODY);
 
     pass(5);
 
@@ -417,7 +399,7 @@ final class LogReaderTest implements LogReader.Local {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whatAMemberHasForgottenIsAPossibleLossUnlessACursorCoversIt(boolean isCovered) {
-    isLargeNetwork = true;
+    node.isLargeNetwork = true;
     now = now.plus(Duration.ofDays(2));
     link(OTHER);
     var vouched =
@@ -432,11 +414,7 @@ final class LogReaderTest implements LogReader.Local {
     link(HUB);
     var first = Optional.of(new PageDetails.FirstContact(500, 0, Duration.ofDays(1)));
     var details = new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), first);
-    reader.onPage(
-        HUB,
-        new Frame.History.Page(0, List.of(), List.of(), 500, 500, Optional.of(details)),
-        now,
-        out);
+    send(HUB, 0, List.of(), List.of(), 500, 500, details);
     pass(40);
 
     assertThat(losses()).hasSize(isCovered ? 0 : 1);
@@ -470,8 +448,7 @@ final class LogReaderTest implements LogReader.Local {
     link(HUB);
     var first = Optional.of(new PageDetails.FirstContact(0, 0, Duration.ofDays(1)));
     var details = new PageDetails(2, true, List.of(), Duration.ZERO, List.of(), List.of(), first);
-    reader.onPage(
-        HUB, new Frame.History.Page(0, List.of(), List.of(), 3, 3, Optional.of(details)), now, out);
+    send(HUB, 0, List.of(), List.of(), 3, 3, details);
     pass(40);
 
     assertThat(losses()).hasSize(isKnown ? 0 : 1);
@@ -485,8 +462,7 @@ final class LogReaderTest implements LogReader.Local {
     Duration age = Duration.between(Instant.EPOCH, now).minusMillis(20);
     var first = Optional.of(new PageDetails.FirstContact(0, 0, age));
     var details = new PageDetails(2, true, List.of(), Duration.ZERO, List.of(), List.of(), first);
-    reader.onPage(
-        HUB, new Frame.History.Page(0, List.of(), List.of(), 3, 3, Optional.of(details)), now, out);
+    send(HUB, 0, List.of(), List.of(), 3, 3, details);
     pass(40);
 
     assertThat(losses()).isEmpty();
@@ -509,8 +485,7 @@ final class LogReaderTest implements LogReader.Local {
     var details =
         new PageDetails(
             2, true, List.of(), Duration.ZERO, List.of(), List.of(), first, Optional.of(scope));
-    reader.onPage(
-        HUB, new Frame.History.Page(0, List.of(), List.of(), 3, 3, Optional.of(details)), now, out);
+    send(HUB, 0, List.of(), List.of(), 3, 3, details);
     pass(40);
 
     assertThat(losses()).isEmpty();
@@ -638,7 +613,7 @@ final class LogReaderTest implements LogReader.Local {
     for (int i = 0; i < 3; i++) {
       growLogTo(400L * (i + 1));
       Transaction known = tx("known " + i);
-      saved.add(known);
+      node.saved.add(known);
       pageOfLongLog(OTHER, i, known);
     }
     pageOfLongLog(OTHER, 3, BODY);
@@ -654,8 +629,7 @@ final class LogReaderTest implements LogReader.Local {
       growLogTo(400L * (i + 1));
       Transaction missed = tx("missed " + i);
       pageOfLongLog(OTHER, i, missed);
-      reader.onBodies(OTHER, List.of(missed), now, out);
-      reader.onStored(missed.id(), now);
+      supply(OTHER, missed);
       endBatch();
     }
 
@@ -669,7 +643,7 @@ final class LogReaderTest implements LogReader.Local {
     for (int i = 0; i < 4; i++) {
       growLogTo(499L + i);
       Transaction known = tx("known " + i);
-      saved.add(known);
+      node.saved.add(known);
       pageOfLongLog(OTHER, i, known);
     }
 
@@ -715,9 +689,7 @@ final class LogReaderTest implements LogReader.Local {
     now = START.plus(Duration.ofDays(3));
     Instant certain = now.minus(Duration.ofDays(1));
     var horizon = new LogMemory.Horizon(certain, START, certain);
-    state.onLogGrown();
-    state.save(now, out);
-    state.onSaved(Optional.of(new LogMemory(1_000, 500, Optional.of(horizon))));
+    measure(new LogMemory(1_000, 500, Optional.of(horizon)));
     state.onComplete(wasUpToDate ? now : START);
     link(OTHER);
     state.onComplete(now);
@@ -725,8 +697,7 @@ final class LogReaderTest implements LogReader.Local {
     for (int i = 0; i < 4; i++) {
       Transaction missed = tx("missed " + i);
       pageOfLongLog(OTHER, i, missed);
-      reader.onBodies(OTHER, List.of(missed), now, out);
-      reader.onStored(missed.id(), now);
+      supply(OTHER, missed);
       endBatch();
     }
 
@@ -757,27 +728,20 @@ final class LogReaderTest implements LogReader.Local {
     var first = new PageDetails.FirstContact(0, joinPosition, FOREVER);
     var details =
         new PageDetails(1, isLast, List.of(), age, List.of(), List.of(), Optional.of(first));
-    reader.onPage(
-        from,
-        new Frame.History.Page(0, List.of(has(body)), List.of(), 700, 900, Optional.of(details)),
-        now,
-        out);
+    send(from, 0, List.of(has(body)), List.of(), 700, 900, details);
     endBatch();
-    reader.onBodies(from, List.of(body), now, out);
-    reader.onStored(body.id(), now);
+    supply(from, body);
     endBatch();
   }
 
   /** The neighbour may come from the other side of a partition that nobody has noticed. */
   @Test
   void upToDateNodeOfALargeOpenNetworkAsksAsFarBackAsItRemembers() {
-    isLargeNetwork = true;
-    isPrivate = false;
+    node.isLargeNetwork = true;
+    node.isMember = _ -> false;
     now = START.plus(Duration.ofDays(3));
     var horizon = new LogMemory.Horizon(START, START, now.minus(Duration.ofDays(1)));
-    state.onLogGrown();
-    state.save(now, out);
-    state.onSaved(Optional.of(new LogMemory(1_000, 500, Optional.of(horizon))));
+    measure(new LogMemory(1_000, 500, Optional.of(horizon)));
     state.onComplete(now);
 
     link(OTHER);
@@ -789,8 +753,8 @@ final class LogReaderTest implements LogReader.Local {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void nodeKeepsMoreIdsThanItAsksForWhereNoCursorsAreExchanged(boolean areMembers) {
-    isLargeNetwork = true;
-    isPrivate = areMembers;
+    node.isLargeNetwork = true;
+    node.isMember = _ -> areMembers;
     link(OTHER);
     page(OTHER, List.of(), List.of());
 
@@ -823,7 +787,7 @@ final class LogReaderTest implements LogReader.Local {
       page(OTHER, List.of(), List.of());
       reader.onPeerDown(OTHER, now, out);
     }
-    isLargeNetwork = true;
+    node.isLargeNetwork = true;
     readHubThatHasReadOtherThrough(5);
     long asked = sent(Frame.History.Ask.class);
 
@@ -869,27 +833,19 @@ final class LogReaderTest implements LogReader.Local {
 
   /** This node's log remembers 1,000 IDs. */
   private void beginEndlessBacklog(boolean isMember, long displaced) {
-    isPrivate = isMember;
-    state.onLogGrown();
-    state.save(now, out);
-    state.onSaved(Optional.of(new LogMemory(9_000, 0, Optional.empty(), 8_000, 1_000, displaced)));
+    node.isMember = _ -> isMember;
+    measure(new LogMemory(9_000, 0, Optional.empty(), 8_000, 1_000, displaced));
     link(HUB);
     pageOfLongLog(HUB, 0, BODY);
-    reader.onBodies(HUB, List.of(BODY), now, out);
-    reader.onStored(BODY.id(), now);
+    supply(HUB, BODY);
     endBatch();
   }
 
   /** A cursor is recent for 500 records. */
   private void growLogTo(long end) {
-    state.onLogGrown();
-    state.save(now, out);
-    state.onSaved(
-        Optional.of(
-            new LogMemory(
-                end,
-                Math.max(0, end - 500),
-                Optional.of(new LogMemory.Horizon(START, START, START)))));
+    measure(
+        new LogMemory(
+            end, Math.max(0, end - 500), Optional.of(new LogMemory.Horizon(START, START, START))));
   }
 
   private void readHubThatHasReadOtherThrough(long position) {
@@ -921,12 +877,31 @@ final class LogReaderTest implements LogReader.Local {
   private void lastPage(
       long after, long end, List<TxId> pruned, Optional<PageDetails.FirstContact> first) {
     var details = new PageDetails(1, true, pruned, Duration.ZERO, List.of(), List.of(), first);
-    reader.onPage(
-        HUB,
-        new Frame.History.Page(after, List.of(), List.of(), end, end, Optional.of(details)),
-        now,
-        out);
+    send(HUB, after, List.of(), List.of(), end, end, details);
     endBatch();
+  }
+
+  private void send(
+      PeerId from,
+      long after,
+      List<Announcement> old,
+      List<Announcement> recent,
+      long next,
+      long end,
+      PageDetails details) {
+    var page = new Frame.History.Page(after, old, recent, next, end, Optional.of(details));
+    reader.onPage(from, page, now, out);
+  }
+
+  private void supply(PeerId from, Transaction body) {
+    reader.onBodies(from, List.of(body), now, out);
+    reader.onStored(body.id(), now);
+  }
+
+  private void measure(LogMemory memory) {
+    state.onLogGrown();
+    state.save(now, out);
+    state.onSaved(Optional.of(memory));
   }
 
   private void link(PeerId peer) {
@@ -940,11 +915,7 @@ final class LogReaderTest implements LogReader.Local {
     var details =
         new PageDetails(1, true, pruned, Duration.ZERO, List.of(), List.of(), Optional.of(first));
     int end = entries.size() + pruned.size();
-    reader.onPage(
-        from,
-        new Frame.History.Page(0, entries, List.of(), end, end, Optional.of(details)),
-        now,
-        out);
+    send(from, 0, entries, List.of(), end, end, details);
     endBatch();
   }
 
@@ -953,11 +924,7 @@ final class LogReaderTest implements LogReader.Local {
     var omitted = List.of(new PageDetails.Omission(Duration.ZERO, source, 0));
     var details =
         new PageDetails(2, true, List.of(), Duration.ZERO, omitted, List.of(), Optional.empty());
-    reader.onPage(
-        from,
-        new Frame.History.Page(after, List.of(), List.of(), 100, 100, Optional.of(details)),
-        now,
-        out);
+    send(from, after, List.of(), List.of(), 100, 100, details);
     endBatch();
   }
 
@@ -965,12 +932,7 @@ final class LogReaderTest implements LogReader.Local {
   private void pageOfLongLog(PeerId from, long after, Transaction body) {
     var details =
         new PageDetails(1, false, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
-    reader.onPage(
-        from,
-        new Frame.History.Page(
-            after, List.of(has(body)), List.of(), after + 1, 1_000, Optional.of(details)),
-        now,
-        out);
+    send(from, after, List.of(has(body)), List.of(), after + 1, 1_000, details);
     endBatch();
     endBatch();
   }
@@ -999,7 +961,7 @@ final class LogReaderTest implements LogReader.Local {
       if (out.written().get(handled) instanceof Effect.FindMissing find) {
         var found =
             canLookUp
-                ? (Input.MissingFound) new ListedLog(saved, now).handle(find, now)
+                ? (Input.MissingFound) new ListedLog(node.saved, now).handle(find, now)
                 : new Input.MissingFound(find.peer(), find.requester(), find.ids(), true);
         if (find.requester() instanceof LookupFor.Page(var through)) {
           reader.onPageChecked(found, through, now, out);
@@ -1023,57 +985,11 @@ final class LogReaderTest implements LogReader.Local {
     return events(NodeEvent.TransactionsLost.class, out.written());
   }
 
-  @Override
-  public boolean isStored(TxId id) {
-    return false;
-  }
-
-  @Override
-  public boolean isArriving(PeerId from, Announcement what) {
-    return withGossip.contains(what.id());
-  }
-
-  @Override
-  public void fetch(PeerId from, List<Announcement> entries, Instant at, Effects effects) {
-    entries.forEach(what -> withGossip.add(what.id()));
-  }
-
-  @Override
-  public void save(PeerId from, Transaction body, Optional<Instant> firstSeen, Effects effects) {
-    saved.add(body);
-  }
-
-  @Override
-  public void expect(PeerId from, long bytes, Instant at) {}
-
-  @Override
-  public long maxTransactionBytes() {
-    return maxBytes;
-  }
-
-  @Override
-  public boolean isMember(PeerId peer) {
-    return isPrivate;
-  }
-
-  @Override
-  public boolean isLargeNetwork(Instant at) {
-    return isLargeNetwork;
-  }
-
-  @Override
-  public void onLogRead(PeerId peer, Instant at, Effects effects) {}
-
   private static Effects effects() {
     return new Effects(peer -> new Router.Route.Stream(linkTo(peer), Dialect.OURS));
   }
 
   private static LinkId linkTo(PeerId peer) {
     return new LinkId(peer.equals(HUB) ? 1 : 2);
-  }
-
-  @Override
-  public long arrivedBytes(Announcement what) {
-    return arrivedBytes;
   }
 }

@@ -7,6 +7,7 @@ import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.ListedLog;
+import dev.sorcha.peer.core.Samples;
 import dev.sorcha.peer.core.boundary.Coverage;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effect;
@@ -159,20 +160,7 @@ final class LogServerTest {
   }
 
   private static Frame.History.Ask askAfter(long run, long position) {
-    return new Frame.History.Ask(
-        position,
-        Optional.of(
-            new LogQuery(
-                run,
-                1,
-                0,
-                false,
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                true,
-                Duration.ZERO,
-                START)));
+    return new Frame.History.Ask(position, Optional.of(Samples.query(run, Duration.ZERO)));
   }
 
   private void readPage(PeerId reader) {

@@ -600,6 +600,16 @@ final class ReconcileTest {
     }
 
     @Override
+    public Instant earliestArrival() {
+      return Instant.EPOCH;
+    }
+
+    @Override
+    public Instant arrivalAt(long position) {
+      return earliestArrival();
+    }
+
+    @Override
     public long positionOf(TxId id) {
       return order.indexOf(id);
     }

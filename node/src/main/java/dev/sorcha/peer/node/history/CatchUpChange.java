@@ -72,11 +72,7 @@ enum CatchUpChange {
   private static CatchUpChange between(HubReading written, HubReading next) {
     var movedBack =
         new HubReading(next.patterns(), written.completeAt(), next.earlier(), next.isRewound());
-    return movedBack.equals(written)
-        ? between(
-            OptionalInstant.ofStored(written.completeAt()),
-            OptionalInstant.ofStored(next.completeAt()))
-        : FACTS;
+    return movedBack.equals(written) ? between(written.completeAt(), next.completeAt()) : FACTS;
   }
 
   /** Other nodes adopt the cursors of a full member, and prune by them. */

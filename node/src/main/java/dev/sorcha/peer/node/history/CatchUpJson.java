@@ -266,7 +266,7 @@ final class CatchUpJson {
     return row.path(name).asLong(0);
   }
 
-  private static OptionalInstant optionalTime(JsonNode row, String name) {
+  static OptionalInstant optionalTime(JsonNode row, String name) {
     return OptionalInstant.ofStored(time(row, name));
   }
 

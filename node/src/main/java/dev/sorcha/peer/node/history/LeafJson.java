@@ -22,7 +22,7 @@ final class LeafJson {
     readings.forEach((hub, reading) -> {
       Map<String, Object> row = new LinkedHashMap<>();
       row.put("patterns", reading.patterns());
-      row.put("completeAt", reading.completeAt().toEpochMilli());
+      row.put("completeAt", reading.completeAt().orEpoch().toEpochMilli());
       row.put("earlier", reading.earlier().stream().map(LeafJson::write).toList());
       row.put("rewound", reading.isRewound());
       json.put(hub.hex(), row);
@@ -36,7 +36,7 @@ final class LeafJson {
     json.put("run", earlier.mark().position().run());
     json.put("position", earlier.mark().position().position());
     json.put("continuous", earlier.mark().isContinuous());
-    json.put("completeAt", earlier.completeAt().toEpochMilli());
+    json.put("completeAt", earlier.completeAt().orEpoch().toEpochMilli());
     return json;
   }
 
@@ -49,7 +49,7 @@ final class LeafJson {
   private static HubReading reading(JsonNode row) {
     return new HubReading(
         patterns(row),
-        CatchUpJson.time(row, "completeAt"),
+        CatchUpJson.optionalTime(row, "completeAt"),
         row.path("earlier").valueStream().map(LeafJson::earlier).toList(),
         row.path("rewound").asBoolean(false));
   }
@@ -60,7 +60,7 @@ final class LeafJson {
             row.path("pattern").asString(""),
             new LogPosition(CatchUpJson.number(row, "run"), CatchUpJson.number(row, "position")),
             row.path("continuous").asBoolean(false)),
-        CatchUpJson.time(row, "completeAt"));
+        CatchUpJson.optionalTime(row, "completeAt"));
   }
 
   static Map<String, Object> writeProgress(Map<PeerId, LeafProgress> leaves) {

@@ -157,7 +157,8 @@ final class HostileLeafIT implements HostilePeer.Script {
             Optional.empty(),
             false,
             Duration.ofDays(1),
-            Instant.now());
+            Instant.now(),
+            Optional.empty());
     await()
         .atMost(Nodes.SOON)
         .until(() -> {

@@ -188,7 +188,8 @@ final class LeafAnswersTest {
             Optional.empty(),
             true,
             Duration.ZERO,
-            Instant.ofEpochMilli(node.wallMillis));
+            Instant.ofEpochMilli(node.wallMillis),
+            Optional.empty());
     assertThat(page(query).entries()).as("for another leaf").isEmpty();
 
     node.members.put(SHOP, new Origin(former, "shop", Origin.Standing.MEMBER, true));

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.wiring.catchup;
 
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +25,10 @@ final class ArrivalTimes {
 
     Span join(Span next) {
       return new Span(
-          start, next.end, earlier(earliest, next.earliest), later(latest, next.latest));
+          start,
+          next.end,
+          Times.earlier(earliest, next.earliest),
+          Times.later(latest, next.latest));
     }
 
     /** How imprecise the span is: it is large if many positions share a long time. */
@@ -49,7 +53,7 @@ final class ArrivalTimes {
     if (newEnd <= end) {
       return;
     }
-    Span added = new Span(end, newEnd, earlier(one, other), later(one, other));
+    Span added = new Span(end, newEnd, Times.earlier(one, other), Times.later(one, other));
     end = newEnd;
     if (!spans.isEmpty() && newEnd - spans.getLast().start() <= maxShared) {
       Span joined = spans.getLast().join(added);
@@ -103,16 +107,8 @@ final class ArrivalTimes {
   Instant earliestFrom(long position) {
     Instant earliest = Instant.MAX;
     for (Span span : spans) {
-      earliest = span.end() > position ? earlier(earliest, span.earliest()) : earliest;
+      earliest = span.end() > position ? Times.earlier(earliest, span.earliest()) : earliest;
     }
     return earliest;
-  }
-
-  static Instant earlier(Instant one, Instant other) {
-    return one.isBefore(other) ? one : other;
-  }
-
-  private static Instant later(Instant one, Instant other) {
-    return one.isBefore(other) ? other : one;
   }
 }

@@ -360,7 +360,8 @@ public final class CatchUp {
         (!links.reachable().isEmpty() || directory.state() == NetworkState.STANDALONE)
             && !isFetching(now),
         // The first archive node of a network has nobody to wait for.
-        reader.awaitsArchive() && (!config.history().serves() || !directory.archives().isEmpty()),
+        reader.progress().awaitsArchive()
+            && (!config.history().serves() || !directory.archives().isEmpty()),
         answering,
         links.reachable().stream()
             .filter(it -> !answering.contains(it) && !knownPeers.isReadOnly(it))
@@ -375,7 +376,7 @@ public final class CatchUp {
    */
   private boolean isFetching(Instant now) {
     Instant before = now.minus(TICK);
-    return reader.hasBacklog()
+    return reader.progress().hasBacklog()
         || reader.isSuspended()
         || large.isAnyArriving()
         || reader.isFetchingFromMember(before)
@@ -383,12 +384,12 @@ public final class CatchUp {
   }
 
   public NodeStatus.History history() {
-    return reader.history(server.fetching());
+    return reader.progress().history(server.fetching());
   }
 
   public NodeStatus.CatchingUp status(Instant now) {
     return new NodeStatus.CatchingUp(
-            reader.backlog(now), state.holds().readers(), state.losses().all())
+            reader.progress().backlog(now), state.holds().readers(), state.losses().all())
         .withUnserved(state.unserved().countByLog())
         .withLogsRead(reader.areLogsRead(now))
         .withPullingFromLeaves(gossip.pulls().sizeOfLeaves());

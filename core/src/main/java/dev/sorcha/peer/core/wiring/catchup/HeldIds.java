@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.history.HistoryConfig;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,7 +115,7 @@ final class HeldIds implements Held {
     long from = rememberedFrom();
     return from > first()
         ? Optional.of(times.earliestFrom(from))
-        : storedSince.map(since -> ArrivalTimes.earlier(since, earliestArrival()));
+        : storedSince.map(since -> Times.earlier(since, earliestArrival()));
   }
 
   @Override

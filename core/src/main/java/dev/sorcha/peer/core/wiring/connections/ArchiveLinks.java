@@ -44,10 +44,10 @@ public final class ArchiveLinks {
 
   public void onDue(Instant now, Effects out) {
     List<PeerId> own = links.streams().oldestDialled(Integer.MAX_VALUE);
-    if (reader.wantsArchive(now) && !next.isAfter(now)) {
+    if (reader.progress().wantsArchive(now) && !next.isAfter(now)) {
       next = now.plus(PAUSE);
       dialled = dialling.isWhole(now) ? Optional.empty() : dialling.dialArchive(turn++, now, out);
-    } else if (reader.isResting() && dialled.filter(own::contains).isPresent()) {
+    } else if (reader.progress().isResting() && dialled.filter(own::contains).isPresent()) {
       PeerId archive = dialled.orElseThrow();
       dialled = Optional.empty();
       if (own.size() > config.outbound()) {

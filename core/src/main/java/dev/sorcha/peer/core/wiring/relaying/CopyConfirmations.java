@@ -101,7 +101,9 @@ public final class CopyConfirmations {
     if (isStored && gossip.acks().mayConfirm(id)) {
       return CopyStates.State.STORED;
     }
-    return !gossip.acks().mayConfirm(id) || large.arriving(id).isPresent() || reader.hasBacklog()
+    return !gossip.acks().mayConfirm(id)
+            || large.arriving(id).isPresent()
+            || reader.progress().hasBacklog()
         ? CopyStates.State.ARRIVING
         : CopyStates.State.MISSING;
   }
