@@ -23,7 +23,6 @@ import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import dev.sorcha.peer.node.topics.index.EnvelopeCount;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.IndexFile;
-import dev.sorcha.peer.node.topics.index.IndexInvariant;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicBacklog;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
@@ -364,7 +363,7 @@ public final class Topics implements AutoCloseable {
   }
 
   /** For tests that drive the indexer themselves, and call this between two of its turns. */
-  public List<IndexInvariant> brokenInvariants() throws StoreException {
+  public List<String> brokenInvariants() throws StoreException {
     return indexer.brokenInvariants();
   }
 

@@ -20,9 +20,9 @@ final class IndexInvariantTest {
       try (Connection on = Database.connect(folder.resolve(FileNames.TOPICS), false)) {
         node.pass(2);
         for (IndexInvariant invariant : IndexInvariant.values()) {
-          assertThat(node.topics.brokenInvariants()).doesNotContain(invariant);
+          assertThat(node.topics.brokenInvariants()).doesNotContain(invariant.name());
           Sql.execute(on, changeThatBreaks(invariant));
-          assertThat(node.topics.brokenInvariants()).contains(invariant);
+          assertThat(node.topics.brokenInvariants()).contains(invariant.name());
         }
       }
       node.stop();

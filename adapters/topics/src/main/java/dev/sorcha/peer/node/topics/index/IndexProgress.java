@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.topics.index;
 import dev.sorcha.peer.node.topics.order.Uptime;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * How far the index has got in the log.
@@ -18,10 +19,19 @@ public record IndexProgress(
     long indexedThrough,
     long gapsThrough,
     long knownSince,
-    long endNoticedAt,
+    OptionalLong endNoticedAt,
     long rebuiltThrough,
     long importedThrough,
     Uptime uptime) {
+
+  /** The stored form of an empty {@link #endNoticedAt}. */
+  private static final long NO_END_NOTICE = -1;
+
+  /** The progress of an empty index, which has to read all that the log has not pruned. */
+  public static IndexProgress ofEmptyIndex(long prunedThrough, long knownSince, long endOfLog) {
+    return new IndexProgress(
+        0, prunedThrough, knownSince, OptionalLong.empty(), endOfLog, 0, Uptime.ZERO);
+  }
 
   /** Whether nothing has happened since an earlier progress except that the log was read on. */
   public boolean onlyAdvances(IndexProgress earlier) {
@@ -45,7 +55,7 @@ public record IndexProgress(
             indexedThrough,
             gapsThrough,
             knownSince,
-            endNoticedAt,
+            endNoticedAt.orElse(NO_END_NOTICE),
             rebuiltThrough,
             importedThrough,
             uptime.runningMillis(),
@@ -60,7 +70,9 @@ public record IndexProgress(
                 row.number(0),
                 row.number(1),
                 row.number(2),
-                row.number(3),
+                row.number(3) == NO_END_NOTICE
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(row.number(3)),
                 row.number(4),
                 row.number(5),
                 new Uptime(row.number(6), row.number(7))));

@@ -37,7 +37,7 @@ final class GapNotices {
   private boolean seeksEnvelopes = true;
 
   /** Where the log ended at the last notice about its end, and the store's count of gaps then. */
-  private long endNoticedAt;
+  private OptionalLong endNoticedAt;
 
   private long gapsAtEndNotice;
 
@@ -77,8 +77,8 @@ final class GapNotices {
   }
 
   private boolean wasNoticedAtEnd(Gap gap) {
-    return gap.after() == endNoticedAt
-        && gap.through() == endNoticedAt
+    return endNoticedAt.equals(OptionalLong.of(gap.after()))
+        && gap.through() == gap.after()
         && gapsAtEndNotice == store.addedGaps();
   }
 
@@ -92,7 +92,7 @@ final class GapNotices {
     long added = store.addedGaps();
     Optional<Gap> atEnd = store.gaps().notice(cursor, cursor + 1);
     if (atEnd.isPresent() && !wasNoticedAtEnd(atEnd.get())) {
-      endNoticedAt = cursor;
+      endNoticedAt = OptionalLong.of(cursor);
       gapsAtEndNotice = added;
       add(atEnd.get().cause());
     }
@@ -165,7 +165,7 @@ final class GapNotices {
     return scannedThrough;
   }
 
-  long endNoticedAt() {
+  OptionalLong endNoticedAt() {
     return endNoticedAt;
   }
 }

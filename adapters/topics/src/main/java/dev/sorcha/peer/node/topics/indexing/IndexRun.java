@@ -1,11 +1,7 @@
 package dev.sorcha.peer.node.topics.indexing;
 
-import dev.sorcha.peer.core.model.LeafRights;
-import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.Subscriber;
-import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -20,7 +16,6 @@ import dev.sorcha.peer.node.topics.index.IndexTables;
 import dev.sorcha.peer.node.topics.index.IndexWriter;
 import dev.sorcha.peer.node.topics.index.KeyBackfill;
 import dev.sorcha.peer.node.topics.index.LeafRows;
-import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.PostingBackfill;
 import dev.sorcha.peer.node.topics.index.StreamTable;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
@@ -29,14 +24,11 @@ import dev.sorcha.peer.node.topics.leaves.HintListing;
 import dev.sorcha.peer.node.topics.leaves.LeafAnswers;
 import dev.sorcha.peer.node.topics.leaves.LeafReaders;
 import dev.sorcha.peer.node.topics.leaves.StreamComparison;
-import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.order.StreamKey;
-import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import dev.sorcha.peer.node.topics.ordering.HoleJudge;
 import dev.sorcha.peer.node.topics.ordering.MessageOrder;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,20 +36,20 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The work on an open index, from one start until an error or the node's stop.
+ * Gives each part of an open index its turn in the right order, from one start until an error or
+ * the node's stop. {@link #work} explains the order.
  *
  * <p>Invariant: between two turns, every envelope up to the scanner's cursor has an entry or is
- * waiting, so any commit is a state to start from.
+ * waiting, so any commit is a state to start from. The lifetime tests check the invariants of the
+ * fields through {@link #brokenInvariants}.
  */
-public final class IndexRun implements EnvelopeScanner.Listener {
+public final class IndexRun {
 
   /** More than a scan adds, so that freed envelopes leave faster than new ones queue up. */
   private static final int MAX_STEPS_PER_TURN = 1_024;
 
   /** Readers wait for a batch, which then takes about ten milliseconds. */
   private static final int MAX_STEPS_PER_BATCH = 128;
-
-  private static final int STRANGERS_PER_TICK = 64;
 
   /** What outlasts a run. */
   public record Shared(
@@ -82,19 +74,27 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   private final Shared shared;
   private final TopicContext context;
   private final EnvelopeScanner scanner;
-  private final GapNotices notices;
-  private final IndexSaver saver;
+  private final EnvelopeIntake intake;
+  private final StrangerAdoption adoption;
   private final IndexPruner pruner;
   private final BookmarkSaver bookmarks;
-  private final CursorRebuild cursors;
   private final IndexStart start;
+
+  /** Invariant: its {@code scannedThrough} covers the scanner's cursor and the saved progress. */
+  private final GapNotices notices;
+
+  /** Invariant: during a save, the index names no envelope beyond the flush of the log. */
+  private final IndexSaver saver;
+
+  /** Invariant: it saves cursors only at a pending bookmark. */
+  private final CursorRebuild cursors;
+
+  /** The end of the log when the run began. */
   private final long startSequence;
 
-  /** The rights with which the strangers' streams of each leaf were last compared. */
-  private final Map<PeerId, LeafRights> comparedRights = new HashMap<>();
-
-  private String lastStranger = "";
+  /** Each tick begins a round of pruning, which may take several turns. */
   private boolean isPruning;
+
   private boolean isFinishing;
 
   IndexRun(Shared shared, IndexLimits limits, boolean followsError)
@@ -141,6 +141,10 @@ public final class IndexRun implements EnvelopeScanner.Listener {
             leaves,
             shared.leaves());
     notices = new GapNotices(store, progress);
+    intake =
+        new EnvelopeIntake(
+            shared, tables, order, judge, notices, cursors, saver, this::hasPositions);
+    adoption = new StrangerAdoption(shared, tables, notices);
     if (start.mayLackMessages() && start.isNewHistory()) {
       notices.add(Gap.Cause.PRUNED);
     } else if (start.replacesLostIndex() && !start.isNewHistory()) {
@@ -155,9 +159,10 @@ public final class IndexRun implements EnvelopeScanner.Listener {
 
   /** Runs about once a second, before {@link #work}. */
   void onTick(long elapsedMillis) throws StoreException {
+    // The notices must see how far the scan has got before the next two steps rewind it.
     notices.onScanned(scanner.cursor());
     rewindToRepairs();
-    adoptAdmittedKeys();
+    adoption.onTick();
     judge.onTick(elapsedMillis);
     bookmarks.onTick();
     saver.onTick(elapsedMillis, scanner.cursor());
@@ -168,25 +173,26 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     notices.takeRepaired().ifPresent(from -> scanner.rewind(from - 1));
   }
 
-  /** Returns whether more work is due at once. */
+  /**
+   * Takes one turn, and returns whether more work is due at once. The order matters:
+   *
+   * <ol>
+   *   <li>The scan comes first, because an envelope in the log may close a hole.
+   *   <li>A gap gets its notice before anything else gets a position.
+   *   <li>Rebuilt cursors move to the last position, so nothing is released while they are saved.
+   *   <li>The judge takes in answers before waiting envelopes are released.
+   *   <li>The save follows the changes of entries, which include pruning.
+   *   <li>Bookmarks, leaves and retention come last, because they depend on the result.
+   * </ol>
+   */
   boolean work(boolean isTick) throws StoreException {
-    boolean hasMore = scanner.scan(this);
-    notices.onScanned(scanner.cursor());
-    if ((notices.isDueForRebuild() || (notices.isDue() && cursors.admitsNotice()))
-        && !cursors.isSaving()
-        && hasPositions()) {
-      notices.writeTo(tables.entries(), context.wallClock());
-    }
+    boolean hasMore = scanner.scan(intake);
+    noticeGaps();
     hasMore |= cursors.work(this::hasPositions);
     hasMore |= judge.prepare();
     hasMore |= !cursors.isSaving() && releaseWaiting();
     isPruning = isPruning && pruner.prune();
-    if (!notices.isDue()) {
-      if (shared.index().isSaveWanted() || (isTick && saver.isDue(progress()))) {
-        saver.begin(isTick);
-      }
-      hasMore |= saver.finish(progress()) && !scanner.isAtEnd();
-    }
+    hasMore |= save(isTick);
     if (bookmarks.isDue() && servesLeaves()) {
       bookmarks.step(completeThrough());
       hasMore |= bookmarks.isDue();
@@ -194,15 +200,39 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     shared.leaves().wake(shared.index(), leafRows);
     hints.reportNews(shared.onPriorityIndexed());
     if (isTick) {
-      pruner.reviewSubscribers(Math.min(saver.savedThrough(), reviewLeaves()));
-    }
-    if (isTick && !order.mayHaveReady()) {
-      shared
-          .leaves()
-          .unrecovered()
-          .review(tables.streams(), scanner.cursor(), context.nanos().getAsLong());
+      reviewReaders();
     }
     return hasMore || isPruning;
+  }
+
+  /** The intake writes a due notice before the next envelope, but there may be none. */
+  private void noticeGaps() throws StoreException {
+    notices.onScanned(scanner.cursor());
+    boolean isDue = notices.isDueForRebuild() || (notices.isDue() && cursors.admitsNotice());
+    if (isDue && !cursors.isSaving() && hasPositions()) {
+      notices.writeTo(tables.entries(), context.wallClock());
+    }
+  }
+
+  /** Returns whether a save has ended that may have paused the scan. */
+  private boolean save(boolean isTick) throws StoreException {
+    if (notices.isDue()) {
+      // The saved progress would claim that the gap has its notice.
+      return false;
+    }
+    if (shared.index().isSaveWanted() || (isTick && saver.isDue(progress()))) {
+      saver.begin(isTick);
+    }
+    return saver.finish(progress()) && !scanner.isAtEnd();
+  }
+
+  /** Holds retention back for subscribers and leaves, and notes what is still unrecovered. */
+  private void reviewReaders() throws StoreException {
+    pruner.reviewSubscribers(Math.min(saver.savedThrough(), reviewLeaves()));
+    if (!order.mayHaveReady()) {
+      long now = context.nanos().getAsLong();
+      shared.leaves().unrecovered().review(tables.streams(), scanner.cursor(), now);
+    }
   }
 
   /** Returns the bookmark that spares a save before a cursor is stored, if there is one. */
@@ -271,100 +301,6 @@ public final class IndexRun implements EnvelopeScanner.Listener {
     return shared.lease().covers(needed, context.nanos().getAsLong());
   }
 
-  @Override
-  public void onUpcoming(Delivery row, Transaction body) {
-    // Earlier rows are usually in the index already.
-    if (row.sequence() > notices.scannedThrough()) {
-      shared.check().verifyAhead(row, body);
-    }
-  }
-
-  @Override
-  public boolean inOneBatch(IndexFile.Batch<Boolean> page) throws StoreException {
-    return shared.file().batch(page);
-  }
-
-  @Override
-  public boolean admits(Delivery row) {
-    return cursors.admits(row.sequence()) && hasPositions() && saver.admit(row.sequence());
-  }
-
-  @Override
-  public void onCandidate(Delivery row, Transaction body) throws StoreException {
-    notices.writeTo(tables.entries(), context.wallClock());
-    if (row.sequence() <= notices.scannedThrough() && isIndexed(row.sequence())) {
-      return;
-    }
-    Optional<VerifiedEnvelope> envelope = shared.check().verify(row, body, judge.now());
-    if (envelope.isPresent()) {
-      Origin signer = context.origins().apply(envelope.get().key());
-      if (signer.isReplaced()) {
-        tables.streams().noteReplaced(envelope.get().stream(), signer);
-      }
-      long last = tables.entries().last();
-      long changes = shared.file().changeCount();
-      // During a rebuild, the rest of the log may still have its predecessors.
-      order.offer(
-          envelope.get(), judge.isLocal(envelope.get()) && row.sequence() > judge.rebuiltThrough());
-      if (tables.waiting().envelopes() == 0 && row.sequence() > notices.scannedThrough()) {
-        saver.onAddedInOrder(tables.entries().last() - last, shared.file().changeCount() - changes);
-      }
-    }
-  }
-
-  /** A stranger's entry does not count, because its key may have been admitted since. */
-  private boolean isIndexed(long sequence) throws StoreException {
-    return tables.waiting().after(sequence - 1).filter(it -> it.sequence() == sequence).isPresent()
-        || tables.entries().inLog(sequence - 1, sequence, 1).stream()
-            .anyMatch(entry -> !MessageSelection.isOfStrangers(entry.listing()));
-  }
-
-  @Override
-  public void onGap(Gap gap) {
-    notices.onGap(gap);
-  }
-
-  /** Reads the envelopes of a key again, as its member's, once its admission has arrived. */
-  private void adoptAdmittedKeys() throws StoreException {
-    var strangers = tables.streams().strangersAfter(lastStranger, STRANGERS_PER_TICK);
-    lastStranger = strangers.size() < STRANGERS_PER_TICK ? "" : strangers.getLast().key().hex();
-    for (StreamTable.Stranger stranger : strangers) {
-      if (forgetAdmitted(stranger.key())) {
-        scanner.rewind(stranger.firstSequence() - 1);
-        if (stranger.firstSequence() < context.store().firstSequence()) {
-          notices.add(Gap.Cause.PRUNED);
-        }
-      }
-    }
-  }
-
-  /** Forgets a stranger's streams in the topics that are now its own. Returns whether any are. */
-  private boolean forgetAdmitted(PeerId key) throws StoreException {
-    Origin origin = context.origins().apply(key);
-    if (!origin.isTrusted()) {
-      return false;
-    }
-    if (origin.leaf().isPresent()) {
-      LeafRights rights = origin.leaf().get();
-      if (rights.equals(comparedRights.put(key, rights))) {
-        return false;
-      }
-      List<StreamKey> all = tables.streams().ofStranger(key);
-      List<StreamKey> granted =
-          all.stream().filter(it -> rights.mayHavePublished(it.topic())).toList();
-      if (granted.size() < all.size()) {
-        for (StreamKey stream : granted) {
-          tables.waiting().forget(stream);
-          tables.streams().forget(stream);
-        }
-        return !granted.isEmpty();
-      }
-    }
-    tables.waiting().forgetStranger(key);
-    tables.streams().forgetStranger(key);
-    return true;
-  }
-
   private IndexProgress progress() {
     return new IndexProgress(
         Math.min(scanner.cursor(), cursors.nextSequence() - 1),
@@ -388,6 +324,21 @@ public final class IndexRun implements EnvelopeScanner.Listener {
   /** The first index of a node is no rebuild, because no reader waits for it. */
   boolean isRebuilding() {
     return judge.rebuiltThrough() > 0 && start.assigned() > 0;
+  }
+
+  /** Names the invariants of the fields that do not hold. The last turn must have succeeded. */
+  List<String> brokenInvariants() {
+    List<String> broken = new ArrayList<>();
+    if (Math.max(scanner.cursor(), saver.savedThrough()) > notices.scannedThrough()) {
+      broken.add("NOTICES_COVER_THE_SCAN");
+    }
+    if (saver.namesMoreThanItFlushes()) {
+      broken.add("A_SAVE_FLUSHES_WHAT_IT_NAMES");
+    }
+    if (cursors.isSaving() && !cursors.isPending()) {
+      broken.add("CURSORS_ARE_SAVED_AT_A_BOOKMARK");
+    }
+    return broken;
   }
 
   /** Saves everything, so that the next start repeats nothing. Returns whether that has ended. */

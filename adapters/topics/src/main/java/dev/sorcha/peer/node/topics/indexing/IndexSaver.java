@@ -121,6 +121,10 @@ final class IndexSaver {
     return true;
   }
 
+  boolean namesMoreThanItFlushes() {
+    return flush.isPresent() && namedThrough > flushingThrough;
+  }
+
   /** The sequence after which a restart would read the log again. */
   long savedThrough() {
     return saved.map(IndexProgress::indexedThrough).orElse(0L);

@@ -11,7 +11,6 @@ import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.IndexFile;
 import dev.sorcha.peer.node.topics.index.IndexProgress;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
-import dev.sorcha.peer.node.topics.order.Uptime;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +62,7 @@ record IndexStart(IndexProgress progress, boolean isSaved, long assigned, boolea
             .findFirst()
             .orElseGet(context.wallClock()::instant)
             .toEpochMilli();
-    return new IndexProgress(0, pruned, since, -1, store.lastSequence(), 0, Uptime.ZERO);
+    return IndexProgress.ofEmptyIndex(pruned, since, store.lastSequence());
   }
 
   private static boolean fitsLog(IndexProgress progress, TopicIndex index, TransactionStore store)

@@ -16,6 +16,7 @@ import dev.sorcha.peer.node.topics.ordering.WaitingStream;
 import dev.sorcha.peer.node.worker.Worker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
@@ -260,10 +261,15 @@ public final class Indexer implements Worker {
   }
 
   /** Must be called between two turns. After an error, nothing holds until the next one. */
-  public List<IndexInvariant> brokenInvariants() throws StoreException {
-    return run == null || shared.file().hasFailed()
-        ? List.of()
-        : IndexInvariant.brokenIn(shared.file(), run.tables);
+  public List<String> brokenInvariants() throws StoreException {
+    List<String> broken = new ArrayList<>();
+    if (run != null && !shared.file().hasFailed()) {
+      IndexInvariant.brokenIn(shared.file(), run.tables).forEach(it -> broken.add(it.name()));
+      if (failedAt.isEmpty() && !isStopping) {
+        broken.addAll(run.brokenInvariants());
+      }
+    }
+    return broken;
   }
 
   public TopicStatus status() {

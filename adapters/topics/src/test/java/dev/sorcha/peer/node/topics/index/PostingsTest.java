@@ -11,6 +11,7 @@ import dev.sorcha.peer.seeds.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +59,8 @@ final class PostingsTest {
     for (int round = 0; round < 6; round++) {
       change(random);
     }
-    var progress = new IndexProgress(it.sequence, 0, 0, -1, 0, 0, new Uptime(0, 0));
+    var progress =
+        new IndexProgress(it.sequence, 0, 0, OptionalLong.empty(), 0, 0, new Uptime(0, 0));
     it.file.commit(progress);
     it.file.write(on ->
         on.execute(
