@@ -38,6 +38,9 @@ final class StructureTest {
   /** About 40, so that a reader can take in a package at once. */
   private static final int MAX_CLASSES_IN_A_PACKAGE = 42;
 
+  /** Programs import the types of this package, so it cannot be split. */
+  private static final String PROMISED_PACKAGE = "dev/sorcha/peer/client";
+
   /** Two releases have these types in different packages. */
   private static final Set<String> RELEASED_TWICE = Set.of("Traffic.java", "Wire.java");
 
@@ -58,12 +61,12 @@ final class StructureTest {
     assertThat(cycles(uses)).filteredOn(cycle -> cycle.size() > MAX_CLASSES_IN_A_CYCLE).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"adapters/net", "adapters/api"})
-  void noPackageHasTooManyClasses(String module) throws IOException {
+  @Test
+  void noPackageHasTooManyClasses() throws IOException {
     Map<Path, Long> classes =
         mainSources().stream()
-            .filter(file -> moduleOf(file).equals(module) && !file.endsWith("package-info.java"))
+            .filter(file -> !moduleOf(file).equals("core") && !file.endsWith("package-info.java"))
+            .filter(file -> !file.getParent().endsWith(PROMISED_PACKAGE))
             .collect(groupingBy(Path::getParent, counting()));
 
     assertThat(classes.entrySet())
