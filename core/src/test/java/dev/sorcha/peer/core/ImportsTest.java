@@ -228,7 +228,8 @@ final class ImportsTest {
     }
     assertThat(saved(node.written()))
         .containsExactly(
-            new Change.Large.Keep(large.id(), large.size(), WRITER, Change.Purpose.COPY));
+            new Change.Large.Keep(
+                large.id(), large.size(), WRITER, Change.Purpose.COPY, Optional.empty()));
     node.happens(new Input.Kept(large.id()));
     assertThat(told(node.written())).hasSize(1);
     assertThat(listedFor(neighbour)).containsExactly(has(large));

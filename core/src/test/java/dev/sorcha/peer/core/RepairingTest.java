@@ -21,6 +21,7 @@ import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,14 +187,17 @@ final class RepairingTest {
     storeWants(what);
 
     Change.Large.Keep repair =
-        new Change.Large.Keep(film.id(), film.size(), peer, Change.Purpose.REPAIR);
+        new Change.Large.Keep(
+            film.id(), film.size(), peer, Change.Purpose.REPAIR, Optional.empty());
     assertThat(savedWhileServing(peer, film)).contains(repair);
 
     node.happens(new Input.SaveFailed(repair, "pruned"));
     node.sends(peer, new Frame.Announce(List.of(what), true));
     node.happens(new Input.BatchEnded());
     assertThat(savedWhileServing(peer, film))
-        .contains(new Change.Large.Keep(film.id(), film.size(), peer));
+        .contains(
+            new Change.Large.Keep(
+                film.id(), film.size(), peer, Change.Purpose.DELIVERY, Optional.empty()));
   }
 
   private List<Change> savedWhileServing(PeerId peer, Transaction body) {

@@ -106,7 +106,7 @@ final class SummaryGuardsTest {
     PeerId peer = node.peerUp(1);
     shares(SummaryAudience.NOBODY);
 
-    node.sends(peer, new Frame.Summary.Ask(1, 0));
+    node.sends(peer, new Frame.Summary.Ask(1, 0, false));
     pushes(peer, entry(peer, 1, "peer"));
 
     assertThat(summaryFramesTo(peer)).isEmpty();
@@ -122,10 +122,10 @@ final class SummaryGuardsTest {
     shares(SummaryAudience.MEMBERS);
 
     node.fired(new Timer.SummariesDue());
-    node.sends(stranger, new Frame.Summary.Ask(1, 0));
+    node.sends(stranger, new Frame.Summary.Ask(1, 0, false));
     assertThat(summaryFramesTo(stranger)).isEmpty();
 
-    node.sends(member, new Frame.Summary.Ask(1, 0));
+    node.sends(member, new Frame.Summary.Ask(1, 0, false));
     assertThat(summaryFramesTo(member)).last().isInstanceOf(Frame.Summary.Ages.class);
   }
 
@@ -202,7 +202,7 @@ final class SummaryGuardsTest {
     PeerId peer = node.peerUp(1);
     shares(SummaryAudience.PEERS);
 
-    IntStream.range(0, 100).forEach(_ -> node.sends(peer, new Frame.Summary.Ask(1, 0)));
+    IntStream.range(0, 100).forEach(_ -> node.sends(peer, new Frame.Summary.Ask(1, 0, false)));
 
     assertThat(summaryFramesTo(peer)).hasSize(8);
   }
@@ -233,7 +233,12 @@ final class SummaryGuardsTest {
 
     NetworkOverview overview =
         NetworkOverview.of(
-            node.status(), report(), List.of(TestNode.SELF, FAR), PeerNames.NONE, Samples.START);
+            node.status(),
+            report(),
+            List.of(TestNode.SELF, FAR),
+            List.of(),
+            PeerNames.NONE,
+            Samples.START);
 
     assertThat(overview.headline()).isEqualTo("1 of 2 members needs attention");
     assertThat(overview.members().getFirst().id()).isEqualTo(FAR);

@@ -16,6 +16,7 @@ import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.test.TestNetwork;
@@ -335,7 +336,7 @@ final class TopicSinkTest {
     KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
     keys.initialize(256);
     KeyPair key = keys.generateKeyPair();
-    EnvelopeSigner origin = new EnvelopeSigner(key);
+    EnvelopeSigner origin = new EnvelopeSigner(key, new KnownSignatures());
     network.node(0).submit(envelope(origin, 1, "new"));
     network.node(0).submit(envelope(origin, 1, "old"));
     network.node(0).submit(envelope(origin, 2, "last"));

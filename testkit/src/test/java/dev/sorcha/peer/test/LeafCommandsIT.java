@@ -11,6 +11,7 @@ import dev.sorcha.peer.node.network.enrollment.Networks;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import java.nio.file.Files;
@@ -101,7 +102,9 @@ final class LeafCommandsIT {
   void envelopeOutsideTheRightsIsAStrangersEvenIfAFullMemberBringsItIn() throws Exception {
     TestNode hub = network.node(0);
     TestNode shop = members.joinLeaf("", "sales");
-    var signer = new EnvelopeSigner(KeyFiles.readKeyPair(shop.dataFolder().resolve("node.key")));
+    var signer =
+        new EnvelopeSigner(
+            KeyFiles.readKeyPair(shop.dataFolder().resolve("node.key")), new KnownSignatures());
     var batch =
         new MessageBatch(
             "till", "", List.of(new MessageContent(ByteString.copyFromUtf8("1"), Map.of())));

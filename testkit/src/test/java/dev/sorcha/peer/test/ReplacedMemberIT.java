@@ -11,6 +11,7 @@ import dev.sorcha.peer.node.network.enrollment.Networks;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import java.io.ByteArrayInputStream;
@@ -112,7 +113,7 @@ final class ReplacedMemberIT {
             "acme",
             new EnvelopeHeader("sales", epoch, 1, 0, 0, nextYear + epoch, 0),
             List.of(new MessageBatch("till", "", List.of(content))),
-            new EnvelopeSigner(key))
+            new EnvelopeSigner(key, new KnownSignatures()))
         .bytes();
   }
 

@@ -17,8 +17,6 @@ import java.util.stream.Collectors;
  */
 record Outage(int waiting, int late, String cause, String remedy) {
 
-  static final Outage NONE = new Outage(0, 0, "", "");
-
   private static final int MAX_NAMES = 3;
 
   /** The present state. After a repair, all transactions get the time of a new one. */

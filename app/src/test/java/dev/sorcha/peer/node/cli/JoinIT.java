@@ -215,11 +215,8 @@ final class JoinIT {
     await()
         .atMost(SOON)
         .until(() ->
-            PrivateNetwork.of(root.resolve("lab"))
-                .orElseThrow()
-                .removals()
-                .of(removed.id())
-                .isPresent());
+            PrivateNetwork.of(root.resolve("lab")).orElseThrow().removals().all().stream()
+                .anyMatch(it -> it.peer().equals(removed.id())));
     removed.close();
 
     start(old).close();

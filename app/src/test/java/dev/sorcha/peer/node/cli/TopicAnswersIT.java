@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.support.TestKeys;
@@ -302,7 +303,7 @@ final class TopicAnswersIT {
                 network,
                 new EnvelopeHeader("orders", 1, 1, 0, 0, 1, 0),
                 List.of(new MessageBatch("", "", List.of(content))),
-                new EnvelopeSigner(TestKeys.pair("mill")))
+                new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures()))
             .bytes();
     String row =
         "{\"sequence\":1,\"hash\":\"%s\",\"size\":%d,\"from\":\"\",\"data\":\"%s\"}"

@@ -61,13 +61,13 @@ final class DemoVerdictTest {
   @Test
   void unexplainedMissingTransactionsAreBad() {
     assertThat(verdict(3_000, new Outage(0, 70, "", ""), true).word()).isEqualTo("BAD");
-    assertThat(verdict(3_000, Outage.NONE, false).word()).isEqualTo("BAD");
-    assertThat(verdict(3_070, Outage.NONE, false).word()).isEqualTo("GOOD");
+    assertThat(verdict(3_000, new Outage(0, 0, "", ""), false).word()).isEqualTo("BAD");
+    assertThat(verdict(3_070, new Outage(0, 0, "", ""), false).word()).isEqualTo("GOOD");
   }
 
   @Test
   void reportsTransactionsOnTheirWay() {
-    assertThat(said(verdict(3_058, Outage.NONE, true)))
+    assertThat(said(verdict(3_058, new Outage(0, 0, "", ""), true)))
         .startsWith("STOPPED  12 of 3070 were still under way.");
   }
 }

@@ -226,16 +226,6 @@ public final class Reachability {
     return count(true) == 0 && count(false) > 0;
   }
 
-  /** The view of a node that has no link and is not metered. */
-  public AddressView view() {
-    return view(/* linked= */ false, /* metered= */ false);
-  }
-
-  /** The view of a node without leaves. */
-  public AddressView view(boolean linked, boolean metered) {
-    return view(linked, metered, /* hasLeaves= */ false);
-  }
-
   /** All findings about the node's own address, for display. */
   public AddressView view(boolean linked, boolean metered, boolean hasLeaves) {
     return view(

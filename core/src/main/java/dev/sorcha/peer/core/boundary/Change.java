@@ -109,18 +109,7 @@ public sealed interface Change {
      * @param firstSeen as in {@link Change.Keep}
      */
     record Keep(TxId id, int sizeBytes, PeerId from, Purpose purpose, Optional<Instant> firstSeen)
-        implements Large, OfBody {
-
-      /** A body that is not old. */
-      public Keep(TxId id, int sizeBytes, PeerId from, Purpose purpose) {
-        this(id, sizeBytes, from, purpose, Optional.empty());
-      }
-
-      /** A body that seems new. */
-      public Keep(TxId id, int sizeBytes, PeerId from) {
-        this(id, sizeBytes, from, Purpose.DELIVERY);
-      }
-    }
+        implements Large, OfBody {}
 
     /**
      * Saves an own submission whose bytes are staged under this number. The store replies with
@@ -128,13 +117,7 @@ public sealed interface Change {
      * already.
      */
     record Accept(TxId id, int sizeBytes, long stage, OutboxAccount account)
-        implements Large, OfBody {
-
-      /** A submission of an unknown application. */
-      public Accept(TxId id, int sizeBytes, long stage) {
-        this(id, sizeBytes, stage, OutboxAccount.NONE);
-      }
-    }
+        implements Large, OfBody {}
   }
 
   /**

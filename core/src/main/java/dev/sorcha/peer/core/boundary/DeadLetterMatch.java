@@ -12,9 +12,6 @@ import java.util.Locale;
  */
 public record DeadLetterMatch(List<TxId> ids, String reason) {
 
-  /** Matches every dead letter. */
-  public static final DeadLetterMatch ALL = new DeadLetterMatch(List.of(), "");
-
   /** Limit for IDs in one filter. */
   public static final int MAX_IDS = 1_000;
 

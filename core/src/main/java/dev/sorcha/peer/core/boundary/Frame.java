@@ -565,13 +565,7 @@ public sealed interface Frame {
      * @param quiet whether the sender asks rarely and wants to be spared questions: the receiver
      *     confirms its summary as long as the link is alive
      */
-    record Ask(long token, long digest, boolean quiet) implements Summary {
-
-      /** A question of a node that takes part in every round. */
-      public Ask(long token, long digest) {
-        this(token, digest, false);
-      }
-    }
+    record Ask(long token, long digest, boolean quiet) implements Summary {}
 
     /**
      * Answers an {@link Ask}.

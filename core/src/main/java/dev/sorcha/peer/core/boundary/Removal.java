@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.boundary;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A statement of a network's authority: this key is no longer a member. Adapters have verified its
@@ -23,6 +24,20 @@ public record Removal(PeerId peer, String name, String reason, Instant at, Strin
   public static final int MOST_REASON = MAX_REASON;
 
   private static final String REPLACED = "replaced by ";
+
+  /** A refusal may have been cut off within the successor's ID. */
+  private static final Pattern QUOTED_REPLACEMENT =
+      Pattern.compile(": " + REPLACED + "[0-9a-f]{10}");
+
+  /** The date and the reason, as findings and refusals quote them. */
+  public String describe() {
+    return at + (reason.isEmpty() ? "" : ": " + reason);
+  }
+
+  /** Whether a peer's refusal, of which only the text arrives, quotes the retirement of a key. */
+  public static boolean isReplacementQuotedIn(String refusal) {
+    return QUOTED_REPLACEMENT.matcher(refusal).find();
+  }
 
   /** The reason of a removal that only retires a key, because its member has a new one. */
   public static String replacedBy(PeerId successor) {

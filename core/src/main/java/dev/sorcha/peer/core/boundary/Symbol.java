@@ -8,9 +8,6 @@ package dev.sorcha.peer.core.boundary;
  */
 public record Symbol(long sum, int check) {
 
-  /** The symbol of an empty set. */
-  public static final Symbol EMPTY = new Symbol(0, 0);
-
   /** Bytes on the wire. */
   public static final int BYTES = 12;
 }

@@ -2,10 +2,10 @@ package dev.sorcha.peer.core.health;
 
 import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.Removal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Findings about peers that do not admit this node. */
 final class AdmissionRules {
@@ -13,20 +13,20 @@ final class AdmissionRules {
   private static final String JOIN =
       "ask for an invitation, stop this node, and run 'sorcha-peer network join' with it";
 
-  /** The reason of a removal that retires only a key. The successor's ID may be shortened. */
-  private static final Pattern REPLACED = Pattern.compile(": replaced by [0-9a-f]{10}");
-
   private AdmissionRules() {}
 
   static List<Finding> of(Facts facts) {
     Facts.Sightings seen = facts.sightings();
     List<Finding> found = new ArrayList<>();
-    if (!seen.removed().isEmpty()) {
+    if (seen.removed().isPresent()) {
+      Removal removal = seen.removed().get();
       found.add(
           new Finding(
               FindingCode.NETWORK_REMOVED,
-              "this node was removed from the network at " + Text.plain(seen.removed()),
-              remedyIfReplaced(seen.removed(), facts)
+              "this node was removed from the network at " + Text.plain(removal.describe()),
+              removal
+                  .successor()
+                  .flatMap(_ -> remedyForReplacedKey(facts))
                   .orElse(FindingCode.NETWORK_REMOVED.remedy())));
     }
     if (!seen.otherNetwork().isEmpty()) {
@@ -54,10 +54,9 @@ final class AdmissionRules {
   }
 
   /** A member whose key was replaced still exists, so an ordinary invitation does not help it. */
-  private static Optional<String> remedyIfReplaced(String removal, Facts facts) {
+  private static Optional<String> remedyForReplacedKey(Facts facts) {
     return facts
         .membership()
-        .filter(_ -> REPLACED.matcher(removal).find())
         .map(membership ->
             membership.authority().isEmpty()
                 ? "if this node was restored from a backup that predates a change of its key, run"
@@ -71,7 +70,10 @@ final class AdmissionRules {
     return switch (refusal.why()) {
       case NOT_A_MEMBER ->
           JOIN + "; if the network has its own authority, set Security.CertificatePath instead";
-      case REMOVED -> remedyIfReplaced(refusal.detail(), facts).orElse(JOIN);
+      case REMOVED ->
+          Removal.isReplacementQuotedIn(refusal.detail())
+              ? remedyForReplacedKey(facts).orElse(JOIN)
+              : JOIN;
       case NOT_LISTED -> "ask their operators to add this node's ID to Security.AllowedPeers";
       case EXPIRED ->
           "check the clocks of both machines, and renew this node's certificate; 'sorcha-peer"

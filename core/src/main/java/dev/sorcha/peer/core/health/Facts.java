@@ -4,11 +4,11 @@ import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,36 +43,6 @@ public record Facts(
     unread = List.copyOf(unread);
   }
 
-  /** The facts of a node without topics. */
-  public Facts(
-      Instant now,
-      Settings settings,
-      NodeStatus status,
-      Optional<AddressView> address,
-      Storage storage,
-      Machine machine,
-      Sightings sightings,
-      Gaps gaps,
-      Optional<MembershipFacts> membership,
-      PeerNames names,
-      Map<PeerId, String> carriers,
-      List<Unread> unread) {
-    this(
-        now,
-        settings,
-        status,
-        address,
-        storage,
-        machine,
-        sightings,
-        gaps,
-        membership,
-        names,
-        carriers,
-        unread,
-        new Messages(TopicFacts.NONE, new TreeMap<>(), 0, List.of()));
-  }
-
   /**
    * The state of topics and rejections.
    *
@@ -85,33 +55,6 @@ public record Facts(
 
   /** The number of items of one origin that a subscriber has rejected without a copy. */
   public record Counted(String subscriber, Optional<PeerId> origin, long count) {}
-
-  /** The facts of a node whose carriers and readers are unknown. */
-  public Facts(
-      Instant now,
-      Settings settings,
-      NodeStatus status,
-      Optional<AddressView> address,
-      Storage storage,
-      Machine machine,
-      Sightings sightings,
-      Gaps gaps,
-      Optional<MembershipFacts> membership,
-      PeerNames names) {
-    this(
-        now,
-        settings,
-        status,
-        address,
-        storage,
-        machine,
-        sightings,
-        gaps,
-        membership,
-        names,
-        new LinkedHashMap<>(),
-        List.of());
-  }
 
   /**
    * The records after a member's cursor in this node's log. The member may have some of them.
@@ -128,20 +71,14 @@ public record Facts(
       boolean isLeaf,
       Optional<Instant> since) {
 
-    /** Records of unknown age. */
-    public Unread(PeerId member, long transactions, double retentionShare, boolean isLeaf) {
-      this(member, transactions, retentionShare, isLeaf, Optional.empty());
-    }
-
-    /** What a member that is no leaf has yet to read. */
-    public Unread(PeerId member, long transactions, double retentionShare) {
-      this(member, transactions, retentionShare, false);
-    }
-
     /** What a leaf has yet to read. A log can exceed its limit, so the share proves no loss. */
     public static Unread ofLeaf(PeerId leaf, long messages, double share, boolean areSomePruned) {
       return new Unread(
-          leaf, messages, areSomePruned ? Math.max(1, share) : Math.min(0.99, share), true);
+          leaf,
+          messages,
+          areSomePruned ? Math.max(1, share) : Math.min(0.99, share),
+          true,
+          Optional.empty());
     }
 
     /** The same records with the time of the first. */
@@ -187,18 +124,10 @@ public record Facts(
   public record Gaps(
       List<String> certain, List<String> possible, String cursorProblem, List<Loss> dismissed) {
 
-    /** Nothing was missed. */
-    public static final Gaps NONE = new Gaps(List.of(), List.of(), "");
-
     public Gaps {
       certain = List.copyOf(certain);
       possible = List.copyOf(possible);
       dismissed = List.copyOf(dismissed);
-    }
-
-    /** The gaps of a node at which no loss was dismissed. */
-    public Gaps(List<String> certain, List<String> possible, String cursorProblem) {
-      this(certain, possible, cursorProblem, List.of());
     }
   }
 
@@ -373,7 +302,7 @@ public record Facts(
    * @param lastRefusal detail of the newest of them
    * @param failedHandshakes addresses at which all TLS handshakes have failed for a minute or more
    * @param lastHandshake detail of the newest of them
-   * @param removed why the network's authority removed this node; empty if it did not
+   * @param removed the statement with which the network's authority removed this node
    * @param otherNetwork the newest peer of another network in the last 15 minutes, or empty
    * @param refusedBy peers that refused this node's certificate or key in that time
    * @param refusal the newest of these refusals
@@ -391,7 +320,7 @@ public record Facts(
       String lastRefusal,
       int failedHandshakes,
       String lastHandshake,
-      String removed,
+      Optional<Removal> removed,
       String otherNetwork,
       int refusedBy,
       Optional<NodeEvent.Excluded> refusal,
@@ -399,63 +328,8 @@ public record Facts(
       Optional<Oversized> oversized,
       String proxyProblem) {
 
-    /** The observations of a node that has just started. */
-    public static final Sightings NONE =
-        new Sightings(
-            "",
-            new TreeMap<>(),
-            Optional.empty(),
-            0,
-            Optional.empty(),
-            0,
-            "",
-            0,
-            "",
-            "",
-            "",
-            0,
-            Optional.empty(),
-            0,
-            Optional.empty());
-
     public Sightings {
       agents = new TreeMap<>(agents);
-    }
-
-    /** The observations of a node whose proxy works, or that has none. */
-    public Sightings(
-        String ownAgent,
-        SortedMap<String, Integer> agents,
-        Optional<Duration> clockOffset,
-        int clocks,
-        Optional<AddressChange> addressChange,
-        int refusedKeys,
-        String lastRefusal,
-        int failedHandshakes,
-        String lastHandshake,
-        String removed,
-        String otherNetwork,
-        int refusedBy,
-        Optional<NodeEvent.Excluded> refusal,
-        int passedOver,
-        Optional<Oversized> oversized) {
-      this(
-          ownAgent,
-          agents,
-          clockOffset,
-          clocks,
-          addressChange,
-          refusedKeys,
-          lastRefusal,
-          failedHandshakes,
-          lastHandshake,
-          removed,
-          otherNetwork,
-          refusedBy,
-          refusal,
-          passedOver,
-          oversized,
-          "");
     }
   }
 

@@ -33,21 +33,6 @@ public record MembershipFacts(
     hubs = List.copyOf(hubs);
   }
 
-  /** The facts of a network without leaves. */
-  public MembershipFacts(
-      Optional<Authority> authority,
-      Instant rootUntil,
-      Map<PeerId, String> names,
-      List<Fork> forked) {
-    this(authority, rootUntil, names, forked, List.of(), List.of());
-  }
-
-  /** The facts of a network in which every member has one valid key. */
-  public MembershipFacts(
-      Optional<Authority> authority, Instant rootUntil, Map<PeerId, String> names) {
-    this(authority, rootUntil, names, List.of());
-  }
-
   /** A member and its valid keys, of which there are at least two. */
   public record Fork(String name, List<PeerId> keys) {
 

@@ -60,17 +60,8 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
    * Combines the summaries with what this node knows about its own peers.
    *
    * @param admitted the present members of a private network; otherwise empty
+   * @param leaves those of them that are leaves
    */
-  public static NetworkOverview of(
-      NodeStatus status,
-      Report.Summaries summaries,
-      Collection<PeerId> admitted,
-      PeerNames names,
-      Instant now) {
-    return of(status, summaries, admitted, List.of(), names, now);
-  }
-
-  /** The same for a network in which some of the admitted members are leaves. */
   public static NetworkOverview of(
       NodeStatus status,
       Report.Summaries summaries,

@@ -25,8 +25,6 @@ public record TopicFacts(
     double retryKeyShare,
     OriginFacts origins,
     List<Unrecovered> unrecovered) {
-  static final TopicFacts NONE =
-      new TopicFacts("", false, "", Optional.empty(), 0, 0, 0, OriginFacts.NONE, List.of());
 
   /**
    * A stream of which a hub lacks messages.

@@ -55,11 +55,6 @@ public final class Links implements Router {
   private final Poller poller;
   private final LeafLinks leaves;
 
-  /** The links of a node in a network without leaves. */
-  public Links(LinkConfig config, PeerId self, RandomGenerator random) {
-    this(config, self, LeafLinks.NONE, random);
-  }
-
   public Links(LinkConfig config, PeerId self, LeafLinks leaves, RandomGenerator random) {
     this.leaves = leaves;
     this.self = self;

@@ -94,10 +94,6 @@ public final class Liveness implements LineActivity {
    */
   public record Silent(PeerId peer, boolean reached) {}
 
-  public Liveness(LinkConfig config, Links links, RandomGenerator random) {
-    this(config, false, links, random);
-  }
-
   /**
    * @param isMetered whether to measure the round trip of an idle link only every few minutes
    */

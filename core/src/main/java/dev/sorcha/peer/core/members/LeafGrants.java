@@ -33,16 +33,6 @@ public record LeafGrants(
     admitted = List.copyOf(admitted);
   }
 
-  /** The grants of a leaf that has lost no right without a statement of the withdrawal. */
-  public LeafGrants(
-      PeerId member,
-      Instant joined,
-      LeafRights signed,
-      Optional<Claim.Rights> change,
-      List<Claim.WithdrawnRight> withdrawals) {
-    this(member, joined, signed, change, withdrawals, List.of());
-  }
-
   /** The rights in force. */
   public LeafRights rights() {
     LeafRights rights = signed;

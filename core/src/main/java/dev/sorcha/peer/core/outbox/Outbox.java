@@ -89,10 +89,6 @@ public final class Outbox {
    */
   public record Own(Announcement what, Optional<Transaction> body, boolean wasAppended) {}
 
-  public Outbox(OutboxConfig config, PeerSnapshot peers, RandomGenerator random) {
-    this(config, false, peers, random);
-  }
-
   /**
    * @param hasPriorityTopics whether a part of the outbox is kept for priority envelopes
    */

@@ -76,11 +76,6 @@ public final class PeerDirectory {
   private boolean isSearchDue;
   private Instant searchedAt = Instant.EPOCH;
 
-  public PeerDirectory(
-      MembershipConfig config, PeerInfo self, boolean pinsKeys, RandomGenerator random) {
-    this(config, self, self.port(), pinsKeys, random);
-  }
-
   /**
    * @param listenPort the local peer port, which may differ from the advertised one
    */

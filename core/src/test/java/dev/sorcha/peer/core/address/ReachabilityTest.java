@@ -79,7 +79,7 @@ final class ReachabilityTest {
   }
 
   private Verdict verdict() {
-    return reachability.view().verdict();
+    return reachability.view(false, false, false).verdict();
   }
 
   @Test
@@ -92,7 +92,7 @@ final class ReachabilityTest {
     says(3, DialBackOutcome.REACHED);
     assertThat(verdict()).isEqualTo(Verdict.PUBLIC);
     assertThat(events).hasSize(1);
-    assertThat(reachability.view().good()).isTrue();
+    assertThat(reachability.view(false, false, false).good()).isTrue();
   }
 
   @Test
@@ -107,7 +107,7 @@ final class ReachabilityTest {
     assertThat(verdict()).isEqualTo(Verdict.UNKNOWN);
     says(5, DialBackOutcome.UNREACHABLE);
     assertThat(verdict()).isEqualTo(Verdict.PRIVATE);
-    assertThat(reachability.view().fix()).contains("forward TCP 5001");
+    assertThat(reachability.view(false, false, false).fix()).contains("forward TCP 5001");
   }
 
   /** Peer IDs cost nothing, so one attacker must not count as three peers. */
@@ -135,7 +135,7 @@ final class ReachabilityTest {
     says(2, DialBackOutcome.UNREACHABLE);
     says(3, DialBackOutcome.UNREACHABLE);
     assertThat(verdict()).isEqualTo(Verdict.UNKNOWN);
-    assertThat(reachability.view().dialBacks()).isEmpty();
+    assertThat(reachability.view(false, false, false).dialBacks()).isEmpty();
   }
 
   @Test
@@ -152,13 +152,13 @@ final class ReachabilityTest {
     asks(Duration.ofSeconds(1));
     says(1, DialBackOutcome.BUSY);
     assertThat(asks(Duration.ofMillis(1))).isEmpty();
-    assertThat(reachability.view().asking()).isTrue();
+    assertThat(reachability.view(false, false, false).asking()).isTrue();
     assertThat(asks(DialBacks.APART)).isEmpty();
     assertThat(asks(Duration.ofSeconds(1))).containsExactly(peer(1));
     says(1, DialBackOutcome.REACHED);
-    assertThat(reachability.view().asking()).isFalse();
+    assertThat(reachability.view(false, false, false).asking()).isFalse();
     assertThat(asks(Duration.ofSeconds(61))).isEmpty();
-    assertThat(reachability.view().good()).isTrue();
+    assertThat(reachability.view(false, false, false).good()).isTrue();
   }
 
   @Test
@@ -170,8 +170,8 @@ final class ReachabilityTest {
       asks(Duration.ofMillis(1));
     }
     says(20, DialBackOutcome.REACHED);
-    assertThat(reachability.view().dialBacks()).hasSize(16);
-    assertThat(reachability.view().good()).isTrue();
+    assertThat(reachability.view(false, false, false).dialBacks()).hasSize(16);
+    assertThat(reachability.view(false, false, false).good()).isTrue();
     asks(Duration.ofMillis(1));
     assertThat(asks(Duration.ofSeconds(21))).isEqualTo(first);
   }
@@ -199,7 +199,7 @@ final class ReachabilityTest {
     says(1, DialBackOutcome.REACHED);
     reachability.onMoved(now, out());
     says(2, DialBackOutcome.REACHED);
-    assertThat(reachability.view().dialBacks()).isEmpty();
+    assertThat(reachability.view(false, false, false).dialBacks()).isEmpty();
     assertThat(asks(Duration.ofSeconds(1))).hasSize(3);
   }
 
@@ -217,16 +217,16 @@ final class ReachabilityTest {
 
   @Test
   void onlyANodeWithoutALinkIsToldToLinkToAPeer() {
-    assertThat(reachability.view(false, false).fix()).startsWith("link to a peer");
+    assertThat(reachability.view(false, false, false).fix()).startsWith("link to a peer");
 
     links(1, 1, 1);
     asks(Duration.ofSeconds(1));
     says(1, DialBackOutcome.ELSEWHERE);
 
-    assertThat(reachability.view(true, false).advice()).startsWith("This node is linked");
-    assertThat(reachability.view(true, false).fix()).startsWith("none is needed");
-    assertThat(reachability.view(true, true).advice()).contains("metered");
-    assertThat(reachability.view(true, true).fix()).isEmpty();
+    assertThat(reachability.view(true, false, false).advice()).startsWith("This node is linked");
+    assertThat(reachability.view(true, false, false).fix()).startsWith("none is needed");
+    assertThat(reachability.view(true, true, false).advice()).contains("metered");
+    assertThat(reachability.view(true, true, false).fix()).isEmpty();
   }
 
   @Test

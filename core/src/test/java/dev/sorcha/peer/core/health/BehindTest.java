@@ -39,7 +39,7 @@ final class BehindTest {
   }
 
   private MemberHealth hub(int number, MemberHealth.State state, long unreadByDepot) {
-    world.unread = List.of(new Facts.Unread(DEPOT, unreadByDepot, 0));
+    world.unread = List.of(new Facts.Unread(DEPOT, unreadByDepot, 0, false, Optional.empty()));
     return member(World.info(number).id(), state, summary());
   }
 
@@ -83,7 +83,8 @@ final class BehindTest {
     var overview =
         new NetworkOverview(
             List.of(member(linked, MemberHealth.State.ONLINE, summary())), List.of(), List.of());
-    List<Facts.Unread> unread = List.of(new Facts.Unread(linked, 1_200, 0));
+    List<Facts.Unread> unread =
+        List.of(new Facts.Unread(linked, 1_200, 0, false, Optional.empty()));
     assertThat(overview.behind(world.facts().status(), unread).getFirst()).hasValue(0);
 
     world.waiting = 1_188;
@@ -105,7 +106,7 @@ final class BehindTest {
 
   @Test
   void summaryNamesNoLagOfALinkedMember() {
-    world.unread = List.of(new Facts.Unread(World.info(0).id(), 7, 0));
+    world.unread = List.of(new Facts.Unread(World.info(0).id(), 7, 0, false, Optional.empty()));
 
     assertThat(summary().lags()).isEmpty();
   }
@@ -132,7 +133,7 @@ final class BehindTest {
 
   @Test
   void noteOfAPossibleGapSaysWhatTheLogsHaveShownSince() {
-    world.gaps = new Facts.Gaps(List.of(), List.of("a restore"), "");
+    world.gaps = new Facts.Gaps(List.of(), List.of("a restore"), "", List.of());
     assertThat(uncertainty())
         .isEqualTo(
             "a restore; this node has not finished comparing its log with those of its peers");

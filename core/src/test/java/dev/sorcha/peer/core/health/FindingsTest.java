@@ -79,11 +79,13 @@ final class FindingsTest {
           on(
               FindingCode.DELIVERY_GAP,
               "second; 1 earlier gap",
-              world -> world.gaps = new Facts.Gaps(List.of("first", "second"), List.of(), "")),
+              world ->
+                  world.gaps =
+                      new Facts.Gaps(List.of("first", "second"), List.of(), "", List.of())),
           on(
               FindingCode.DELIVERY_UNCERTAIN,
               "a restore",
-              world -> world.gaps = new Facts.Gaps(List.of(), List.of("a restore"), "")),
+              world -> world.gaps = new Facts.Gaps(List.of(), List.of("a restore"), "", List.of())),
           on(
               FindingCode.CATCHING_UP,
               "read 1000 of 4000 transactions from 0000000000; about 3 min left",
@@ -118,8 +120,9 @@ final class FindingsTest {
               world ->
                   world.unread =
                       List.of(
-                          new Facts.Unread(World.info(0).id(), 40, 0.49),
-                          new Facts.Unread(World.info(1).id(), 900, 0.62))),
+                          new Facts.Unread(World.info(0).id(), 40, 0.49, false, Optional.empty()),
+                          new Facts.Unread(
+                              World.info(1).id(), 900, 0.62, false, Optional.empty()))),
           on(
               FindingCode.HISTORY_LOST,
               "has missed at least 500 transactions, which no linked peer had",
@@ -127,7 +130,9 @@ final class FindingsTest {
           on(
               FindingCode.CURSORS_RECOVERED,
               "billing",
-              world -> world.gaps = new Facts.Gaps(List.of(), List.of(), "recovered billing")),
+              world ->
+                  world.gaps =
+                      new Facts.Gaps(List.of(), List.of(), "recovered billing", List.of())),
           on(FindingCode.NODE_STARTING, "while the node starts", world -> world.accepting = false),
           on(
               FindingCode.NODE_DRAINING,
@@ -426,7 +431,7 @@ final class FindingsTest {
           on(
               FindingCode.NETWORK_REMOVED,
               "laptop stolen",
-              world -> world.removed = "2026-03-01T09:00:00Z: laptop stolen"),
+              world -> world.isRemoved(Instant.parse("2026-03-01T09:00:00Z"), "laptop stolen")),
           on(
               FindingCode.AUTHORITY_UNREACHABLE,
               "first 0000000000 has not responded for 3 h (connection refused)",
@@ -458,7 +463,9 @@ final class FindingsTest {
                               Map.of(),
                               List.of(
                                   new MembershipFacts.Fork(
-                                      "lab", List.of(World.info(1).id(), World.info(2).id())))))),
+                                      "lab", List.of(World.info(1).id(), World.info(2).id()))),
+                              List.of(),
+                              List.of()))),
           on(
               FindingCode.NETWORK_OTHER,
               "network 'acme'",

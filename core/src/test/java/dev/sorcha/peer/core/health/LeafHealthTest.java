@@ -74,7 +74,7 @@ final class LeafHealthTest {
   }
 
   private static Facts.Unread unread(PeerId shop, long messages) {
-    return new Facts.Unread(shop, messages, 0.6, true);
+    return new Facts.Unread(shop, messages, 0.6, true, Optional.empty());
   }
 
   @Test
@@ -191,7 +191,7 @@ final class LeafHealthTest {
     world.unread =
         Stream.concat(
                 SHOPS.stream().map(shop -> unread(shop, 500)),
-                Stream.of(new Facts.Unread(World.info(9).id(), 1, 0)))
+                Stream.of(new Facts.Unread(World.info(9).id(), 1, 0, false, Optional.empty())))
             .toList();
 
     assertThat(summary().lags()).map(NodeSummary.Lag::transactions).contains(1L);
@@ -219,7 +219,7 @@ final class LeafHealthTest {
   @Test
   void whatALeafSaysAboutOthersIsIgnored() {
     world.peers = List.of();
-    world.unread = List.of(unread(SHOP, 40), new Facts.Unread(HUB, 9, 0));
+    world.unread = List.of(unread(SHOP, 40), new Facts.Unread(HUB, 9, 0, false, Optional.empty()));
     heard(SHOPS.getLast(), Duration.ZERO);
 
     assertThat(lagOfShop()).isEmpty();
@@ -230,7 +230,7 @@ final class LeafHealthTest {
 
   @Test
   void leafWhoseMessagesWerePrunedIsNotShownAsUpToDate() {
-    Facts.Unread pruned = new Facts.Unread(SHOP, 0, 1, true);
+    Facts.Unread pruned = new Facts.Unread(SHOP, 0, 1, true, Optional.empty());
     world.unread = List.of(pruned);
     heard(HUB, Duration.ZERO);
 

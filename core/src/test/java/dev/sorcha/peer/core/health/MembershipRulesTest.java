@@ -137,7 +137,14 @@ final class MembershipRulesTest {
   @Test
   void nodeThatIssuesItselfDoesNotMissTheAuthority() {
     world.membership =
-        Optional.of(new MembershipFacts(Optional.empty(), world.now.plus(YEARS), Map.of()));
+        Optional.of(
+            new MembershipFacts(
+                Optional.empty(),
+                world.now.plus(YEARS),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of()));
     world.peers = List.of(World.peer(1, "stream out", true, 0));
     world.isAbsent(0, Presence.LEFT, Duration.ofMinutes(5));
 
@@ -148,7 +155,14 @@ final class MembershipRulesTest {
   void removedAuthorityCallsForATakeOver() {
     var removed = new MembershipFacts.Authority(World.info(9).id(), true, Optional.empty(), "");
     world.membership =
-        Optional.of(new MembershipFacts(Optional.of(removed), world.now.plus(YEARS), Map.of()));
+        Optional.of(
+            new MembershipFacts(
+                Optional.of(removed),
+                world.now.plus(YEARS),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of()));
 
     assertThat(shown())
         .singleElement()
@@ -223,7 +237,14 @@ final class MembershipRulesTest {
   @Test
   void authorityWithAReplacedKeyIsToldToChangeIt() {
     world.membership =
-        Optional.of(new MembershipFacts(Optional.empty(), world.now.plus(YEARS), Map.of()));
+        Optional.of(
+            new MembershipFacts(
+                Optional.empty(),
+                world.now.plus(YEARS),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of()));
 
     assertThat(remediesAfter(Removal.replacedBy(World.info(7).id())))
         .hasSize(2)
@@ -243,7 +264,7 @@ final class MembershipRulesTest {
   }
 
   private List<String> remediesAfter(String reason) {
-    world.removed = world.now + ": " + reason;
+    world.isRemoved(world.now, reason);
     world.refusedBy = 1;
     world.refusal =
         Optional.of(
@@ -251,7 +272,7 @@ final class MembershipRulesTest {
                 World.info(1).id(),
                 true,
                 Exclusion.REMOVED,
-                "removed from network 'acme' at " + world.removed));
+                "removed from network 'acme' at " + world.removed.orElseThrow().describe()));
     return AdmissionRules.of(world.facts()).stream().map(Finding::remedy).toList();
   }
 
@@ -262,7 +283,13 @@ final class MembershipRulesTest {
             "first", List.of(world.facts().status().self(), World.info(7).id()));
     world.membership =
         Optional.of(
-            new MembershipFacts(Optional.empty(), world.now.plus(YEARS), Map.of(), List.of(fork)));
+            new MembershipFacts(
+                Optional.empty(),
+                world.now.plus(YEARS),
+                Map.of(),
+                List.of(fork),
+                List.of(),
+                List.of()));
 
     assertThat(MembershipRules.of(world.facts()))
         .map(Finding::remedy)

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
+import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
@@ -61,7 +62,7 @@ final class World {
   String displaced = "";
   long damaged;
   long repaired;
-  Facts.Gaps gaps = Facts.Gaps.NONE;
+  Facts.Gaps gaps = new Facts.Gaps(List.of(), List.of(), "", List.of());
   long lostThrough;
   boolean diskLow;
   int suspended;
@@ -101,7 +102,7 @@ final class World {
   int refusedKeys;
   int failedHandshakes;
   String lastHandshake = "";
-  String removed = "";
+  Optional<Removal> removed = Optional.empty();
   String otherNetwork = "";
   int refusedBy;
   Optional<NodeEvent.Excluded> refusal = Optional.empty();
@@ -154,7 +155,10 @@ final class World {
                     new MembershipFacts.Authority(
                         info(0).id(), false, authorityUnreachableSince, "connection refused")),
                 now.plus(rootExpiresIn),
-                byId));
+                byId,
+                List.of(),
+                List.of(),
+                List.of()));
   }
 
   void isLeaf(PeerId... hubs) {
@@ -254,6 +258,10 @@ final class World {
         List.of(
             new AddressFindings(
                 AddressSource.STUN, List.of(), List.of("stun.example.org: timed out", "other")));
+  }
+
+  void isRemoved(Instant at, String reason) {
+    removed = Optional.of(new Removal(info(0).id(), "laptop", reason, at, ""));
   }
 
   Facts facts() {

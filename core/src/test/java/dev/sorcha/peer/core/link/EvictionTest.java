@@ -22,7 +22,8 @@ final class EvictionTest {
 
   private static final int PLACES = LinkConfig.DEFAULT.maxInbound();
 
-  private final Links links = new Links(LinkConfig.DEFAULT, peer(9_999), new SplittableRandom(1));
+  private final Links links =
+      new Links(LinkConfig.DEFAULT, peer(9_999), LeafLinks.NONE, new SplittableRandom(1));
   private int came;
 
   /** A peer links, one second after the previous one. */

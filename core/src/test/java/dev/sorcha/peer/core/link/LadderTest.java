@@ -44,7 +44,8 @@ final class LadderTest {
   private long numbers;
 
   private Links with(LadderConfig ladder) {
-    return new Links(LinkConfig.DEFAULT.withLadder(ladder), peer(500), new SplittableRandom(1));
+    return new Links(
+        LinkConfig.DEFAULT.withLadder(ladder), peer(500), LeafLinks.NONE, new SplittableRandom(1));
   }
 
   private void configured(LadderConfig ladder) {

@@ -39,7 +39,8 @@ final class LinksTest {
 
   private static final PeerId A = peer(1);
 
-  private final Links links = new Links(LinkConfig.DEFAULT, peer(500), new SplittableRandom(1));
+  private final Links links =
+      new Links(LinkConfig.DEFAULT, peer(500), LeafLinks.NONE, new SplittableRandom(1));
   private Effects out = new Effects(links);
   private Instant now = START;
 
@@ -426,8 +427,10 @@ final class LinksTest {
    * direction.
    */
   private static final class Pair {
-    final Links small = new Links(LinkConfig.DEFAULT, peer(1), new SplittableRandom(1));
-    final Links large = new Links(LinkConfig.DEFAULT, peer(2), new SplittableRandom(1));
+    final Links small =
+        new Links(LinkConfig.DEFAULT, peer(1), LeafLinks.NONE, new SplittableRandom(1));
+    final Links large =
+        new Links(LinkConfig.DEFAULT, peer(2), LeafLinks.NONE, new SplittableRandom(1));
     final Map<String, Queue<Runnable>> ways = new LinkedHashMap<>();
     final boolean[] dialledBySmall;
 

@@ -32,9 +32,10 @@ final class LivenessTest {
   private static final PeerId A = peer(1);
   private static final LinkId LINK = new LinkId(1);
 
-  private final Links links = new Links(LinkConfig.DEFAULT, peer(500), new SplittableRandom(1));
+  private final Links links =
+      new Links(LinkConfig.DEFAULT, peer(500), LeafLinks.NONE, new SplittableRandom(1));
   private final Liveness liveness =
-      new Liveness(LinkConfig.DEFAULT, links, new SplittableRandom(1));
+      new Liveness(LinkConfig.DEFAULT, false, links, new SplittableRandom(1));
   private Instant now = START;
   private Effects out = new Effects(links);
 

@@ -360,8 +360,9 @@ final class CustodyQueueTest {
     assertThat(bench.outbox.queue().dead()).isEqualTo(1);
     assertThat(bench.outbox.size()).isEqualTo(1);
     assertThat(bench.events(NodeEvent.DeadLettersFull.class)).hasSize(1);
-    bench.act(
-        out -> bench.outbox.onDiscardAsked(DeadLetterMatch.ALL, new ReplyTo<>(1), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onDiscardAsked(
+            new DeadLetterMatch(List.of(), ""), new ReplyTo<>(1), bench.now, out));
     bench.passes(HOUR);
     assertThat(bench.outbox.queue().dead()).isEqualTo(1);
     assertThat(bench.outbox.size()).isZero();

@@ -97,8 +97,9 @@ final class DrainTest {
         .isInstanceOfSatisfying(
             Report.Refused.class,
             refused -> assertThat(refused.code()).isEqualTo(Report.Refusal.SHUTTING_DOWN));
-    bench.act(
-        out -> bench.outbox.onRetryAsked(DeadLetterMatch.ALL, new ReplyTo<>(8), bench.now, out));
+    bench.act(out ->
+        bench.outbox.onRetryAsked(
+            new DeadLetterMatch(List.of(), ""), new ReplyTo<>(8), bench.now, out));
     bench.assertInOutbox(t);
   }
 

@@ -270,7 +270,8 @@ final class OutboxTest {
   @Test
   void retriesDeadLettersWithinOutboxLimit() {
     startsWithDeadLetters(letter(1, ""), letter(2, ""), letter(3, ""), letter(4, ""));
-    bench.act(out -> outbox.onRetryAsked(DeadLetterMatch.ALL, new ReplyTo<>(1), START, out));
+    bench.act(out ->
+        outbox.onRetryAsked(new DeadLetterMatch(List.of(), ""), new ReplyTo<>(1), START, out));
     assertThat(changed(bench.written())).isEqualTo(3);
     assertThat(outbox.queue().dead()).isEqualTo(1);
   }
@@ -287,7 +288,7 @@ final class OutboxTest {
         .contains(
             new Effect.Save(new Change.Discard(List.of(id(1)), START)),
             new Effect.Publish(new NodeEvent.DeadLetterDiscarded(id(1), "refused")));
-    assertThat(outbox.deadLetters(DeadLetterMatch.ALL, 0, 10).rows())
+    assertThat(outbox.deadLetters(new DeadLetterMatch(List.of(), ""), 0, 10).rows())
         .extracting(DeadLetter::id)
         .containsExactly(id(2));
   }

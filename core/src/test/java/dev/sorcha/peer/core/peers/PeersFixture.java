@@ -83,7 +83,8 @@ final class PeersFixture {
   private long numbers;
 
   PeersFixture(MembershipConfig config) {
-    this.directory = new PeerDirectory(config, info(500), true, new SplittableRandom(1));
+    this.directory =
+        new PeerDirectory(config, info(500), info(500).port(), true, new SplittableRandom(1));
   }
 
   /** The defaults. */

@@ -67,6 +67,7 @@ final class TableMemoryTest {
         new PeerDirectory(
             MembershipConfig.DEFAULT,
             info(table, 0, "20.0.0.9"),
+            info(table, 0, "20.0.0.9").port(),
             true,
             new SplittableRandom(table));
     Effects out = effects();

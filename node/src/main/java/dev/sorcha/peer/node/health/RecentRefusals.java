@@ -23,7 +23,7 @@ final class RecentRefusals {
   private static final int MAX_PEERS = 200;
 
   private final LinkedHashMap<PeerId, Refusal> refusals = new LinkedHashMap<>();
-  private String removed = "";
+  private Optional<Removal> removed = Optional.empty();
 
   private record Refusal(Instant at, NodeEvent.Excluded event) {
 
@@ -39,13 +39,16 @@ final class RecentRefusals {
   /**
    * A summary.
    *
-   * @param removed why the authority removed this node, or empty
+   * @param removed the authority's removal of this node
    * @param otherNetwork the newest peer of another network, or empty
    * @param refusedBy number of peers that refused this node for another reason
    * @param refusal the newest of these refusals, preferring those that are not about usage
    */
   record Summary(
-      String removed, String otherNetwork, int refusedBy, Optional<NodeEvent.Excluded> refusal) {}
+      Optional<Removal> removed,
+      String otherNetwork,
+      int refusedBy,
+      Optional<NodeEvent.Excluded> refusal) {}
 
   void onExcluded(NodeEvent.Excluded event, Instant now) {
     refusals.remove(event.peer());
@@ -61,7 +64,7 @@ final class RecentRefusals {
 
   /** The authority removed this node. */
   void onRemoved(Removal removal) {
-    removed = removal.at() + (removal.reason().isEmpty() ? "" : ": " + removal.reason());
+    removed = Optional.of(removal);
   }
 
   /** Forgets what this node has refused by the former time. */

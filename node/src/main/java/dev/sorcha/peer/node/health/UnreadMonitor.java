@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.topics.leaves.LeafReaders;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -70,7 +71,9 @@ final class UnreadMonitor {
                     linked.contains(it.getKey())
                         ? store.retentionShare(it.getValue())
                         : store.retentionShareOfAbsent(
-                            cursors.getOrDefault(it.getKey(), 0L), it.getValue())));
+                            cursors.getOrDefault(it.getKey(), 0L), it.getValue()),
+                    false,
+                    Optional.empty()));
     List<Facts.Unread> all =
         Stream.concat(
                 ofMembers,

@@ -102,7 +102,7 @@ final class LocalMessages {
                 ? Optional.of(new SharingTerms(query.prefetch(), query.ackTimeout()))
                 : Optional.empty(),
             query.window());
-    return services.messages().open(asked, services.subscriptions(), ShareOwner.EMBEDDED).feed();
+    return services.subscriptions().read(ShareOwner.EMBEDDED, services.messages(), asked).feed();
   }
 
   static Message of(OpenedMessage opened) {

@@ -72,7 +72,8 @@ final class GapFactsTest {
     assertThat(facts(gaps, Instant.EPOCH).certain()).hasSize(1);
 
     GapFacts.dismiss(gaps, true, new DismissedLosses(folder));
-    assertThat(facts(gaps, Instant.EPOCH)).isEqualTo(Facts.Gaps.NONE);
+    assertThat(facts(gaps, Instant.EPOCH))
+        .isEqualTo(new Facts.Gaps(List.of(), List.of(), "", List.of()));
   }
 
   @Test
@@ -95,6 +96,7 @@ final class GapFactsTest {
     Facts.Gaps today = facts(gaps, Instant.EPOCH.plus(Duration.ofHours(23)));
     assertThat(today.certain()).singleElement().asString().startsWith("sequence 2 is missing");
     assertThat(today.possible()).singleElement().asString().endsWith("a gap in a peer's history");
-    assertThat(facts(gaps, Instant.EPOCH.plus(Duration.ofHours(25)))).isEqualTo(Facts.Gaps.NONE);
+    assertThat(facts(gaps, Instant.EPOCH.plus(Duration.ofHours(25))))
+        .isEqualTo(new Facts.Gaps(List.of(), List.of(), "", List.of()));
   }
 }

@@ -236,6 +236,7 @@ final class SummariesTest {
           network.statusOf(node(index)),
           summaries,
           List.of(),
+          List.of(),
           PeerNames.NONE,
           network.agenda().now());
     }

@@ -158,7 +158,12 @@ final class ThousandSummariesTest {
                   NodeStatus.Phase.ACTIVE, 0, Optional.empty(), Optional.empty(), Optional.empty()),
               List.of());
       return NetworkOverview.of(
-          status, summaries.report(agenda.now()), List.of(), PeerNames.NONE, agenda.now());
+          status,
+          summaries.report(agenda.now()),
+          List.of(),
+          List.of(),
+          PeerNames.NONE,
+          agenda.now());
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.ports.Ports;
@@ -192,7 +193,7 @@ final class ApplicationsPageIT {
                 "",
                 header,
                 List.of(new MessageBatch("", "", List.of(price))),
-                new EnvelopeSigner(KeyFiles.newKey()))
+                new EnvelopeSigner(KeyFiles.newKey(), new KnownSignatures()))
             .bytes());
   }
 

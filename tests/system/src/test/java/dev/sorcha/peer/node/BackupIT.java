@@ -36,7 +36,7 @@ final class BackupIT {
       submitters.start(4, 2_048, new Random(11).nextLong());
       await().atMost(Nodes.SOON).until(() -> log.acknowledged().size() > 300);
       log.acknowledged().keySet().stream().map(TxId::hex).forEach(before::add);
-      Backup.write(data, queue, backup);
+      Backup.write(data, queue, backup, _ -> {});
       int during = log.acknowledged().size();
       await().atMost(Nodes.SOON).until(() -> log.acknowledged().size() > during);
       node.kill();
@@ -44,7 +44,7 @@ final class BackupIT {
     assertThat(before).hasSizeGreaterThan(300);
 
     Path restored = root.resolve("restored");
-    Restore.into(backup, restored, restored.resolve("tx_queue.db"));
+    Restore.into(backup, restored, restored.resolve("tx_queue.db"), _ -> {});
     try (NodeProcess node = NodeProcess.run(restored)) {
       assertThat(node.isReady()).as(node.output()).isTrue();
       assertThat(idOf(restored)).isEqualTo(id);

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.StoredPeer.Standing;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ final class FullTables {
     Path queue = Files.createDirectories(folder).resolve(TransactionStore.QUEUE_FILE);
     try (TransactionStore store =
         TransactionStore.open(folder, queue, StoreConfig.DEFAULT, _ -> {}, _ -> {})) {
-      store.subscribers().open("validator", 0).get();
+      store.subscribers().open(ShareOwner.EMBEDDED, "validator", 0, 0, "").get();
       store.save(new Change.Peers(List.of(), peers(closedPort)));
     }
     insert(queue, 65_536, "verdicts SELECT randomblob(32), 'validator', i, 0, 'invalid', 1, 0");

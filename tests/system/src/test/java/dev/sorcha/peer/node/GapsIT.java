@@ -278,12 +278,12 @@ final class GapsIT {
   @Test
   void cursorOfAnEarlierRestoreMissesNothingOfTheNextAndIsToldOfIt() throws Exception {
     Path backup = root.resolve("backup");
-    Backup.write(folder, folder.resolve(TransactionStore.QUEUE_FILE), backup);
+    Backup.write(folder, folder.resolve(TransactionStore.QUEUE_FILE), backup, _ -> {});
     long cursor = 0;
     for (String life : List.of("first", "second")) {
       node.close();
       Path restored = root.resolve(life);
-      Restore.into(backup, restored, restored.resolve(TransactionStore.QUEUE_FILE));
+      Restore.into(backup, restored, restored.resolve(TransactionStore.QUEUE_FILE), _ -> {});
       start(life);
       long next = submit(life);
 

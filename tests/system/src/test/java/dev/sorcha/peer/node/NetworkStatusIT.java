@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.cli.CommandRun;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.engine.Storage;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.faults.FaultInjector;
 import dev.sorcha.peer.node.network.enrollment.Networks;
 import dev.sorcha.peer.node.store.engine.LowDiskStores;
@@ -70,7 +71,7 @@ final class NetworkStatusIT {
           }
         });
 
-    stores.getLast().subscribers().open("billing", 0).join();
+    stores.getLast().subscribers().open(ShareOwner.EMBEDDED, "billing", 0, 0, "").join();
     Nodes.submit(running.getLast(), Nodes.transaction(100, 1));
     faults.kill(NAMES.indexOf("killed"));
     faults.partition(Set.of(NAMES.indexOf("cut-off")));

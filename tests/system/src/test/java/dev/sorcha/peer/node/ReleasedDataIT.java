@@ -54,7 +54,8 @@ class ReleasedDataIT {
   @SuppressWarnings("deprecation")
   void backupsRestoreInFull() throws Exception {
     Path folder = root.resolve("restored");
-    Restore.into(ReleasedData.unpack("backup", root), folder, folder.resolve("tx_queue.db"));
+    Restore.into(
+        ReleasedData.unpack("backup", root), folder, folder.resolve("tx_queue.db"), _ -> {});
     ReleasedData.forgetPeers(folder);
     PeerNode node = nodes.start("restored");
 

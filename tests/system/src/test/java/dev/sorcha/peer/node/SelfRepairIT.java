@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -223,7 +224,8 @@ final class SelfRepairIT {
 
   private List<FolderCheck.Problem> problems(String name) throws Exception {
     Path folder = root.resolve(name);
-    return FolderCheck.examine(folder, folder.resolve(TransactionStore.QUEUE_FILE), (_, _) -> {})
+    return FolderCheck.examine(
+            folder, folder.resolve(TransactionStore.QUEUE_FILE), _ -> Map.of(), (_, _) -> {})
         .problems();
   }
 

@@ -43,6 +43,7 @@ import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.node.worker.WorkerThread;
 import dev.sorcha.peer.support.TestKeys;
@@ -139,7 +140,7 @@ public final class ApiTestNode implements AutoCloseable {
             new TopicContext(
                 folder,
                 store,
-                new EnvelopeSigner(TestKeys.pair("self")),
+                new EnvelopeSigner(TestKeys.pair("self"), new KnownSignatures()),
                 "",
                 Set.of(""),
                 10 << 20,

@@ -21,9 +21,4 @@ public record SubmissionStats(
     Optional<Instant> lastArrived,
     long timed,
     double p50Seconds,
-    double p95Seconds) {
-
-  /** Figures of a node without submissions. */
-  public static final SubmissionStats NONE =
-      new SubmissionStats(0, 0, 0, Optional.empty(), 0, 0, 0);
-}
+    double p95Seconds) {}

@@ -19,8 +19,9 @@ import java.util.List;
 
 /**
  * The key of a node and the certificates that carry it. Usually they are in {@code node.key} and
- * {@code node.crt} of the data folder, mode 0600. The key is made once and never replaced, because
- * it is the node's identity. The node reissues a missing or outdated certificate for the same key.
+ * {@code node.crt} of the data folder, mode 0600. The key is the node's identity, so only {@code
+ * network change-key} replaces it. The node reissues a missing or outdated certificate for the same
+ * key.
  *
  * <p>New keys are EC P-256: the curve that both of Netty's TLS providers accept (measured; Ed25519
  * fails in one of them). An operator may put an RSA key there.

@@ -295,11 +295,7 @@ public class TrustRules {
   private Refused removed(Removal removal) {
     return new Refused(
         Exclusion.REMOVED,
-        "removed from network '%s' at %s%s"
-            .formatted(
-                certified,
-                removal.at(),
-                removal.reason().isEmpty() ? "" : ": " + removal.reason()));
+        "removed from network '%s' at %s".formatted(certified, removal.describe()));
   }
 
   /**

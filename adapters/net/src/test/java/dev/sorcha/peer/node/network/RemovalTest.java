@@ -169,7 +169,10 @@ final class RemovalTest {
     exchange(first, office);
 
     assertThat(first.accepts(laptop.certificate())).isFalse();
-    assertThat(office.network().removals().of(next)).map(Removal::reason).contains("stolen");
+    assertThat(office.network().removals().all())
+        .filteredOn(it -> it.peer().equals(next))
+        .map(Removal::reason)
+        .containsExactly("stolen");
   }
 
   @Test

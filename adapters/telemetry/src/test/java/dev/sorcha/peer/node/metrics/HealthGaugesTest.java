@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.health.OpenLosses;
 import dev.sorcha.peer.core.model.PeerId;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class HealthGaugesTest {
@@ -48,7 +49,9 @@ final class HealthGaugesTest {
     page.gauges.update(
         new HealthVerdict(List.of()),
         new OpenLosses(List.of(loss(HUB, 5), loss(HUB, 2), loss(DEPOT, 6))),
-        List.of(new Facts.Unread(HUB, 10, 0.25), new Facts.Unread(DEPOT, 30, 0.75)));
+        List.of(
+            new Facts.Unread(HUB, 10, 0.25, false, Optional.empty()),
+            new Facts.Unread(DEPOT, 30, 0.75, false, Optional.empty())));
 
     assertThat(page.samples())
         .contains(
@@ -67,7 +70,9 @@ final class HealthGaugesTest {
     page.gauges.update(
         new HealthVerdict(List.of()),
         new OpenLosses(List.of()),
-        List.of(new Facts.Unread(HUB, 10, 0.25), new Facts.Unread(DEPOT, 30, 0.75, true)));
+        List.of(
+            new Facts.Unread(HUB, 10, 0.25, false, Optional.empty()),
+            new Facts.Unread(DEPOT, 30, 0.75, true, Optional.empty())));
 
     assertThat(page.samples())
         .contains(

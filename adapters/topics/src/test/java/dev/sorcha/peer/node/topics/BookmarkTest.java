@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.store.disk.FileNames;
@@ -31,7 +32,7 @@ final class BookmarkTest {
 
   BookmarkTest(@TempDir Path folder) throws StoreException {
     node = new IndexedNode(folder, IndexLimits.DEFAULT);
-    node.store.subscribers().open(NAME, 0, 0, STOCK.text()).join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, NAME, 0, 0, STOCK.text()).join();
   }
 
   /** Stores envelopes such as "a2", which is the second one of the topic {@code stock.a}. */

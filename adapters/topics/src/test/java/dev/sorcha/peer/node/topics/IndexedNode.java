@@ -22,6 +22,7 @@ import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
@@ -57,9 +58,12 @@ import java.util.function.Consumer;
  * message each, and are written as "epoch:number".
  */
 final class IndexedNode implements AutoCloseable, Neighbours {
-  static final EnvelopeSigner SELF = new EnvelopeSigner(TestKeys.pair("self"));
-  static final EnvelopeSigner MILL = new EnvelopeSigner(TestKeys.pair("mill"));
-  static final EnvelopeSigner NEW_KEY = new EnvelopeSigner(TestKeys.pair("new key"));
+  static final EnvelopeSigner SELF =
+      new EnvelopeSigner(TestKeys.pair("self"), new KnownSignatures());
+  static final EnvelopeSigner MILL =
+      new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures());
+  static final EnvelopeSigner NEW_KEY =
+      new EnvelopeSigner(TestKeys.pair("new key"), new KnownSignatures());
   static final PeerId HUB = new PeerId("c".repeat(64));
   static final MessageSelection ALL = new MessageSelection(TopicFilter.ALL, true);
   static final Duration MAX_WAIT = Duration.ofMinutes(3);

@@ -19,6 +19,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.leaves.LeafProgress;
 import dev.sorcha.peer.node.topics.order.Origin;
@@ -43,7 +44,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 final class LeafAnswersTest {
   private static final PeerId SHOP = IndexedNode.NEW_KEY.id();
-  private static final EnvelopeSigner STRANGER = new EnvelopeSigner(TestKeys.pair("stranger"));
+  private static final EnvelopeSigner STRANGER =
+      new EnvelopeSigner(TestKeys.pair("stranger"), new KnownSignatures());
   private static final int MAX_STREAMS = 8;
 
   private final IndexedNode node;

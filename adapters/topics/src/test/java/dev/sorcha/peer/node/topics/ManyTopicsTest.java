@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
@@ -96,7 +97,7 @@ final class ManyTopicsTest {
 
   private int databaseStepsOfAnIdleSecond() throws Exception {
     MessageSelection devices = MessageSelection.parse("device.*");
-    node.store.subscribers().open("erp", 0, 0, devices.text()).join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "erp", 0, 0, devices.text()).join();
     // After a start, the search for damage reads one page of the index each second.
     node.pass(60 + node.store.lastSequence() / 100);
     var backlog = node.index().backlog("erp", devices, 0);

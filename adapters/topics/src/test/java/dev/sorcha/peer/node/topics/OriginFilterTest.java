@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicBacklog;
@@ -134,7 +135,7 @@ final class OriginFilterTest {
     assertThat(positions("stock,origin:" + IndexedNode.NEW_KEY.id().hex()))
         .containsExactly(1L, 2L, 3L);
     assertThat(positions("stock,key:valid")).containsExactly(1L, 2L);
-    arrive(new EnvelopeSigner(TestKeys.pair("stranger")), 1, 1);
+    arrive(new EnvelopeSigner(TestKeys.pair("stranger"), new KnownSignatures()), 1, 1);
     arrive(IndexedNode.SELF, 1, 1);
 
     node.stop();

@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.order.Origin;
@@ -80,13 +81,13 @@ final class PublisherTest {
         new TopicContext(
             folder,
             store,
-            new EnvelopeSigner(TestKeys.pair("self")),
+            new EnvelopeSigner(TestKeys.pair("self"), new KnownSignatures()),
             "",
             Set.of(""),
             10 << 20,
             key -> Origin.of(key, Optional.empty(), false),
             new CoreNeighbours(
-                new EnvelopeSigner(TestKeys.pair("self")).id(),
+                new EnvelopeSigner(TestKeys.pair("self"), new KnownSignatures()).id(),
                 new Mailbox(),
                 Optional::empty,
                 _ -> {}),
@@ -95,7 +96,7 @@ final class PublisherTest {
             new SplittableRandom(1),
             TopicSettings.DEFAULT.maxWait(),
             TopicSettings.DEFAULT.retryWindow(),
-            AdmittedOrigins.UNKNOWN,
+            new AdmittedOrigins(false, _ -> List.of()),
             new PriorityTopics(List.of("alarms")));
     createTopics();
     startTopics();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.store.ReplayLimit;
 import dev.sorcha.peer.node.store.StoreException;
@@ -117,7 +118,7 @@ final class TopicIndexTest {
   @Test
   void topicsBeyondTheLimitDisturbNeitherOtherOriginsNorTheirSubscribers() throws Exception {
     node.arrive("1:1");
-    node.store.subscribers().open("alarms", 1, 0, STOCK.text()).join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "alarms", 1, 0, STOCK.text()).join();
     publishOrders(MAX_STREAMS + 20);
     node.pruneThrough(node.store.lastSequence());
     node.pass(1);

@@ -84,7 +84,7 @@ final class DifferenceTest {
           symbols.add(
               switch (random.nextInt(3)) {
                 case 0 -> new Symbol(id, SymbolIndexes.check(id));
-                case 1 -> Symbol.EMPTY;
+                case 1 -> new Symbol(0, 0);
                 default -> new Symbol(random.nextLong(), random.nextInt());
               });
         }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeVerifier;
 import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
@@ -32,7 +33,8 @@ final class Envelopes implements FuzzTarget {
                   new MessageContent(ByteString.copyFromUtf8("5"), Map.of("source", "Käse")),
                   new MessageContent(ByteString.EMPTY, Map.of()))));
 
-  private final EnvelopeSigner signer = new EnvelopeSigner(TestKeys.pair("mill"));
+  private final EnvelopeSigner signer =
+      new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures());
   private final EnvelopeVerifier verifier = new EnvelopeVerifier();
 
   @Override

@@ -35,7 +35,8 @@ final class AssertedGrants {
             Simulation.EPOCH.plus(validity));
     statements.add(new Statement(1, admission.asLeaf(leaf.rights.first()), "admission of " + leaf));
     grants =
-        new LeafGrants(leaf.id, Simulation.EPOCH, leaf.rights.first(), Optional.empty(), List.of());
+        new LeafGrants(
+            leaf.id, Simulation.EPOCH, leaf.rights.first(), Optional.empty(), List.of(), List.of());
   }
 
   void change(LeafRights rights, Instant now) {
@@ -52,7 +53,8 @@ final class AssertedGrants {
                 grants.joined(),
                 rights,
                 Optional.of(change),
-                List.copyOf(withdrawals.values()));
+                List.copyOf(withdrawals.values()),
+                List.of());
       }
     }
   }

@@ -315,7 +315,10 @@ final class Faults {
     backups.remove(node);
     try {
       Backup.write(
-          node.disk.mounted(), node.disk.mounted().resolve(TransactionStore.QUEUE_FILE), folder);
+          node.disk.mounted(),
+          node.disk.mounted().resolve(TransactionStore.QUEUE_FILE),
+          folder,
+          _ -> {});
       Path snapshot = world.root.resolve(node + ".snapshot");
       Folders.delete(snapshot);
       Folders.copy(node.disk.folder, snapshot);
@@ -362,7 +365,8 @@ final class Faults {
       Instant last =
           Instant.EPOCH.plus(node.history.lastSequence(), ChronoUnit.MICROS).plusSeconds(2);
       Instant now = last.isAfter(ahead) ? last : ahead;
-      Restore.fromFolder(saved.folder(), node.disk.folder, node.disk.queueFile(), () -> now);
+      Restore.fromFolder(
+          saved.folder(), node.disk.folder, node.disk.queueFile(), () -> now, _ -> {});
     } catch (StoreException e) {
       world.transcript.violated(Promise.NODES_WORK, "the restore of %s fails: %s", node, e);
     }

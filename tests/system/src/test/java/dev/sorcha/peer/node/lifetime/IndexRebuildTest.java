@@ -107,7 +107,7 @@ final class IndexRebuildTest {
             Optional.empty(),
             Optional.empty());
     var reader = new MessageReader(run.backend, log, run.topics);
-    try (Feed feed = reader.open(query, subscriptions, ShareOwner.EMBEDDED).feed()) {
+    try (Feed feed = subscriptions.read(ShareOwner.EMBEDDED, reader, query).feed()) {
       return feed.next(Duration.ofNanos(1));
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);

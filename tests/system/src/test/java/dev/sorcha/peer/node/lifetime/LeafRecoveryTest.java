@@ -202,7 +202,7 @@ final class LeafRecoveryTest {
           shop.running()
               .orElseThrow()
               .mailbox
-              .ask(replyTo -> new Input.RetryAsked(DeadLetterMatch.ALL, replyTo));
+              .ask(replyTo -> new Input.RetryAsked(new DeadLetterMatch(List.of(), ""), replyTo));
       script.pass(Script.EXCHANGE);
 
       assertThat(deliveries(script, hub)).containsExactly("0", "1");

@@ -19,6 +19,7 @@ import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.order.HoleRule;
@@ -180,9 +181,12 @@ final class Messaging {
     owners.put(node.id, node);
     if (node.member.isPresent()) {
       signers.put(
-          node, new EnvelopeSigner(KeyFiles.readKeyPair(node.disk.folder.resolve("node.key"))));
+          node,
+          new EnvelopeSigner(
+              KeyFiles.readKeyPair(node.disk.folder.resolve("node.key")), new KnownSignatures()));
     } else if (!node.isLeaf && (!signers.containsKey(node) || isDrawn())) {
-      EnvelopeSigner signer = new EnvelopeSigner(TestKeys.pair(node.name + owners.size()));
+      EnvelopeSigner signer =
+          new EnvelopeSigner(TestKeys.pair(node.name + owners.size()), new KnownSignatures());
       signers.put(node, signer);
       owners.put(signer.id(), node);
     }
@@ -213,7 +217,8 @@ final class Messaging {
 
   Topics topicsOf(NodeRun run) {
     EnvelopeSigner signer =
-        signers.computeIfAbsent(run.node, it -> new EnvelopeSigner(TestKeys.pair(it.name)));
+        signers.computeIfAbsent(
+            run.node, it -> new EnvelopeSigner(TestKeys.pair(it.name), new KnownSignatures()));
     run.node.keys.add(signer.id());
     var context =
         new TopicContext(
@@ -230,7 +235,7 @@ final class Messaging {
             new SplittableRandom(run.nanos() + run.node.name.hashCode()),
             TopicSettings.DEFAULT.maxWait(),
             TopicSettings.DEFAULT.retryWindow(),
-            AdmittedOrigins.UNKNOWN,
+            new AdmittedOrigins(false, _ -> List.of()),
             world.priorities.of(run.node));
     return new Topics(
         context,

@@ -248,7 +248,8 @@ final class NodeRun implements SimulatedStore.Hardware {
   /** Returns the first dead letters. */
   List<DeadLetter> deadLetters(int max) {
     CompletableFuture<Report.DeadLetters> page =
-        mailbox.ask(replyTo -> new Input.DeadLettersAsked(DeadLetterMatch.ALL, 0, max, replyTo));
+        mailbox.ask(replyTo ->
+            new Input.DeadLettersAsked(new DeadLetterMatch(List.of(), ""), 0, max, replyTo));
     return await(page).join().rows();
   }
 

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** An application that reads some topics of one node, and checks every message. */
@@ -120,7 +121,7 @@ final class TopicApplication {
             new StartPoint.After(isNamed ? 0 : cursor, ""),
             Optional.of(NAME).filter(_ -> isNamed),
             Optional.empty());
-    try (Feed feed = reader.open(query, subscriptions, ShareOwner.EMBEDDED).feed();
+    try (Feed feed = subscriptions.read(ShareOwner.EMBEDDED, reader, query).feed();
         MessageOpener opener = reader.opener()) {
       List<Delivered> rows = feed.next(Duration.ofNanos(1));
       for (Delivered row : rows) {
@@ -146,7 +147,7 @@ final class TopicApplication {
       }
       if (!rows.isEmpty()) {
         if (isNamed) {
-          acknowledgements.acknowledge(NAME, cursor);
+          acknowledgements.acknowledge(NAME, cursor, OptionalLong.empty());
           messaging.indexOf(node).onAcknowledged(rows.getFirst().sequence(), cursor);
         }
         record.onConfirmed(cursor);

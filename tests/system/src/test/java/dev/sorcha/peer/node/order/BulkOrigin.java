@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import java.io.ByteArrayOutputStream;
@@ -27,7 +28,9 @@ final class BulkOrigin {
   private final long[] times;
 
   BulkOrigin(Site site, int topics) throws IOException {
-    this.signer = new EnvelopeSigner(KeyFiles.readKeyPair(site.dataDir().resolve("node.key")));
+    this.signer =
+        new EnvelopeSigner(
+            KeyFiles.readKeyPair(site.dataDir().resolve("node.key")), new KnownSignatures());
     this.topics = topics;
     this.times = new long[topics];
   }

@@ -146,9 +146,7 @@ final class GrpcTopics {
           grant.requireRead(query.selection().topics());
           query.subscriber().ifPresent(name -> grant.requireRead(services.subscribers(), name));
           try (Feed feed =
-              services
-                  .messages()
-                  .open(query, services.subscriptions(), grant.shareOwner())
+              services.subscriptions().read(grant.shareOwner(), services.messages(), query)
                   .feed()) {
             GapWatch gaps = new GapWatch(feed, request.getGaps());
             while (true) {

@@ -101,7 +101,7 @@ final class MessageRoutes {
   /** A gap is thrown before anything is written. */
   private void writePage(Context ctx, MessageQuery query, int limit) throws IOException {
     MessageReader.Reading reading =
-        reader.open(query, subscriptions, ApiAuthorizer.callerOf(ctx).shareOwner());
+        subscriptions.read(ApiAuthorizer.callerOf(ctx).shareOwner(), reader, query);
     try (Feed feed = reading.feed();
         MessageOpener opener = reader.opener()) {
       Optional<HashPrefix> prefix = StartParameters.prefix(ctx);
@@ -225,7 +225,7 @@ final class MessageRoutes {
         streams,
         () -> {
           MessageReader.Reading reading =
-              reader.open(query, subscriptions, ApiAuthorizer.callerOf(ctx).shareOwner());
+              subscriptions.read(ApiAuthorizer.callerOf(ctx).shareOwner(), reader, query);
           try (Feed feed = reading.feed()) {
             HttpListener.stream(ctx, type);
             write(ctx, form, feed, new GapWatch(feed, wantsGaps), reading.cursor());

@@ -17,12 +17,14 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the verdicts on the success criteria. */
 final class SuccessCriteriaTest {
+  private static final SubmissionStats NO_SUBMISSIONS =
+      new SubmissionStats(0, 0, 0, Optional.empty(), 0, 0, 0);
 
   private static final NodeStatus STATUS =
       ApiSamples.status(List.of(ApiSamples.linked()), List.of());
   private static final Measured GOOD =
-      new Measured(0.4, 1_000, 0.04, 0.2, 3_000, 200_000, 120L << 20, SubmissionStats.NONE);
-  private static final Measured NONE = new Measured(0, 0, 0, 0, 0, 0, 1, SubmissionStats.NONE);
+      new Measured(0.4, 1_000, 0.04, 0.2, 3_000, 200_000, 120L << 20, NO_SUBMISSIONS);
+  private static final Measured NONE = new Measured(0, 0, 0, 0, 0, 0, 1, NO_SUBMISSIONS);
   private static final PollCounts NO_POLLS = new PollCounts(0, 0, -1, false);
   private static final Times STARTING = new Times(Duration.ofSeconds(1), Duration.ZERO);
 
@@ -34,7 +36,7 @@ final class SuccessCriteriaTest {
 
   @Test
   void everyCriterionCanBeMissed() {
-    Measured bad = new Measured(11, 1_000, 0.5, 61, 10, 100_000, 500L << 20, SubmissionStats.NONE);
+    Measured bad = new Measured(11, 1_000, 0.5, 61, 10, 100_000, 500L << 20, NO_SUBMISSIONS);
     assertThat(verdicts(bad, new PollCounts(1_000, 990, 121_000, false))).containsOnly("fail");
   }
 
@@ -47,8 +49,7 @@ final class SuccessCriteriaTest {
   /** A missing measurement must not count as a latency of zero. */
   @Test
   void quietPeriodIsNoPass() {
-    Measured quiet =
-        new Measured(0.4, 1_000, 0, 0, 3_000, 200_000, 120L << 20, SubmissionStats.NONE);
+    Measured quiet = new Measured(0.4, 1_000, 0, 0, 3_000, 200_000, 120L << 20, NO_SUBMISSIONS);
 
     assertThat(SuccessCriteria.of(quiet, STATUS, NO_POLLS, STARTING).criteria())
         .filteredOn(row -> List.of("SC-003", "SC-004").contains(row.code()))

@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
@@ -120,12 +121,12 @@ final class GrpcApiIT {
 
   @Test
   void rejectionWithoutRoomIsRefusedUnlessItMayBeCounted() {
-    node.store.subscribers().open("shop", 0).join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "shop", 0, 0, "").join();
     long position = client.submit(submission("one")).getSequence();
     var large =
         new Delivery(
             99, new TxId(1, 0, 0, 0), RejectionRows.MAX_BYTES, Instant.EPOCH, Optional.empty());
-    var filler = new Rejection("shop", large, new byte[0], "", 1, false);
+    var filler = new Rejection("shop", large, new byte[0], Optional.empty(), "", 1, false);
     node.store.rejections().add(filler, List.of(), Rejection.Cause.SET_ASIDE).join();
     var request = RejectMessageRequest.newBuilder().setSubscriber("shop").setPosition(position);
 

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -264,11 +265,12 @@ final class BatchRoutesIT {
     node.deliver(Stream.of("one", "two", "three").map(text -> text.getBytes(UTF_8)).toList());
     String query = "?subscriber=billing&after=0&limit=2";
     assertThat(read(query)).extracting(Read::text).containsExactly("one", "two");
-    assertThatThrownBy(() -> node.services().acknowledgements().acknowledge("billing", 3))
+    assertThatThrownBy(() ->
+            node.services().acknowledgements().acknowledge("billing", 3, OptionalLong.empty()))
         .as("the third was not sent")
         .isInstanceOf(ApiException.class);
 
-    node.services().acknowledgements().acknowledge("billing", 2);
+    node.services().acknowledgements().acknowledge("billing", 2, OptionalLong.empty());
 
     assertThat(read(query + "&wait=5")).extracting(Read::text).containsExactly("three");
     assertProblem(send(request(query + "&shared=true")), 400, "BAD_PARAMETER");

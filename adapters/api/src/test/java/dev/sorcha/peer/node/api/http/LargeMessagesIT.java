@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.support.TestKeys;
@@ -180,7 +181,7 @@ final class LargeMessagesIT {
                 "",
                 new EnvelopeHeader("scans", 1, 1, 0, 0, 1, 0),
                 List.of(new MessageBatch("", "", messages)),
-                new EnvelopeSigner(TestKeys.pair("mill")))
+                new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures()))
             .bytes());
     awaitPosition(messages.size());
   }

@@ -17,6 +17,7 @@ import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.schema.Content;
 import dev.sorcha.peer.node.api.schema.KnownValues;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.publishing.RequestChain;
@@ -120,8 +121,8 @@ final class OpenApiIT {
     node.core.answer(Input.StatusAsked.class, asked -> ApiSamples.offered(asked.id()));
     node.bury(ApiSamples.letter(1, "idle"));
     node.monitor.addEvent("peer-banned", "security", "warning", Map.of("peer", "x"));
-    node.store.subscribers().open("orders", 0).join();
-    node.store.subscribers().open("shop", 0, 0, "*").join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "orders", 0, 0, "").join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "shop", 0, 0, "*").join();
     var message = new MessageContent(ByteString.copyFromUtf8("5"), Map.of("till", "3"));
     node.topics
         .publish("stock", new MessageBatch("", "", List.of(message)), false, new RequestChain())

@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.facts.SubscriberVerdict;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.delivery.Rejection;
@@ -323,18 +324,18 @@ final class ReplayIT {
 
   /** Lets a subscriber's deliberate verdicts take half of the common room. */
   private void fillWithVerdicts(String subscriber) {
-    node.store.subscribers().open(subscriber, 0).join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, subscriber, 0, 0, "").join();
     var large =
         new Delivery(
             99, new TxId(1, 0, 0, 0), RejectionRows.MAX_BYTES / 2, Instant.EPOCH, Optional.empty());
-    var rejection = new Rejection(subscriber, large, new byte[0], "", 1, false);
+    var rejection = new Rejection(subscriber, large, new byte[0], Optional.empty(), "", 1, false);
     node.store.rejections().add(rejection, List.of(), Rejection.Cause.DELIBERATE).join();
   }
 
   @Test
   void verdictsThatNameNoCauseAreKeptBesideAValidatorThatHasFilledItsRoom() throws Exception {
     fillWithVerdicts("validator");
-    node.store.subscribers().open("billing", 0).join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "billing", 0, 0, "").join();
 
     for (String order : List.of("order 1", "order 2")) {
       post(BILLING + "/verdicts", "{'hash':'" + hashOf(order) + "','accepted':false}");
@@ -364,7 +365,7 @@ final class ReplayIT {
     node.store
         .rejections()
         .add(
-            new Rejection("billing", large, new byte[0], "", 1, false),
+            new Rejection("billing", large, new byte[0], Optional.empty(), "", 1, false),
             List.of(),
             Rejection.Cause.SET_ASIDE)
         .join();

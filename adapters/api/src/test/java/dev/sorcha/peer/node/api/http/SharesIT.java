@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
@@ -185,7 +186,7 @@ final class SharesIT {
 
   @Test
   void verdictOverGrpcCanSayThatItsHandlerGaveUp() throws Exception {
-    node.store.subscribers().open("billing", 0).join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "billing", 0, 0, "").join();
     var verdict =
         JudgeRequest.newBuilder().setSubscriber("billing").setHash(TxId.hash(ORDER).hex());
 
@@ -236,7 +237,7 @@ final class SharesIT {
     node.store
         .rejections()
         .add(
-            new Rejection("album", large, new byte[0], "", 1, false),
+            new Rejection("album", large, new byte[0], Optional.empty(), "", 1, false),
             List.of(),
             Rejection.Cause.SET_ASIDE)
         .join();

@@ -24,6 +24,7 @@ import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
@@ -91,7 +92,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class TopicsIT {
 
-  private static final EnvelopeSigner MILL = new EnvelopeSigner(TestKeys.pair("mill"));
+  private static final EnvelopeSigner MILL =
+      new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures());
   private static final String SHOP_TOKEN = TokenFile.newToken();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
@@ -207,7 +209,7 @@ final class TopicsIT {
     assertThat(messages.findValuesAsString("number")).containsExactly("1", "2", "3", "4");
     assertThat(messages.at("/0/headers/source").asString()).isEqualTo("Käse+3");
     assertThat(messages.at("/0/origin/id").asString())
-        .isEqualTo(new EnvelopeSigner(TestKeys.pair("self")).id().hex());
+        .isEqualTo(new EnvelopeSigner(TestKeys.pair("self"), new KnownSignatures()).id().hex());
     assertThat(awaitMessages("topics=stock.*&last=2", 2).findValuesAsString("text"))
         .containsExactly("5", "");
     assertThat(awaitMessages("since=1", 5)).hasSize(5);
@@ -261,7 +263,7 @@ final class TopicsIT {
 
   @Test
   void forgedAlteredForeignAndReplayedEnvelopesAreNoMessagesOfTheMember() throws Exception {
-    EnvelopeSigner guest = new EnvelopeSigner(TestKeys.pair("guest"));
+    EnvelopeSigner guest = new EnvelopeSigner(TestKeys.pair("guest"), new KnownSignatures());
     node.members.put(MILL.id(), new Origin(MILL.id(), "mill", Origin.Standing.MEMBER, true));
     node.members.put(guest.id(), new Origin(guest.id(), "guest", Origin.Standing.READ_ONLY, false));
     byte[] altered = envelope(MILL, "", 2, "level 4");
@@ -310,7 +312,7 @@ final class TopicsIT {
 
   @Test
   void operatorReleasesOnlyTheChosenWait() throws Exception {
-    EnvelopeSigner farm = new EnvelopeSigner(TestKeys.pair("farm"));
+    EnvelopeSigner farm = new EnvelopeSigner(TestKeys.pair("farm"), new KnownSignatures());
     node.members.put(MILL.id(), new Origin(MILL.id(), "mill", Origin.Standing.MEMBER, true));
     node.members.put(farm.id(), new Origin(farm.id(), "farm", Origin.Standing.MEMBER, true));
     for (int number : List.of(1, 4)) {
@@ -921,8 +923,7 @@ final class TopicsIT {
       try (Feed feed =
           restarted
               .services()
-              .messages()
-              .open(query, restarted.services().subscriptions(), ShareOwner.EMBEDDED)
+              .subscriptions().read(ShareOwner.EMBEDDED, restarted.services().messages(), query)
               .feed()) {
         assertThat(
                 feed.next(Duration.ofSeconds(30)).getFirst().message().orElseThrow().firstNumber())
@@ -975,7 +976,7 @@ final class TopicsIT {
 
   /** This node signs positions 1 and 3, and the member "mill" position 2. */
   private void storeForeignAndTrustedPrices() throws Exception {
-    var self = new EnvelopeSigner(TestKeys.pair("self")).id();
+    var self = new EnvelopeSigner(TestKeys.pair("self"), new KnownSignatures()).id();
     node.members.put(self, new Origin(self, "north", Origin.Standing.MEMBER, true));
     node.members.put(MILL.id(), new Origin(MILL.id(), "mill", Origin.Standing.MEMBER, true));
     publish("prices", "foreign");

@@ -100,7 +100,7 @@ public final class FeedReader {
   /** Acknowledges a sequence and returns whether the node has confirmed that. */
   public boolean acknowledge(String name, long sequence) {
     try {
-      return acknowledgements.acknowledge(name, sequence) >= sequence;
+      return acknowledgements.acknowledge(name, sequence, OptionalLong.empty()) >= sequence;
     } catch (ApiException refusal) {
       report(refusal);
       return false;

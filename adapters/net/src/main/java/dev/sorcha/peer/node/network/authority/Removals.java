@@ -155,11 +155,6 @@ public final class Removals {
     }
   }
 
-  /** The statement about this key, if there is one. */
-  public synchronized Optional<Removal> of(PeerId peer) {
-    return Optional.ofNullable(known.get(peer));
-  }
-
   /** All statements in the order of their arrival. */
   public synchronized List<Removal> all() {
     return List.copyOf(known.values());

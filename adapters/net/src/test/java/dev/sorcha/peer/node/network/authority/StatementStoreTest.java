@@ -114,7 +114,7 @@ final class StatementStoreTest {
     damaged.addRemovals(List.of(removal("stolen")));
 
     assertThat(open().all()).hasSize(2);
-    assertThat(open().removals().of(LAPTOP)).isPresent();
+    assertThat(open().removals().all()).anyMatch(it -> it.peer().equals(LAPTOP));
   }
 
   @Test

@@ -117,7 +117,7 @@ final class LinkCodecTest {
           new Frame.Trace.Told(ID, HopState.LACKS, Instant.EPOCH, AT, Optional.empty()),
           new Frame.Recon.Open(-1, 0, Long.MIN_VALUE, 7, Frame.Recon.WHOLE, 12, SYMBOL),
           new Frame.Recon.Symbols(1, 0, List.of()),
-          new Frame.Recon.Symbols(1, 32, List.of(Symbol.EMPTY, SYMBOL)),
+          new Frame.Recon.Symbols(1, 32, List.of(new Symbol(0, 0), SYMBOL)),
           new Frame.Recon.More(1, 64, Frame.Recon.MAX_SYMBOLS),
           new Frame.Recon.Found(1, List.of(new Announcement(ID, 3)), List.of(-1L, 5L), true, false),
           new Frame.Recon.Found(1, List.of(), List.of(), false, true),

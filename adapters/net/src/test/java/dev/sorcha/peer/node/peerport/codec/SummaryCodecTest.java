@@ -49,7 +49,7 @@ final class SummaryCodecTest {
   /** One frame of each kind, with every field set. */
   static final List<Frame> FRAMES =
       List.of(
-          new Frame.Summary.Ask(86_400_000, -1),
+          new Frame.Summary.Ask(86_400_000, -1, false),
           new Frame.Summary.Ask(1, 2, true),
           new Frame.Summary.Ages(1, 7, List.of(), Collections.nCopies(50, 255)),
           new Frame.Summary.Ages(1, 7, List.of(1L, -1L), List.of(0, 200)),

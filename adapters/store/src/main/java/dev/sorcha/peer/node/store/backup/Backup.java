@@ -66,18 +66,12 @@ public final class Backup {
   }
 
   /**
-   * Writes a backup as a folder.
+   * Writes a backup as a folder, and passes the size of each copied piece to {@code onCopied}.
    *
    * @param queueFile the database of transactions, wherever it is
    * @param target the new folder; it must not exist, or be empty
    * @throws StoreException if the backup fails, with the reason; the folder is empty again then
    */
-  public static BackupManifest write(Path dataDir, Path queueFile, Path target)
-      throws StoreException {
-    return write(dataDir, queueFile, target, _ -> {});
-  }
-
-  /** Writes a backup as a folder, and passes the size of each copied piece to {@code onCopied}. */
   public static BackupManifest write(
       Path dataDir, Path queueFile, Path target, LongConsumer onCopied) throws StoreException {
     return run(

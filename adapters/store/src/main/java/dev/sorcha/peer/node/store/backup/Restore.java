@@ -61,7 +61,7 @@ public final class Restore {
   }
 
   /**
-   * Restores a backup.
+   * Restores a backup, and passes the size of each copied piece to {@code onCopied}.
    *
    * @param backup a folder, or a file with a tar archive
    * @param dataDir the new folder; it must not exist, or be empty
@@ -69,12 +69,6 @@ public final class Restore {
    * @throws StoreException if the backup is damaged, unfinished or from a newer program, or if a
    *     file is in the way
    */
-  public static BackupManifest into(Path backup, Path dataDir, Path queueFile)
-      throws StoreException {
-    return into(backup, dataDir, queueFile, _ -> {});
-  }
-
-  /** Restores a backup, and passes the size of each copied piece to {@code onCopied}. */
   public static BackupManifest into(
       Path backup, Path dataDir, Path queueFile, LongConsumer onCopied) throws StoreException {
     if (Files.exists(backup) && !Files.isDirectory(backup)) {
@@ -89,11 +83,6 @@ public final class Restore {
 
   /** Restores a backup that is a folder. The clock decides where sequences continue. */
   public static BackupManifest fromFolder(
-      Path backup, Path dataDir, Path queueFile, InstantSource clock) throws StoreException {
-    return fromFolder(backup, dataDir, queueFile, clock, _ -> {});
-  }
-
-  private static BackupManifest fromFolder(
       Path backup, Path dataDir, Path queueFile, InstantSource clock, LongConsumer onCopied)
       throws StoreException {
     BackupManifest manifest = BackupManifest.read(backup);

@@ -117,12 +117,6 @@ public final class FolderCheck {
     this.isBackup = Files.exists(dataDir.resolve(BackupManifest.FILE));
   }
 
-  /** Examines only the files of the store, and the hashes of a backup. */
-  public static Result examine(Path dataDir, Path queueFile, Progress progress)
-      throws StoreException {
-    return examine(dataDir, queueFile, _ -> Map.of(), progress);
-  }
-
   /**
    * Examines a folder, or a file with the archive of a backup.
    *

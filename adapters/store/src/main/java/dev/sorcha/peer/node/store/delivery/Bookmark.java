@@ -8,6 +8,4 @@ package dev.sorcha.peer.node.store.delivery;
  *
  * @param position the last position of those envelopes
  */
-public record Bookmark(long sequence, long position) {
-  public static final Bookmark NONE = new Bookmark(0, 0);
-}
+public record Bookmark(long sequence, long position) {}

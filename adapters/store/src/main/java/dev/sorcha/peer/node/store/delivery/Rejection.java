@@ -24,17 +24,6 @@ public record Rejection(
     long rejectedAt,
     boolean isRetrying) {
 
-  /** A rejection without an origin. */
-  public Rejection(
-      String subscriber,
-      Delivery item,
-      byte[] indexEntry,
-      String reason,
-      long rejectedAt,
-      boolean isRetrying) {
-    this(subscriber, item, indexEntry, Optional.empty(), reason, rejectedAt, isRetrying);
-  }
-
   /**
    * How a rejection came about. This decides its share of the limits, and whether it is a fault.
    */

@@ -50,25 +50,11 @@ public final class SubscriberStore {
 
   /**
    * Opens the subscriber of this name, and creates it with the cursor {@code start} if needed. With
-   * 0, it starts at the oldest stored transaction.
-   *
-   * @return empty if {@link SubscriberRows#LIMIT} leaves no room
-   */
-  public CompletableFuture<Optional<Subscriber>> open(String name, long start) {
-    return open(name, start, start == 0 ? deliveries.first() - 1 : 0, "");
-  }
-
-  /**
-   * The same for transactions or messages.
+   * 0, it starts at the oldest stored transaction or message.
    *
    * @param prunedAtStart the last pruned one if it starts at the oldest; otherwise 0
+   * @return empty if {@link SubscriberRows#LIMIT} leaves no room
    */
-  public CompletableFuture<Optional<Subscriber>> open(
-      String name, long start, long prunedAtStart, String topics) {
-    return open(ShareOwner.EMBEDDED, name, start, prunedAtStart, topics);
-  }
-
-  /** The same for any application. */
   public CompletableFuture<Optional<Subscriber>> open(
       ShareOwner caller, String name, long start, long prunedAtStart, String topics) {
     return writer.edit(on -> SubscriberRows.open(on, caller, name, start, prunedAtStart, topics));
@@ -176,15 +162,10 @@ public final class SubscriberStore {
    * sink.
    *
    * @param reason reason of a rejection, or empty
+   * @param isAdvisory whether the verdict cannot stop the transaction's spread
    * @return whether any subscriber rejects the transaction; empty if there is no such transaction
    *     or subscriber
    */
-  public CompletableFuture<Optional<Boolean>> saveVerdict(
-      String subscriber, TxId id, boolean accepted, String reason) {
-    return saveVerdict(subscriber, id, accepted, reason, false);
-  }
-
-  /** The same, for a verdict that may be advisory: it then cannot stop the transaction's spread. */
   public CompletableFuture<Optional<Boolean>> saveVerdict(
       String subscriber, TxId id, boolean accepted, String reason, boolean isAdvisory) {
     LogReads.Known known;

@@ -34,6 +34,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -71,11 +72,11 @@ final class BackupTest {
   }
 
   private BackupManifest backUp() throws StoreException {
-    return Backup.write(data, data.resolve(TransactionStore.QUEUE_FILE), backup);
+    return Backup.write(data, data.resolve(TransactionStore.QUEUE_FILE), backup, _ -> {});
   }
 
   private void restore() throws StoreException {
-    Restore.into(backup, restored, restored.resolve(TransactionStore.QUEUE_FILE));
+    Restore.into(backup, restored, restored.resolve(TransactionStore.QUEUE_FILE), _ -> {});
   }
 
   private void refuses(String... words) {
@@ -92,7 +93,9 @@ final class BackupTest {
       open.store.save(new Change.Large.Stage(FILM.id(), index, Pieces.of(FILM, index)));
       assertThat(open.next()).isEqualTo(new Input.Staged(FILM.id(), index));
     }
-    open.store.save(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+    open.store.save(
+        new Change.Large.Keep(
+            FILM.id(), FILM.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
     assertThat(open.next()).isEqualTo(new Input.Kept(FILM.id()));
   }
 
@@ -121,7 +124,11 @@ final class BackupTest {
     restore();
 
     assertThat(
-            FolderCheck.examine(backup, backup.resolve(TransactionStore.QUEUE_FILE), (_, _) -> {})
+            FolderCheck.examine(
+                    backup,
+                    backup.resolve(TransactionStore.QUEUE_FILE),
+                    _ -> Map.of(),
+                    (_, _) -> {})
                 .problems())
         .extracting(FolderCheck.Problem::firstSequence)
         .containsExactly(3L);
@@ -136,7 +143,7 @@ final class BackupTest {
     try (OpenStore open = OpenStore.in(data)) {
       Transaction late = transaction("late");
       open.accept(late);
-      open.store.subscribers().open("app", 0).get();
+      open.subscribe("app", 0).get();
       open.store.subscribers().acknowledge("app", 2).get();
 
       BackupManifest manifest = backUp();
@@ -271,10 +278,11 @@ final class BackupTest {
   void queueFileMovesWithItsCompanions() throws Exception {
     backUp();
     Path elsewhere = root.resolve("disk/ledger");
-    Restore.into(backup, restored, elsewhere);
+    Restore.into(backup, restored, elsewhere, _ -> {});
     Path second = root.resolve("second");
-    Backup.write(restored, elsewhere, root.resolve("again"));
-    Restore.into(root.resolve("again"), second, second.resolve(TransactionStore.QUEUE_FILE));
+    Backup.write(restored, elsewhere, root.resolve("again"), _ -> {});
+    Restore.into(
+        root.resolve("again"), second, second.resolve(TransactionStore.QUEUE_FILE), _ -> {});
 
     assertThat(root.resolve("disk/ledger.log")).isNotEmptyDirectory();
     try (OpenStore open = OpenStore.in(second)) {
@@ -291,7 +299,7 @@ final class BackupTest {
     Files.writeString(leftover, "of an earlier node");
 
     assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(() -> Restore.into(backup, restored, root.resolve("disk/ledger")))
+        .isThrownBy(() -> Restore.into(backup, restored, root.resolve("disk/ledger"), _ -> {}))
         .withMessageContaining("already exists");
     assertThat(leftover).hasContent("of an earlier node");
   }

@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +48,10 @@ final class BackupUnderPruningTest {
         assertThat(open.answerTo(new Change.Large.Stage(body.id(), index, Pieces.of(body, index))))
             .isInstanceOf(Input.Staged.class);
       }
-      assertThat(open.answerTo(new Change.Large.Keep(body.id(), body.size(), ALICE)))
+      assertThat(
+              open.answerTo(
+                  new Change.Large.Keep(
+                      body.id(), body.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty())))
           .isInstanceOf(Input.Kept.class);
     }
   }
@@ -79,10 +84,11 @@ final class BackupUnderPruningTest {
       await().atMost(SOON).until(() -> open.store.firstSequence() > 11);
     }
 
-    long claimed = Backup.write(data, data.resolve(FileNames.QUEUE), backup).transactions();
+    long claimed =
+        Backup.write(data, data.resolve(FileNames.QUEUE), backup, _ -> {}).transactions();
 
     FolderCheck.Result read =
-        FolderCheck.examine(backup, backup.resolve(FileNames.QUEUE), (_, _) -> {});
+        FolderCheck.examine(backup, backup.resolve(FileNames.QUEUE), _ -> Map.of(), (_, _) -> {});
     assertThat(claimed).isBetween(10L, 19L).isEqualTo(read.transactions());
   }
 
@@ -115,10 +121,10 @@ final class BackupUnderPruningTest {
 
     assertThat(bodies).isEqualTo(2 * KEPT);
     FolderCheck.Result read =
-        FolderCheck.examine(backup, backup.resolve(FileNames.QUEUE), (_, _) -> {});
+        FolderCheck.examine(backup, backup.resolve(FileNames.QUEUE), _ -> Map.of(), (_, _) -> {});
     assertThat(read.problems()).isEmpty();
     assertThat(BackupManifest.read(backup).transactions()).isLessThanOrEqualTo(read.transactions());
-    Restore.into(backup, restored, restored.resolve(FileNames.QUEUE));
+    Restore.into(backup, restored, restored.resolve(FileNames.QUEUE), _ -> {});
     try (OpenStore open = OpenStore.in(restored)) {
       List<Delivery> deliveries = open.store.deliveriesAfter(open.store.firstSequence() - 1, 10);
       assertThat(deliveries).isNotEmpty();

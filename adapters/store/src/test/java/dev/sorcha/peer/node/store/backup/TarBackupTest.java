@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -121,7 +122,7 @@ final class TarBackupTest {
   void fileIsPrivateAndNeverOverwritten(boolean compressed) throws Exception {
     Path file = root.resolve("backups/monday.tar");
     Backup.writeArchive(data, queue, file, compressed, _ -> {});
-    Restore.into(file, disks, disks.resolve(TransactionStore.QUEUE_FILE));
+    Restore.into(file, disks, disks.resolve(TransactionStore.QUEUE_FILE), _ -> {});
 
     assertComplete(disks);
     assertThat(mode(file)).isEqualTo("rw-------");
@@ -157,8 +158,8 @@ final class TarBackupTest {
   void repackedBackupIsIntact(String folder) throws Exception {
     Path file = Files.write(root.resolve("repacked.tar"), repacked(folder));
 
-    assertThat(FolderCheck.examine(file, queue, (_, _) -> {}).problems()).isEmpty();
-    Restore.into(file, disks, disks.resolve(TransactionStore.QUEUE_FILE));
+    assertThat(FolderCheck.examine(file, queue, _ -> Map.of(), (_, _) -> {}).problems()).isEmpty();
+    Restore.into(file, disks, disks.resolve(TransactionStore.QUEUE_FILE), _ -> {});
 
     assertComplete(disks);
   }
@@ -171,7 +172,7 @@ final class TarBackupTest {
     Path file = root.resolve("monday.tar");
     Backup.writeArchive(data, queue, file, false, _ -> {});
 
-    Restore.into(file, disks, disks.resolve(TransactionStore.QUEUE_FILE));
+    Restore.into(file, disks, disks.resolve(TransactionStore.QUEUE_FILE), _ -> {});
 
     assertThat(disks.resolve("network/network/one")).hasContent("inner");
     assertThat(disks.resolve("network/api.key")).hasContent("outer");
@@ -260,7 +261,7 @@ final class TarBackupTest {
 
     refuses(stream, option, "unpack it first with 'tar -xf'");
     assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(() -> FolderCheck.examine(file, queue, (_, _) -> {}))
+        .isThrownBy(() -> FolderCheck.examine(file, queue, _ -> Map.of(), (_, _) -> {}))
         .withMessageContaining(option);
   }
 

@@ -48,7 +48,7 @@ final class CursorRecoveryTest {
     database = folder.resolve(TransactionStore.QUEUE_FILE);
     mark = folder.resolve(SequenceMark.FILE);
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("billing", 0).join();
+      open.subscribe("billing", 0).join();
       for (int i = 0; i < 10; i++) {
         open.accept(transaction("order " + i));
       }
@@ -130,7 +130,7 @@ final class CursorRecoveryTest {
   void rolledBackDatabaseGetsItsNewerSubscribersBack() throws Exception {
     Path old = Files.copy(database, folder.resolve("old"));
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("audit", 5).join();
+      open.subscribe("audit", 5).join();
     }
     Files.move(old, database, StandardCopyOption.REPLACE_EXISTING);
 
@@ -143,7 +143,7 @@ final class CursorRecoveryTest {
   void damagedOrDeletedWalOfAKilledNodeLosesNoSubscriber(boolean isDeleted, @TempDir Path killed)
       throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("audit", 5).join();
+      open.subscribe("audit", 5).join();
       open.settle();
       try (Stream<Path> files = Files.walk(folder)) {
         for (Path file : files.skip(1).toList()) {

@@ -28,7 +28,7 @@ final class RejectionRowsTest {
 
   private static Rejection rejection(String subscriber, long position, TxId id, int size) {
     var item = new Delivery(position, id, size, Instant.ofEpochMilli(5), Optional.empty());
-    return new Rejection(subscriber, item, new byte[0], "no number", 7, false);
+    return new Rejection(subscriber, item, new byte[0], Optional.empty(), "no number", 7, false);
   }
 
   private static boolean add(OpenStore open, long position, int size, Cause cause) {
@@ -40,7 +40,7 @@ final class RejectionRowsTest {
   void fullTableRefusesNewRejectionsUntilOneIsDiscarded() throws Exception {
     int count = 16;
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("shop", 0).join();
+      open.subscribe("shop", 0).join();
       for (int position = 1; position <= count; position++) {
         assertThat(add(open, position, RejectionRows.MAX_BYTES / count, Cause.SET_ASIDE)).isTrue();
       }
@@ -50,7 +50,7 @@ final class RejectionRowsTest {
 
       assertThat(open.store.rejections().discard("shop", List.of(1L, 50L)).join()).isEqualTo(1);
       assertThat(add(open, 99, 1, Cause.GAVE_UP)).as("beyond its share of the limit").isFalse();
-      open.store.subscribers().open("billing", 0).join();
+      open.subscribe("billing", 0).join();
       Rejection other = rejection("billing", 1, new TxId(0, 1, 0, 0), 1);
       assertThat(open.store.rejections().add(other, List.of(), Cause.GAVE_UP).join())
           .as("of another subscriber")
@@ -75,7 +75,7 @@ final class RejectionRowsTest {
   void rejectionsBeyondAnOriginsShareAreCountedUntilAllAreDiscarded(int share, int size)
       throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("shop", 0).join();
+      open.subscribe("shop", 0).join();
       for (int position = 1; position <= share; position++) {
         assertThat(addOrCount(open, 1, position, size)).isTrue();
       }
@@ -104,7 +104,7 @@ final class RejectionRowsTest {
       throws Exception {
     int origins = CountedRejectionRows.MAX_ORIGINS + 3;
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("shop", 0).join();
+      open.subscribe("shop", 0).join();
       add(open, 9_999, RejectionRows.MAX_BYTES, Cause.SET_ASIDE);
       for (int origin = 1; origin <= origins; origin++) {
         assertThat(addOrCount(open, origin, origin, 1)).isFalse();
@@ -118,7 +118,7 @@ final class RejectionRowsTest {
               new CountedRejections("shop", Optional.of(origin(1)), 2, 1, 500, 7));
 
       open.store.subscribers().remove("shop").join();
-      open.store.subscribers().open("shop", 0).join();
+      open.subscribe("shop", 0).join();
       assertThat(open.store.rejections().counted()).isEmpty();
     }
   }
@@ -126,7 +126,7 @@ final class RejectionRowsTest {
   @Test
   void repeatedRejectionIsKeptOnceAndItsRetrySurvivesARestart() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("shop", 0).join();
+      open.subscribe("shop", 0).join();
       add(open, 5, 3, Cause.SET_ASIDE);
       add(open, 5, 3, Cause.SET_ASIDE);
       open.store.rejections().retry("shop", List.of()).join();
@@ -142,7 +142,7 @@ final class RejectionRowsTest {
   void retryThatWasRejectedAgainIsNotResolvedByItsAcknowledgement() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       var rejections = open.store.rejections();
-      open.store.subscribers().open("shop", 0).join();
+      open.subscribe("shop", 0).join();
       add(open, 5, 3, Cause.SET_ASIDE);
       rejections.retry("shop", List.of(5L)).join();
       Rejection first = rejections.nextRetry("shop", 0).orElseThrow();
@@ -161,7 +161,7 @@ final class RejectionRowsTest {
     try (OpenStore open = OpenStore.in(folder)) {
       var rejections = open.store.rejections();
       for (String name : List.of("shop", "billing")) {
-        open.store.subscribers().open(name, 0).join();
+        open.subscribe(name, 0).join();
         rejections.add(rejection(name, 5, id, 3), List.of(new byte[3]), Cause.SET_ASIDE).join();
       }
 
@@ -176,8 +176,8 @@ final class RejectionRowsTest {
   @Test
   void deliberateVerdictsOfAllSubscribersLeaveHalfOfTheRoomForFailures() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("shop", 0).join();
-      open.store.subscribers().open("billing", 0).join();
+      open.subscribe("shop", 0).join();
+      open.subscribe("billing", 0).join();
       add(open, 1, RejectionRows.MAX_BYTES / 2, Cause.DELIBERATE);
       Rejection other = rejection("billing", 1, new TxId(0, 1, 0, 0), 1);
 
@@ -191,8 +191,7 @@ final class RejectionRowsTest {
     int half = RejectionRows.MAX_BYTES / 2;
     try (OpenStore open = OpenStore.in(folder)) {
       var rejections = open.store.rejections();
-      List.of("shop", "billing", "audit")
-          .forEach(it -> open.store.subscribers().open(it, 0).join());
+      List.of("shop", "billing", "audit").forEach(it -> open.subscribe(it, 0).join());
       Rejection second = rejection("billing", 1, new TxId(0, 1, 0, 0), half);
       Rejection third = rejection("audit", 1, new TxId(0, 2, 0, 0), 1);
 
@@ -210,7 +209,7 @@ final class RejectionRowsTest {
   @Test
   void failureBecomesADeliberateVerdictOnlyThroughARetry() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("shop", 0).join();
+      open.subscribe("shop", 0).join();
       add(open, 1, 1, Cause.SET_ASIDE);
       add(open, 1, 1, Cause.DELIBERATE);
       assertThat(open.store.rejections().failures()).isEqualTo(Map.of("shop", 1));
@@ -224,8 +223,8 @@ final class RejectionRowsTest {
   @Test
   void validatorOfAnotherApplicationKeepsItsShareOfVerdicts() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("shop", 0).join();
-      open.store.subscribers().open("billing", 0).join();
+      open.subscribe("shop", 0).join();
+      open.subscribe("billing", 0).join();
       add(open, 1, RejectionRows.MAX_BYTES / 2, Cause.DELIBERATE);
       Rejection other = rejection("billing", 1, new TxId(0, 1, 0, 0), 1);
       var erp = new ShareOwner("erp", false);
@@ -240,7 +239,7 @@ final class RejectionRowsTest {
   @Test
   void skipsHaveALimitedReserveBeyondAllShares() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      open.store.subscribers().open("shop", 0).join();
+      open.subscribe("shop", 0).join();
       open.store.subscribers().open(new ShareOwner("erp", true), "billing", 0, 0, "").join();
       add(open, 1, 192 << 20, Cause.SET_ASIDE);
       Rejection other = rejection("billing", 1, new TxId(0, 1, 0, 0), 1);

@@ -21,7 +21,7 @@ final class SubscribersTest {
   @Test
   void cursorSurvivesARestart() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      answer(open.store.subscribers().open("billing", 7));
+      answer(open.subscribe("billing", 7));
       assertThat(answer(open.store.subscribers().acknowledge("billing", 9)))
           .isEqualTo(OptionalLong.of(9));
     }
@@ -32,16 +32,14 @@ final class SubscribersTest {
             assertThat(kept.name()).isEqualTo("billing");
             assertThat(kept.acknowledged()).isEqualTo(9);
           });
-      assertThat(answer(open.store.subscribers().open("billing", 0)))
-          .map(Subscriber::acknowledged)
-          .contains(9L);
+      assertThat(answer(open.subscribe("billing", 0))).map(Subscriber::acknowledged).contains(9L);
     }
   }
 
   @Test
   void cursorMovesOnlyForward() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      answer(open.store.subscribers().open("billing", 7));
+      answer(open.subscribe("billing", 7));
 
       assertThat(answer(open.store.subscribers().acknowledge("billing", 9)))
           .isEqualTo(OptionalLong.of(9));
@@ -55,14 +53,14 @@ final class SubscribersTest {
   void limitsTheNumberOfSubscribers() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       for (int i = 0; i < TransactionStore.MAX_SUBSCRIBERS; i++) {
-        assertThat(answer(open.store.subscribers().open("s" + i, 0))).isPresent();
+        assertThat(answer(open.subscribe("s" + i, 0))).isPresent();
       }
 
-      assertThat(answer(open.store.subscribers().open("more", 0))).isEqualTo(Optional.empty());
-      assertThat(answer(open.store.subscribers().open("s0", 0))).isPresent();
+      assertThat(answer(open.subscribe("more", 0))).isEqualTo(Optional.empty());
+      assertThat(answer(open.subscribe("s0", 0))).isPresent();
       assertThat(answer(open.store.subscribers().remove("s0"))).isTrue();
       assertThat(answer(open.store.subscribers().remove("s0"))).isFalse();
-      assertThat(answer(open.store.subscribers().open("more", 0))).isPresent();
+      assertThat(answer(open.subscribe("more", 0))).isPresent();
     }
   }
 
@@ -70,7 +68,7 @@ final class SubscribersTest {
   @Test
   void failedEditDoesNotStopTransactions() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      answer(open.store.subscribers().open("billing", 0));
+      answer(open.subscribe("billing", 0));
       open.run(
           "CREATE TRIGGER no BEFORE UPDATE ON subscribers BEGIN SELECT RAISE(ABORT, 'told to');"
               + " END");

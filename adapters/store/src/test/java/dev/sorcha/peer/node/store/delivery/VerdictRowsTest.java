@@ -28,16 +28,18 @@ final class VerdictRowsTest {
   void oneRejectionIsEnoughAndMayBeRevised() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       keep(open);
-      answer(open.store.subscribers().open("billing", 0));
-      answer(open.store.subscribers().open("validator", 0));
+      answer(open.subscribe("billing", 0));
+      answer(open.subscribe("validator", 0));
 
-      assertThat(answer(open.store.subscribers().saveVerdict("billing", ONE.id(), true, "")))
+      assertThat(answer(open.store.subscribers().saveVerdict("billing", ONE.id(), true, "", false)))
           .contains(false);
       assertThat(
               answer(
-                  open.store.subscribers().saveVerdict("validator", ONE.id(), false, "no account")))
+                  open.store
+                      .subscribers()
+                      .saveVerdict("validator", ONE.id(), false, "no account", false)))
           .contains(true);
-      assertThat(answer(open.store.subscribers().saveVerdict("billing", ONE.id(), true, "")))
+      assertThat(answer(open.store.subscribers().saveVerdict("billing", ONE.id(), true, "", false)))
           .contains(true);
       assertThat(open.store.subscribers().verdicts(ONE.id()))
           .extracting(
@@ -45,7 +47,8 @@ final class VerdictRowsTest {
           .containsExactly(tuple("billing", true, ""), tuple("validator", false, "no account"));
       assertThat(open.storedState().rejected()).containsExactly(ONE.id());
 
-      assertThat(answer(open.store.subscribers().saveVerdict("validator", ONE.id(), true, "")))
+      assertThat(
+              answer(open.store.subscribers().saveVerdict("validator", ONE.id(), true, "", false)))
           .contains(false);
       assertThat(open.storedState().rejected()).isEmpty();
     }
@@ -55,8 +58,8 @@ final class VerdictRowsTest {
   void reportsAVerdictAfterItsCommit() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       keep(open);
-      answer(open.store.subscribers().open("validator", 0));
-      answer(open.store.subscribers().saveVerdict("validator", ONE.id(), false, "why"));
+      answer(open.subscribe("validator", 0));
+      answer(open.store.subscribers().saveVerdict("validator", ONE.id(), false, "why", false));
 
       assertThat(open.next())
           .isEqualTo(new Input.Judged(ONE.id(), 3, "validator", false, "why", true));
@@ -66,11 +69,14 @@ final class VerdictRowsTest {
   @Test
   void refusesAVerdictWithoutTransactionOrSubscriber() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
-      answer(open.store.subscribers().open("validator", 0));
-      assertThat(answer(open.store.subscribers().saveVerdict("validator", ONE.id(), false, "why")))
+      answer(open.subscribe("validator", 0));
+      assertThat(
+              answer(
+                  open.store.subscribers().saveVerdict("validator", ONE.id(), false, "why", false)))
           .isEmpty();
       keep(open);
-      assertThat(answer(open.store.subscribers().saveVerdict("nobody", ONE.id(), false, "why")))
+      assertThat(
+              answer(open.store.subscribers().saveVerdict("nobody", ONE.id(), false, "why", false)))
           .isEmpty();
     }
   }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.RetentionLimits;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.log.LogFiles;
@@ -99,7 +100,7 @@ final class LowDiskTest {
   @Test
   void entriesOfTheOutboxStayAfterTheDiskWasLow() throws Exception {
     open(ORDINARY);
-    store.subscribers().open("app", 0).get();
+    store.subscribers().open(ShareOwner.EMBEDDED, "app", 0, 0, "").get();
     for (int i = 1; i <= 6; i++) {
       assertThat(save(new Change.Accept(body(i)))).isInstanceOf(Input.Accepted.class);
     }

@@ -7,6 +7,8 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.facts.ShareOwner;
+import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
@@ -22,8 +24,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -229,5 +233,11 @@ public final class OpenStore implements AutoCloseable {
   @Override
   public void close() {
     store.close();
+  }
+
+  /** Opens a subscriber of transactions, as the API does. */
+  public CompletableFuture<Optional<Subscriber>> subscribe(String name, long start) {
+    long pruned = start == 0 ? store.firstSequence() - 1 : 0;
+    return store.subscribers().open(ShareOwner.EMBEDDED, name, start, pruned, "");
   }
 }

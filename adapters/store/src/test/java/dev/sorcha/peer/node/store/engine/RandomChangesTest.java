@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Transaction;
@@ -23,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -125,7 +127,8 @@ final class RandomChangesTest {
     }
     long stage = open.store.staging().newStage();
     open.store.staging().stage(stage, 0, Chunk.allOf(body)).get();
-    Input answer = open.answerTo(new Change.Large.Accept(body.id(), body.size(), stage));
+    Input answer =
+        open.answerTo(new Change.Large.Accept(body.id(), body.size(), stage, OutboxAccount.NONE));
     open.store.staging().dropStage(stage);
     return answer;
   }
@@ -137,7 +140,9 @@ final class RandomChangesTest {
     for (int index = 0; index < Chunk.countOf(body.size()); index++) {
       open.answerTo(new Change.Large.Stage(body.id(), index, Pieces.of(body, index)));
     }
-    return open.answerTo(new Change.Large.Keep(body.id(), body.size(), ALICE));
+    return open.answerTo(
+        new Change.Large.Keep(
+            body.id(), body.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
   }
 
   private void assertPending(OpenStore open) throws StoreException {

@@ -116,7 +116,7 @@ final class StoreRemediesTest {
       Files.writeString(folder.resolve(name), name);
     }
     Path backup = folder.resolve("backup");
-    Backup.write(folder, queue, backup);
+    Backup.write(folder, queue, backup, _ -> {});
     Path restored = Files.createDirectory(folder.resolve("restored"));
     Path unfinished = Files.createFile(restored.resolve(FileNames.UNFINISHED_RESTORE));
     assertThatExceptionOfType(StoreException.class)
@@ -124,7 +124,7 @@ final class StoreRemediesTest {
         .withMessageContaining("empty it, and restore again");
 
     Files.delete(unfinished);
-    Restore.into(backup, restored, restored.resolve(TransactionStore.QUEUE_FILE));
+    Restore.into(backup, restored, restored.resolve(TransactionStore.QUEUE_FILE), _ -> {});
 
     try (DataDirectory held = DataDirectory.open(restored);
         OpenStore open = OpenStore.in(held.path())) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.Delivery;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +66,9 @@ final class LargeStoreTest {
     try (OpenStore open = OpenStore.in(folder)) {
       stageFromAPeer(open, COUNT);
       assertThat(open.store.find(FILM.id())).isEmpty();
-      open.store.save(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+      open.store.save(
+          new Change.Large.Keep(
+              FILM.id(), FILM.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
       assertThat(open.next()).isEqualTo(new Input.Kept(FILM.id()));
     }
     try (OpenStore open = OpenStore.in(folder)) {
@@ -84,13 +88,17 @@ final class LargeStoreTest {
   void dropsAnIncompleteBody() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       stageFromAPeer(open, COUNT - 1);
-      open.store.save(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+      open.store.save(
+          new Change.Large.Keep(
+              FILM.id(), FILM.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
       assertThat(open.next()).isInstanceOf(Input.SaveFailed.class);
     }
     try (OpenStore open = OpenStore.in(folder)) {
       assertThat(open.store.lastSequence()).isZero();
       stageFromAPeer(open, COUNT);
-      open.store.save(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+      open.store.save(
+          new Change.Large.Keep(
+              FILM.id(), FILM.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
       assertThat(open.next()).isEqualTo(new Input.Kept(FILM.id()));
     }
   }
@@ -102,7 +110,8 @@ final class LargeStoreTest {
 
       Input answer =
           open.answerTo(
-              new Change.Large.Keep(FILM.id(), FILM.size(), ALICE, Change.Purpose.REPAIR));
+              new Change.Large.Keep(
+                  FILM.id(), FILM.size(), ALICE, Change.Purpose.REPAIR, Optional.empty()));
 
       assertThat(answer).isInstanceOf(Input.SaveFailed.class);
       assertThat(open.store.deliveriesAfter(0, 10)).isEmpty();
@@ -121,7 +130,9 @@ final class LargeStoreTest {
       open.store.save(new Change.Large.Unstage(FILM.id()));
       await().until(() -> files().isEmpty());
       stageFromAPeer(open, COUNT);
-      open.store.save(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+      open.store.save(
+          new Change.Large.Keep(
+              FILM.id(), FILM.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
       assertThat(open.next()).isEqualTo(new Input.Kept(FILM.id()));
       assertThat(open.store.find(FILM.id())).contains(FILM);
     }
@@ -152,7 +163,9 @@ final class LargeStoreTest {
           open.store.save(new Change.Large.Stage(film.id(), index, Pieces.of(film, index)));
           assertThat(open.next()).isEqualTo(new Input.Staged(film.id(), index));
         }
-        open.store.save(new Change.Large.Keep(film.id(), film.size(), ALICE));
+        open.store.save(
+            new Change.Large.Keep(
+                film.id(), film.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
         assertThat(open.next()).isEqualTo(new Input.Kept(film.id()));
       }
       await().until(() -> files().size() == 2);
@@ -169,7 +182,7 @@ final class LargeStoreTest {
     try (OpenStore open = OpenStore.in(folder, small)) {
       open.keep(Pieces.body(5, 2), ALICE);
       long stage = stageFromAnApplication(open);
-      open.store.save(new Change.Large.Accept(FILM.id(), FILM.size(), stage));
+      open.store.save(new Change.Large.Accept(FILM.id(), FILM.size(), stage, OutboxAccount.NONE));
       assertThat(open.next()).isEqualTo(new Input.Accepted(FILM.id(), 2, true));
       open.store.staging().dropStage(stage);
       for (int seed = 3; seed < 15; seed++) {
@@ -190,7 +203,9 @@ final class LargeStoreTest {
   void neverServesADamagedChunkAndSetsItsFileAside() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       stageFromAPeer(open, COUNT);
-      open.store.save(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+      open.store.save(
+          new Change.Large.Keep(
+              FILM.id(), FILM.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
       assertThat(open.next()).isEqualTo(new Input.Kept(FILM.id()));
     }
     damage(3);
@@ -212,7 +227,9 @@ final class LargeStoreTest {
   void onlyTheNewestChunksComeFromMemory() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       stageFromAPeer(open, COUNT);
-      open.answerTo(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+      open.answerTo(
+          new Change.Large.Keep(
+              FILM.id(), FILM.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
       damage(3);
       assertThat(open.store.chunk(FILM.id(), 3)).contains(Pieces.of(FILM, 3));
 
@@ -227,7 +244,9 @@ final class LargeStoreTest {
   void keepsLargeBodiesWhenTheLogIsMissing() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       stageFromAPeer(open, COUNT);
-      open.store.save(new Change.Large.Keep(FILM.id(), FILM.size(), ALICE));
+      open.store.save(
+          new Change.Large.Keep(
+              FILM.id(), FILM.size(), ALICE, Change.Purpose.DELIVERY, Optional.empty()));
       assertThat(open.next()).isEqualTo(new Input.Kept(FILM.id()));
     }
     Path log = LogFiles.folderOf(folder.resolve(TransactionStore.QUEUE_FILE));
@@ -253,7 +272,7 @@ final class LargeStoreTest {
   void releasedLargeSubmissionKeepsItsBody() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       long stage = stageFromAnApplication(open);
-      open.store.save(new Change.Large.Accept(FILM.id(), FILM.size(), stage));
+      open.store.save(new Change.Large.Accept(FILM.id(), FILM.size(), stage, OutboxAccount.NONE));
       assertThat(open.next()).isEqualTo(new Input.Accepted(FILM.id(), 1, true));
       open.store.staging().dropStage(stage);
       assertThat(open.store.status().queuedBytes()).isEqualTo(FILM.size());
@@ -269,10 +288,10 @@ final class LargeStoreTest {
   void sameLargeBodyAgainIsTheSameTransaction() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       long first = stageFromAnApplication(open);
-      open.store.save(new Change.Large.Accept(FILM.id(), FILM.size(), first));
+      open.store.save(new Change.Large.Accept(FILM.id(), FILM.size(), first, OutboxAccount.NONE));
       assertThat(open.next()).isEqualTo(new Input.Accepted(FILM.id(), 1, true));
       long second = stageFromAnApplication(open);
-      open.store.save(new Change.Large.Accept(FILM.id(), FILM.size(), second));
+      open.store.save(new Change.Large.Accept(FILM.id(), FILM.size(), second, OutboxAccount.NONE));
       assertThat(open.next()).isEqualTo(new Input.Accepted(FILM.id(), 1, false));
       open.store.staging().dropStage(second);
       open.store.staging().dropStage(first);

@@ -50,7 +50,7 @@ final class SalvageTest {
         open.accept(own(i));
       }
       open.keep(transaction("a peer's"), ALICE);
-      open.store.subscribers().open("app", 7).get();
+      open.subscribe("app", 7).get();
     }
     sound = Files.readAllBytes(file);
   }

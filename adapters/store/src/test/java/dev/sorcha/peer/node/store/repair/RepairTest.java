@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.Gap;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
@@ -84,7 +86,9 @@ final class RepairTest {
     Transaction large = body(seed, (1 << 20) + 1);
     long stage = open.store.staging().newStage();
     open.store.staging().stage(stage, 0, Chunk.allOf(large)).join();
-    assertThat(open.answerTo(new Change.Large.Accept(large.id(), large.size(), stage)))
+    assertThat(
+            open.answerTo(
+                new Change.Large.Accept(large.id(), large.size(), stage, OutboxAccount.NONE)))
         .isInstanceOf(Input.Accepted.class);
     open.store.staging().dropStage(stage);
     return large;
@@ -311,7 +315,8 @@ final class RepairTest {
   }
 
   private List<String> problems() throws StoreException {
-    return FolderCheck.examine(folder, folder.resolve(TransactionStore.QUEUE_FILE), (_, _) -> {})
+    return FolderCheck.examine(
+            folder, folder.resolve(TransactionStore.QUEUE_FILE), _ -> Map.of(), (_, _) -> {})
         .problems()
         .stream()
         .map(it -> it.file().getFileName() + " " + it.firstSequence() + "-" + it.lastSequence())

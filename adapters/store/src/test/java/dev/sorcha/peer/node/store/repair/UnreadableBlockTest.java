@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,7 +90,9 @@ final class UnreadableBlockTest {
   }
 
   private static List<Problem> problemsOf(Path checked) throws StoreException {
-    return FolderCheck.examine(checked, checked.resolve(FileNames.QUEUE), (_, _) -> {}).problems();
+    return FolderCheck.examine(
+            checked, checked.resolve(FileNames.QUEUE), _ -> Map.of(), (_, _) -> {})
+        .problems();
   }
 
   private static void submitAllAgainAndOneMore(OpenStore open) throws Exception {
@@ -172,7 +175,7 @@ final class UnreadableBlockTest {
     disk.spoil(segment(1), 5_000);
     Path backup = root.resolve("backup");
 
-    Backup.write(folder, queue(), backup);
+    Backup.write(folder, queue(), backup, _ -> {});
 
     assertThat(problemsOf(backup))
         .extracting(Problem::firstSequence, Problem::lastSequence)

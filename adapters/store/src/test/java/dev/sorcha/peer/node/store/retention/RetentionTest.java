@@ -283,7 +283,7 @@ final class RetentionTest {
     try (OpenStore open = open(StoreConfig.DEFAULT)) {
       open.accept(OWN);
       passes(open, DAY.multipliedBy(8));
-      open.store.subscribers().open("app", 0).get();
+      open.subscribe("app", 0).get();
 
       open.store.save(new Change.Release(OWN.id()));
       open.settle();
@@ -312,7 +312,7 @@ final class RetentionTest {
   @Test
   void keepsUnacknowledgedBodiesBeyondTheirAge() throws Exception {
     try (OpenStore open = open(StoreConfig.DEFAULT)) {
-      open.store.subscribers().open("app", 0).get();
+      open.subscribe("app", 0).get();
       open.keep(PEERS, ALICE);
       passes(open, HOUR.multipliedBy(3));
       passes(open, HOUR);
@@ -328,8 +328,8 @@ final class RetentionTest {
   @Test
   void suspendsAStoppedSubscriberWhenSpaceIsNeeded() throws Exception {
     try (OpenStore open = open(OpenStore.bounded(10_000, 1_000))) {
-      open.store.subscribers().open("stopped", 2).get();
-      open.store.subscribers().open("reading", 0).get();
+      open.subscribe("stopped", 2).get();
+      open.subscribe("reading", 0).get();
       for (int i = 1; i <= 9; i++) {
         open.keep(body(i), ALICE);
       }
@@ -376,7 +376,7 @@ final class RetentionTest {
   @Test
   void resumesASubscriberThatHadReadOn() throws Exception {
     try (OpenStore open = open(OpenStore.bounded(10_000, 1_000))) {
-      open.store.subscribers().open("slow", 0).get();
+      open.subscribe("slow", 0).get();
       for (int i = 1; i <= 12; i++) {
         open.store.save(new Change.Keep(body(i), ALICE));
       }

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -260,13 +261,13 @@ final class UpgradeTest {
 
   @Test
   void checkReadsTheTransactionsOfAnOldDatabase() throws Exception {
-    FolderCheck.Result intact = FolderCheck.examine(folder, queue, (_, _) -> {});
+    FolderCheck.Result intact = FolderCheck.examine(folder, queue, _ -> Map.of(), (_, _) -> {});
     assertThat(intact.transactions()).isEqualTo(ReleasedData.deliveries().size());
     assertThat(intact.problems()).isEmpty();
 
     damageBody(7);
 
-    assertThat(FolderCheck.examine(folder, queue, (_, _) -> {}).problems())
+    assertThat(FolderCheck.examine(folder, queue, _ -> Map.of(), (_, _) -> {}).problems())
         .extracting(FolderCheck.Problem::firstSequence)
         .containsExactly(7L);
   }

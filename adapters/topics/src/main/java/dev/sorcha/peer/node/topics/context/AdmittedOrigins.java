@@ -13,8 +13,6 @@ import java.util.function.Function;
  */
 public record AdmittedOrigins(boolean areKnown, Function<Set<String>, List<PeerId>> named) {
 
-  public static final AdmittedOrigins UNKNOWN = new AdmittedOrigins(false, _ -> List.of());
-
   public boolean hasName(String name) {
     return !named.apply(Set.of(name)).isEmpty();
   }

@@ -32,10 +32,6 @@ public final class EnvelopeSigner {
   /** Parsed on first use, so that a node without topics does not load the library. */
   private @Nullable AsymmetricKeyParameter parsed;
 
-  public EnvelopeSigner(KeyPair pair) {
-    this(pair, new KnownSignatures());
-  }
-
   /**
    * @param known gets the envelopes that it signs
    */

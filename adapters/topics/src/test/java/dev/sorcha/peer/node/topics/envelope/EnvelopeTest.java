@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class EnvelopeTest {
 
-  private static final EnvelopeSigner MILL = new EnvelopeSigner(TestKeys.pair("mill"));
+  private static final EnvelopeSigner MILL =
+      new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures());
   private static final EnvelopeHeader HEADER =
       new EnvelopeHeader(
           "stock.eu", 0x0123456789abcdefL, 3, 7, 41, 1_767_225_600_000L, 1_767_225_599_000L);
@@ -101,7 +102,8 @@ final class EnvelopeTest {
     KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
     generator.initialize(bits);
     KeyPair pair = generator.generateKeyPair();
-    return Envelope.seal("acme", HEADER, BATCHES, new EnvelopeSigner(pair)).bytes();
+    return Envelope.seal("acme", HEADER, BATCHES, new EnvelopeSigner(pair, new KnownSignatures()))
+        .bytes();
   }
 
   @ParameterizedTest
@@ -246,7 +248,7 @@ final class EnvelopeTest {
 
   @Test
   void signerRecognisesOnlyTheExactBytesThatItHasMade() throws Exception {
-    var signer = new EnvelopeSigner(TestKeys.pair("mill"));
+    var signer = new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures());
     assertThat(signer.knownSignatures().take(Transaction.of(sealed)))
         .as("made by another signer with this key")
         .isFalse();

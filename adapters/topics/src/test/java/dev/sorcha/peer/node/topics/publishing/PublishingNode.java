@@ -21,6 +21,7 @@ import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.order.Origin;
@@ -66,7 +67,7 @@ final class PublishingNode implements AutoCloseable {
             StoreConfig.DEFAULT,
             _ -> {},
             committed::addAll);
-    var signer = new EnvelopeSigner(TestKeys.pair(key));
+    var signer = new EnvelopeSigner(TestKeys.pair(key), new KnownSignatures());
     var context =
         new TopicContext(
             folder,
@@ -82,7 +83,7 @@ final class PublishingNode implements AutoCloseable {
             new SplittableRandom(seed),
             TopicSettings.DEFAULT.maxWait(),
             WINDOW,
-            AdmittedOrigins.UNKNOWN,
+            new AdmittedOrigins(false, _ -> List.of()),
             PriorityTopics.NONE);
     publisher =
         new Publisher(

@@ -8,7 +8,6 @@ import dev.sorcha.peer.node.api.service.Backend;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.HashPrefix;
 import dev.sorcha.peer.node.api.service.Ids;
-import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
@@ -57,30 +56,19 @@ public final class MessageReader {
   }
 
   /**
-   * Opens a feed.
+   * Opens the feed of a reader that keeps its own cursor.
    *
-   * @throws ApiException with CURSOR_TOO_OLD, CURSOR_AHEAD, or an error of {@link NamedFeeds}
+   * @throws ApiException with CURSOR_TOO_OLD or CURSOR_AHEAD
    */
-  public Reading open(MessageQuery query, NamedFeeds subscriptions, ShareOwner caller) {
-    requireKnownSigners(query.selection());
-    MessageRows rows = rows(query.selection());
-    long start = rows.cursorOf(query.start());
-    if (query.subscriber().isEmpty() && query.sharing().isEmpty()) {
-      if (query.start() instanceof StartPoint.After(long position, String id) && !id.isEmpty()) {
-        requireSameHistory(
-            position,
-            HashPrefix.parse(id).orElseGet(() -> new HashPrefix(Ids.transaction(id).hex())));
-      }
-      boolean isChosen =
-          query.start() instanceof StartPoint.Since || query.start() instanceof StartPoint.Last;
-      return new Reading(rows.feed(start, isChosen), OptionalLong.of(start));
+  public Reading open(MessageRows rows, StartPoint start) {
+    long cursor = rows.cursorOf(start);
+    if (start instanceof StartPoint.After(long position, String id) && !id.isEmpty()) {
+      requireSameHistory(
+          position,
+          HashPrefix.parse(id).orElseGet(() -> new HashPrefix(Ids.transaction(id).hex())));
     }
-    String name = query.subscriber().orElse("");
-    Feed feed =
-        query.sharing().isPresent()
-            ? subscriptions.join(caller, rows, name, OptionalLong.of(start), query.sharing().get())
-            : subscriptions.begin(caller, rows, name, OptionalLong.of(start), query.window());
-    return new Reading(feed, OptionalLong.empty());
+    boolean isChosen = start instanceof StartPoint.Since || start instanceof StartPoint.Last;
+    return new Reading(rows.feed(cursor, isChosen), OptionalLong.of(cursor));
   }
 
   /** A subscriber with a mistyped name would silently pass over the messages that it needs. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The messages of some topics, as a source for subscribers and for readers with a cursor. */
-final class MessageRows extends RowSource {
+public final class MessageRows extends RowSource {
 
   private final DeliveryReader reader;
   private final TopicIndex index;

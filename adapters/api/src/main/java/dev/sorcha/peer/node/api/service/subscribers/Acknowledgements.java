@@ -110,19 +110,12 @@ public final class Acknowledgements {
   }
 
   /**
-   * Moves a cursor forward. Returns after the fsync.
+   * Moves a cursor forward. Returns after the fsync. A row that a rewind {@linkplain
+   * Subscriber.Rewind#outdates outdates} counts as not sent.
    *
    * @return the cursor, which never moves back
    * @throws ApiException with NOT_SENT if the sequence is beyond what was sent since the node's
    *     start, BAD_CURSOR, BAD_SUBSCRIBER or NO_SUCH_SUBSCRIBER
-   */
-  public long acknowledge(String name, long sequence) {
-    return acknowledge(name, sequence, OptionalLong.empty());
-  }
-
-  /**
-   * Does the same, but a row that a rewind {@linkplain Subscriber.Rewind#outdates outdates} counts
-   * as not sent.
    */
   public long acknowledge(String name, long sequence, OptionalLong rewoundAt) {
     StoredSubscribers.requireName(name);

@@ -120,7 +120,7 @@ final class RetryQueue {
         && retried.indexEntry().length == 0
         && Backend.read(() -> store.subscribers().verdicts(id)).stream()
             .anyMatch(verdict -> verdict.subscriber().equals(name) && !verdict.accepted())) {
-      backend.await(Backend.write(store.subscribers().saveVerdict(name, id, true, "")));
+      backend.await(Backend.write(store.subscribers().saveVerdict(name, id, true, "", false)));
     }
     forget(List.of(retried.position()));
   }

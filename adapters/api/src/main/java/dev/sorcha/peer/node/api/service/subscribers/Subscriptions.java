@@ -9,7 +9,8 @@ import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.node.api.service.reading.Feed;
 import dev.sorcha.peer.node.api.service.reading.LogRows;
 import dev.sorcha.peer.node.api.service.reading.MessageQuery;
-import dev.sorcha.peer.node.api.service.reading.NamedFeeds;
+import dev.sorcha.peer.node.api.service.reading.MessageReader;
+import dev.sorcha.peer.node.api.service.reading.MessageRows;
 import dev.sorcha.peer.node.api.service.reading.RowSource;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
 import dev.sorcha.peer.node.facts.ShareOwner;
@@ -26,7 +27,7 @@ import java.util.function.Function;
  * stream usually comes from the same application after a crash, and the node may need seconds to
  * notice that the first connection is dead. A refusal would make the application wait for that.
  */
-public final class Subscriptions implements NamedFeeds {
+public final class Subscriptions {
 
   private final Backend backend;
   private final RowSource log;
@@ -53,8 +54,7 @@ public final class Subscriptions implements NamedFeeds {
     return begin(caller, log, name, after, MessageQuery.MIN_WINDOW);
   }
 
-  @Override
-  public Feed begin(
+  private Feed begin(
       ShareOwner caller, RowSource source, String name, OptionalLong after, int window) {
     return attach(caller, source, name, after, opening -> live.attachExclusive(opening, window));
   }
@@ -70,10 +70,29 @@ public final class Subscriptions implements NamedFeeds {
     return join(caller, log, name, after, terms);
   }
 
-  @Override
-  public Feed join(
+  private Feed join(
       ShareOwner caller, RowSource source, String name, OptionalLong after, SharingTerms terms) {
     return attach(caller, source, name, after, opening -> live.attachShared(opening, terms));
+  }
+
+  /**
+   * Opens a feed of messages, which is a subscriber's if the query names one.
+   *
+   * @throws ApiException as {@link #begin} or {@link MessageReader#open}
+   */
+  public MessageReader.Reading read(ShareOwner caller, MessageReader reader, MessageQuery query) {
+    reader.requireKnownSigners(query.selection());
+    MessageRows rows = reader.rows(query.selection());
+    if (query.subscriber().isEmpty() && query.sharing().isEmpty()) {
+      return reader.open(rows, query.start());
+    }
+    OptionalLong start = OptionalLong.of(rows.cursorOf(query.start()));
+    String name = query.subscriber().orElse("");
+    Feed feed =
+        query.sharing().isPresent()
+            ? join(caller, rows, name, start, query.sharing().get())
+            : begin(caller, rows, name, start, query.window());
+    return new MessageReader.Reading(feed, OptionalLong.empty());
   }
 
   private Feed attach(

@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.store.sequence.RestoredHistory;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
@@ -56,7 +57,7 @@ final class RestoredReadersTest {
             "",
             new EnvelopeHeader("orders", 1, number, 0, 0, number, number - 1),
             List.of(new MessageBatch("", "", List.of(content))),
-            new EnvelopeSigner(TestKeys.pair("mill")));
+            new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures()));
     long sequence = node.deliver(envelope.bytes());
     var entry =
         await()

@@ -275,7 +275,7 @@ final class SharedSubscriptionTest {
     join(256, LONG);
 
     assertTaken(exclusive);
-    assertThatThrownBy(() -> acknowledgements.acknowledge("orders", 1))
+    assertThatThrownBy(() -> acknowledgements.acknowledge("orders", 1, OptionalLong.empty()))
         .hasMessageContaining("'orders' is shared");
   }
 
