@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.StoredPeer.Standing;
@@ -41,7 +42,7 @@ final class FullTables {
     insert(queue, 65_536, "verdicts SELECT randomblob(32), 'validator', i, 0, 'invalid', 1, 0");
     insert(queue, 10_000, "dead_letters SELECT i, randomblob(32), 100, 1, 1, 1, 1, 'refused', 0");
     insert(
-        folder.resolve(TransactionStore.PEERS_FILE),
+        folder.resolve(FileNames.PEERS),
         10_000,
         "reputations (peer_id, deliveries, violations) SELECT lower(hex(randomblob(32))), 1, 0");
   }

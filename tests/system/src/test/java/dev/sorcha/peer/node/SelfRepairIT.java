@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.Nodes.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -216,7 +217,7 @@ final class SelfRepairIT {
   private String harmed(Fault fault) throws Exception {
     String name = "copy-" + ++copies;
     copy(root.resolve(fault.state()), root.resolve(name));
-    Files.delete(root.resolve(name).resolve(TransactionStore.PEERS_FILE));
+    Files.delete(root.resolve(name).resolve(FileNames.PEERS));
     assertThat(problems(name)).as("before the fault").isEmpty();
     fault.harm().to(root.resolve(name));
     return name;

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.check;
 
+import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -171,7 +172,7 @@ final class CursorRecoveryTest {
 
   @Test
   void databaseSwappedWithThatOfThePeersIsRefused() throws Exception {
-    Path peers = folder.resolve(TransactionStore.PEERS_FILE);
+    Path peers = folder.resolve(FileNames.PEERS);
     Path aside = Files.move(database, folder.resolve("aside"));
     Files.move(peers, database);
     Files.move(aside, peers);

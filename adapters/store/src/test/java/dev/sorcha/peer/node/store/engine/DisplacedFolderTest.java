@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.engine;
 
+import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.store.engine.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.engine.OpenStore.SOON;
 import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
@@ -95,7 +96,7 @@ final class DisplacedFolderTest {
     Files.createFile(folder().resolve("lock"));
     awaitRefusal(displaced);
     // The store opens the peer list again after an error.
-    try (Connection shell = OpenStore.shell(away.resolve(TransactionStore.PEERS_FILE))) {
+    try (Connection shell = OpenStore.shell(away.resolve(FileNames.PEERS))) {
       OpenStore.run(shell, "BEGIN IMMEDIATE");
       displaced.store.save(new Change.TableKey(1));
       displaced.store.save(new Change.TableKey(2));

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.peers;
 
+import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.store.engine.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static dev.sorcha.peer.node.store.peers.KeptPeers.departed;
@@ -45,7 +46,7 @@ final class PeersFileDamageTest {
 
   @BeforeEach
   void setUp() throws Exception {
-    file = folder.resolve(TransactionStore.PEERS_FILE);
+    file = folder.resolve(FileNames.PEERS);
     try (OpenStore open = OpenStore.in(folder)) {
       List<StoredPeer> many = IntStream.rangeClosed(1, 300).mapToObj(KeptPeers::heardOf).toList();
       open.store.save(new Change.Peers(List.of(), many));

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.peers;
 
+import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.store.peers.KeptPeers.departed;
 import static dev.sorcha.peer.node.store.peers.KeptPeers.heardOf;
 import static dev.sorcha.peer.node.store.peers.KeptPeers.id;
@@ -135,7 +136,7 @@ final class PeersFileTest {
   @Test
   void reportsWhetherABanIsWritten() throws Exception {
     try (OpenStore open = OpenStore.in(folder);
-        Connection shell = OpenStore.shell(folder.resolve(TransactionStore.PEERS_FILE))) {
+        Connection shell = OpenStore.shell(folder.resolve(FileNames.PEERS))) {
       open.store.save(new Change.Reputations(List.of(), List.of(bannedForGood(1))));
       assertThat(open.store.bansWritten().get(30, TimeUnit.SECONDS)).isTrue();
       assertThat(OpenStore.ask(shell, "SELECT count(*) FROM reputations")).isEqualTo("1");
@@ -333,7 +334,7 @@ final class PeersFileTest {
   }
 
   private Path file() {
-    return folder.resolve(TransactionStore.PEERS_FILE);
+    return folder.resolve(FileNames.PEERS);
   }
 
   private void save(Change... changes) throws Exception {
