@@ -186,7 +186,7 @@
         </dependency>
         <dependency>
           <groupId>dev.sorcha.peer</groupId>
-          <artifactId>sorcha-peer-test-seeds</artifactId>
+          <artifactId>sorcha-peer-test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

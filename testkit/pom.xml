@@ -40,6 +40,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.sorcha.peer</groupId>
+      <artifactId>sorcha-peer-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Checks the publishers. Its rules are run from JUnit, so TestNG only supplies assertions. -->
     <dependency>
       <groupId>org.reactivestreams</groupId>

@@ -1,4 +1,6 @@
 <configuration>
+  <!-- Logback would report that this file hides the one of tests/support. -->
+  <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <!-- Tests are quiet; ArchUnit alone would write thousands of debug lines. -->
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <filter class="ch.qos.logback.classic.filter.ThresholdFilter">

@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Blamed;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -21,10 +22,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -162,16 +159,8 @@ public final class Nodes implements AutoCloseable {
 
   /** The answer of a node's API to a GET below {@code /api/v1/}. */
   public String read(PeerNode node, String path) throws IOException, InterruptedException {
-    String token = Files.readString(root.resolve(node.name()).resolve("api.token")).strip();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      return client
-          .send(
-              HttpRequest.newBuilder(node.api().orElseThrow().resolve("/api/v1/" + path))
-                  .header("Authorization", "Bearer " + token)
-                  .build(),
-              HttpResponse.BodyHandlers.ofString())
-          .body();
-    }
+    ApiClient client = ApiClient.ofNode(node.api().orElseThrow(), root.resolve(node.name()));
+    return client.get("/" + path).body();
   }
 
   /** Waits until each node has exactly these bytes. */

@@ -1,16 +1,16 @@
 package dev.sorcha.peer.sinks;
 
+import dev.sorcha.peer.support.TcpRelay;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A TCP proxy on loopback that a test can cut. */
-final class Line implements AutoCloseable {
+final class Line extends TcpRelay {
 
-  private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final int targetPort;
   private final List<Socket> sockets = new ArrayList<>();
   private boolean isCut;
@@ -18,49 +18,23 @@ final class Line implements AutoCloseable {
 
   Line(int targetPort) throws IOException {
     this.targetPort = targetPort;
-    Thread.ofVirtual().start(this::accept);
+    start();
   }
 
   String address() {
-    return "127.0.0.1:" + listener.getLocalPort();
+    return "127.0.0.1:" + port();
   }
 
-  private void accept() {
-    while (!listener.isClosed()) {
-      try {
-        connect(listener.accept());
-      } catch (IOException down) {
-        // The test has ended, or the target is not running.
-      }
-    }
-  }
-
-  private synchronized void connect(Socket near) throws IOException {
+  @Override
+  protected synchronized void connect(Socket near, Socket far) throws IOException {
     if (isCut) {
       refused++;
-      near.close();
-      return;
+      throw new IOException("the line is cut");
     }
-    Socket far;
-    try {
-      far = new Socket(InetAddress.getLoopbackAddress(), targetPort);
-    } catch (IOException down) {
-      near.close();
-      throw down;
-    }
+    far.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort));
+    near.setTcpNoDelay(true);
+    far.setTcpNoDelay(true);
     sockets.addAll(List.of(near, far));
-    Thread.ofVirtual().start(() -> copy(near, far));
-    Thread.ofVirtual().start(() -> copy(far, near));
-  }
-
-  private static void copy(Socket from, Socket to) {
-    try (from;
-        to) {
-      to.setTcpNoDelay(true);
-      from.getInputStream().transferTo(to.getOutputStream());
-    } catch (IOException cut) {
-      // Both ends are closed now.
-    }
   }
 
   /** Ends all connections, and refuses new ones. */
@@ -79,11 +53,5 @@ final class Line implements AutoCloseable {
 
   synchronized void repair() {
     isCut = false;
-  }
-
-  @Override
-  public void close() throws IOException {
-    listener.close();
-    cut();
   }
 }

@@ -1,17 +1,16 @@
 package dev.sorcha.peer.sinks;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** A broker on loopback with the shipped settings, and its own commands as the devices. */
 final class Mosquitto implements AutoCloseable {
@@ -53,20 +52,12 @@ final class Mosquitto implements AutoCloseable {
                 port,
                 lines);
     Path file = Files.writeString(folder.resolve("mosquitto.conf"), settings);
-    server =
-        Program.start(folder.resolve("log"), Map.of(), List.of("mosquitto", "-c", file.toString()));
+    server = new Program(Command.of("mosquitto", "-c", file), folder.resolve("log"));
     server.awaitText(" running", 1);
   }
 
-  static boolean isInstalled() throws InterruptedException {
-    try {
-      for (String program : List.of("mosquitto", "mosquitto_pub", "mosquitto_sub")) {
-        new ProcessBuilder(program, "--help").start().waitFor();
-      }
-      return true;
-    } catch (IOException missing) {
-      return false;
-    }
+  static boolean isInstalled() {
+    return Command.isInstalled("mosquitto", "mosquitto_pub", "mosquitto_sub");
   }
 
   String url() {
@@ -96,7 +87,7 @@ final class Mosquitto implements AutoCloseable {
     String id = "reader-" + readers.size();
     run(client("mosquitto_sub", filter, "-V", "5", "-c", "-i", id, "-E"), List.of());
     List<String> command = client("mosquitto_sub", filter, "-V", "5", "-c", "-i", id, "-F", format);
-    readers.add(Program.start(folder.resolve(id), Map.of(), command));
+    readers.add(new Program(Command.of(command), folder.resolve(id)));
     return readers.getLast();
   }
 
@@ -117,20 +108,9 @@ final class Mosquitto implements AutoCloseable {
   }
 
   /** Runs one of the broker's commands to its end. */
-  void run(List<String> command, List<String> input) throws Exception {
-    Path output = folder.resolve("output");
-    Process process =
-        new ProcessBuilder(command)
-            .redirectInput(Files.write(folder.resolve("input"), input).toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-      assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-    } finally {
-      process.destroyForcibly();
-    }
+  void run(List<String> command, List<String> input) {
+    String lines = input.stream().map(line -> line + "\n").collect(Collectors.joining());
+    Command.of(command).input(lines).timeout(TIMEOUT).succeed();
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.Command;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;
 import java.nio.file.Files;
@@ -282,7 +283,7 @@ final class MqttBridgeIT {
         """;
     List<String> command =
         List.of("sh", "-c", prepare, "sh", "" + key, "" + certificate, "" + passwords);
-    assertThat(Program.start(root.resolve("prepare.log"), Map.of(), command).exitCode()).isZero();
+    assertThat(new Program(Command.of(command), root.resolve("prepare.log")).exitCode()).isZero();
     int port = Ports.unused();
     Mosquitto broker =
         broker(

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.Command;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.api.StreamConfiguration;
-import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,12 +42,8 @@ final class NatsDestination implements Destination {
   }
 
   /** Whether the server is installed. */
-  static boolean isInstalled() throws InterruptedException {
-    try {
-      return new ProcessBuilder("nats-server", "--version").start().waitFor() == 0;
-    } catch (IOException missing) {
-      return false;
-    }
+  static boolean isInstalled() {
+    return Command.isInstalled("nats-server");
   }
 
   static NatsDestination start(Path folder) throws Exception {
@@ -59,7 +55,7 @@ final class NatsDestination implements Destination {
             "--port=" + port,
             "--jetstream",
             "--store_dir=" + folder);
-    Program program = Program.start(folder.resolveSibling("nats-server.log"), Map.of(), command);
+    Program program = new Program(Command.of(command), folder.resolveSibling("nats-server.log"));
     String url = "nats://127.0.0.1:" + port;
     Connection connection = await().ignoreExceptions().until(() -> Nats.connect(url), any -> true);
     connection

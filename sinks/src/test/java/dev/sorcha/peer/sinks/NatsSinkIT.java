@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Message.Order;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.Command;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
@@ -53,7 +54,7 @@ final class NatsSinkIT {
     List<String> command =
         new ArrayList<>(List.of("nats-server", "--addr=127.0.0.1", "--port=" + port));
     command.addAll(List.of(options));
-    servers.add(Program.start(root.resolve(port + ".log"), Map.of(), command));
+    servers.add(new Program(Command.of(command), root.resolve(port + ".log")));
     return "nats://127.0.0.1:" + port;
   }
 

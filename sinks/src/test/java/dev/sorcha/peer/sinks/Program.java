@@ -2,11 +2,12 @@ package dev.sorcha.peer.sinks;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,53 +18,27 @@ import java.util.regex.Pattern;
 /** A program in a process of its own, which a test can kill. Its output is in a file. */
 final class Program implements AutoCloseable {
 
-  private final ProcessBuilder builder;
+  private final Command command;
   private final Path log;
   private Process process;
 
-  private Program(ProcessBuilder builder, Path log) throws IOException {
-    this.builder = builder;
-    this.log = log;
-    this.process = builder.start();
-  }
-
   /** Starts any program, with the log beside its data. */
-  static Program start(Path log, Map<String, String> environment, List<String> command)
-      throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    builder.environment().putAll(environment);
-    return new Program(builder, log);
+  Program(Command command, Path log) throws IOException {
+    this.command = command;
+    this.log = log;
+    start();
   }
 
   /** Starts a Java program of the class path. */
   static Program java(Path log, String mainClass, String... arguments) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                mainClass));
+    Command jvm = Command.smallJvm("-Xmx256m", "-cp", Command.CLASS_PATH);
     // In a run that measures coverage, the program's lines count too.
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> option.startsWith("-javaagent:") && option.contains("jacoco"))
-        .forEach(agent -> command.add(1, agent));
-    command.addAll(List.of(arguments));
+        .forEach(jvm::arguments);
     // The node asks no server on the Internet for its own address, and needs no peers.
-    Map<String, String> alone =
-        Map.of(
-            "PeerService__OfflineMode__MaxQueueSize", "1000000",
-            "PeerService__NetworkAddress__PortMapping", "false",
-            "PeerService__NetworkAddress__StunServers", "[]",
-            "PeerService__NetworkAddress__HttpLookupServices", "[]");
-    return start(log, alone, command);
+    jvm.with(Command.NO_ADDRESS_LOOKUP).with("PeerService__OfflineMode__MaxQueueSize", "1000000");
+    return new Program(jvm.arguments(mainClass, List.of(arguments)), log);
   }
 
   /** Starts a node, whose API clients find by the data folder. */
@@ -163,7 +138,7 @@ final class Program implements AutoCloseable {
 
   /** Starts it again after its end. */
   void start() throws IOException {
-    process = builder.start();
+    process = command.start(Redirect.appendTo(log.toFile()));
   }
 
   /** Kills it and starts it again. */

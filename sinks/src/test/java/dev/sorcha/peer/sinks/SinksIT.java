@@ -11,6 +11,7 @@ import dev.sorcha.peer.client.Receipt;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.sinks.Destination.Entry;
 import dev.sorcha.peer.sinks.Destination.Stored;
+import dev.sorcha.peer.support.Command;
 import dev.sorcha.peer.test.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -308,14 +309,9 @@ final class SinksIT {
   void jarRunsByItselfAndReportsAMissingConfiguration() throws Exception {
     Path jar = Path.of("target/sorcha-peer-sinks-" + PeerNode.VERSION + ".jar");
     assumeTrue(Files.exists(jar), jar + " is made by Maven's phase 'package'");
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    Process sink =
-        new ProcessBuilder(java.toString(), "-jar", jar.toString(), "sink.yaml")
-            .redirectErrorStream(true)
-            .start();
+    Command.Ended sink = Command.of(Command.JAVA, "-jar", jar, "sink.yaml").run();
 
-    assertThat(new String(sink.getInputStream().readAllBytes(), UTF_8))
-        .contains("sink.yaml: no such file");
-    assertThat(sink.waitFor()).isEqualTo(78);
+    assertThat(sink.output()).contains("sink.yaml: no such file");
+    assertThat(sink.exitCode()).isEqualTo(78);
   }
 }

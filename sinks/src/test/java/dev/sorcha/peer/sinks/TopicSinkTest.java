@@ -19,12 +19,9 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.test.TestNetwork;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -362,14 +359,9 @@ final class TopicSinkTest {
   }
 
   private JsonNode rejections(String name) throws Exception {
-    String token = Files.readString(network.node(0).dataFolder().resolve("api.token")).strip();
-    URI route =
-        network.node(0).api().orElseThrow().resolve("/api/v1/subscribers/" + name + "/rejections");
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      HttpRequest request =
-          HttpRequest.newBuilder(route).header("Authorization", "Bearer " + token).build();
-      return JsonMapper.shared().readTree(http.send(request, BodyHandlers.ofString()).body());
-    }
+    var node = network.node(0);
+    ApiClient api = ApiClient.ofNode(node.api().orElseThrow(), node.dataFolder());
+    return JsonMapper.shared().readTree(api.get("/subscribers/" + name + "/rejections").body());
   }
 
   @Test

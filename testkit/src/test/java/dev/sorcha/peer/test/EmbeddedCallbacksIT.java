@@ -12,10 +12,7 @@ import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.embed.Delivery;
 import dev.sorcha.peer.node.embed.EmbeddedNode;
 import dev.sorcha.peer.node.embed.NodeException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
+import dev.sorcha.peer.support.ApiClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -121,23 +118,17 @@ final class EmbeddedCallbacksIT {
   @Test
   void drainEndsTheConsumers() throws Exception {
     try (EmbeddedNode node =
-            EmbeddedNode.builder(folder.resolve("node"))
-                .listen("127.0.0.1", 0)
-                .localApi()
-                .set("ApiPort", "0")
-                .set("ApiGrpcPort", "0")
-                .set("TelemetryPort", "0")
-                .start();
-        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        EmbeddedNode.builder(folder.resolve("node"))
+            .listen("127.0.0.1", 0)
+            .localApi()
+            .set("ApiPort", "0")
+            .set("ApiGrpcPort", "0")
+            .set("TelemetryPort", "0")
+            .start()) {
       Consumer consumer = node.connect().subscriber("billing").consume(_ -> {});
-      String token = Files.readString(folder.resolve("node/api.token")).strip();
-      HttpRequest drain =
-          HttpRequest.newBuilder(node.api().orElseThrow().resolve("/api/v1/drain"))
-              .header("Authorization", "Bearer " + token)
-              .POST(HttpRequest.BodyPublishers.noBody())
-              .build();
+      ApiClient api = ApiClient.ofNode(node.api().orElseThrow(), folder.resolve("node"));
 
-      assertThat(http.send(drain, HttpResponse.BodyHandlers.ofString()).body()).contains("drained");
+      assertThat(api.post("/drain", "").body()).contains("drained");
 
       assertThat(CompletableFuture.runAsync(consumer::await)).succeedsWithin(Duration.ofMinutes(1));
     }

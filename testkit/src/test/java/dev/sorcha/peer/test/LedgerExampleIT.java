@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.client.Peer;
+import dev.sorcha.peer.support.Command;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -324,24 +325,15 @@ final class LedgerExampleIT {
 
   private Program start(int member, String... arguments) throws Exception {
     Path log = root.resolve(programs.size() + ".log");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData",
-            "--enable-native-access=ALL-UNNAMED",
+    Command program =
+        Command.smallJvm("-XX:-UsePerfData", "-cp", classPath())
             // A killed process leaves its copy of SQLite's native library behind.
-            "-Djava.io.tmpdir=" + Files.createTempDirectory(root, "tmp"),
-            "-cp",
-            classPath(),
-            "dev.sorcha.peer.ledger.Main");
-    builder.command().addAll(List.of(arguments));
-    // The JVM would announce these options in the output.
-    builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
-    builder.directory(root.resolve(NAMES.get(member)).toFile());
-    programs.add(
-        new Program(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log));
+            .arguments("-Djava.io.tmpdir=" + Files.createTempDirectory(root, "tmp"))
+            .arguments("dev.sorcha.peer.ledger.Main", List.of(arguments))
+            // The JVM would announce these options in the output.
+            .without("JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS")
+            .in(root.resolve(NAMES.get(member)));
+    programs.add(new Program(program.start(log), log));
     return programs.getLast();
   }
 

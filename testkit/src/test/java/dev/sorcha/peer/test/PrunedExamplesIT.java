@@ -1,9 +1,11 @@
 package dev.sorcha.peer.test;
 
+import static dev.sorcha.peer.support.Command.CLASS_PATH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.support.Command;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,9 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class PrunedExamplesIT {
 
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
-  private static final String JAVA =
-      Path.of(System.getProperty("java.home"), "bin", "java").toString();
-  private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final String TRANSFER = "1 alice bob 250";
 
   private static final String LOOPBACK_ONLY =
@@ -75,7 +74,7 @@ final class PrunedExamplesIT {
 
     java("Validator", data.toString());
     awaitOutput(java("Register", data.toString()), "stored", "alice", "250");
-    awaitOutput(start("node", nodeExample().toString(), data.toString()), "received order 1");
+    awaitOutput(start(Command.of("node", nodeExample(), data)), "received order 1");
 
     network.node(0).peer().close();
     Files.createSymbolicLink(root.resolve("peer-data"), data);
@@ -105,31 +104,20 @@ final class PrunedExamplesIT {
         }
       }
     }
-    Path log = start("npm", "--prefix", client.toString(), "run", "prepack");
-    assertThat(started.getLast().waitFor()).as(Files.readString(log)).isZero();
+    Command.of("npm", "--prefix", client, "run", "prepack").in(root).succeed();
     return Files.copy(CHECKOUT.resolve("examples/nodejs/orders.js"), root.resolve("orders.mjs"));
   }
 
   private Path java(String... arguments) throws IOException {
-    Stream<String> jvm =
-        Stream.of(
-            JAVA,
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-Djava.io.tmpdir=" + root,
-            "-cp",
-            root + File.pathSeparator + CLASS_PATH);
-    return start(Stream.concat(jvm, Stream.of(arguments)).toArray(String[]::new));
+    return start(
+        Command.of(Command.JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+            .arguments("-Djava.io.tmpdir=" + root)
+            .arguments("-cp", root + File.pathSeparator + CLASS_PATH, List.of(arguments)));
   }
 
-  private Path start(String... command) throws IOException {
+  private Path start(Command command) throws IOException {
     Path log = root.resolve(started.size() + ".log");
-    started.add(
-        new ProcessBuilder(command)
-            .directory(root.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start());
+    started.add(command.in(root).start(log));
     return log;
   }
 

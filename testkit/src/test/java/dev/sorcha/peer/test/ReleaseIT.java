@@ -1,18 +1,15 @@
 package dev.sorcha.peer.test;
 
+import static dev.sorcha.peer.support.Command.JAVA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.node.PeerNode;
+import dev.sorcha.peer.support.ApiClient;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,8 +40,6 @@ final class ReleaseIT {
 
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
   private static final String VERSION = PeerNode.VERSION;
-  private static final String JAVA =
-      Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final String LOOPBACK_ONLY =
       """
       listen-address: 127.0.0.1
@@ -60,7 +55,7 @@ final class ReleaseIT {
   @BeforeAll
   static void deploy() throws Exception {
     for (String program : List.of("mvn", "node", "npm")) {
-      assumeTrue(isInstalled(program), program + " is not installed");
+      assumeTrue(Command.isInstalled(program), program + " is not installed");
     }
     run(CHECKOUT, "build/release-trial", root.resolve("published").toString());
     Files.writeString(root.resolve("settings.xml"), settings());
@@ -71,18 +66,6 @@ final class ReleaseIT {
     for (Process each : running) {
       each.destroy();
       each.waitFor(20, TimeUnit.SECONDS);
-    }
-  }
-
-  private static boolean isInstalled(String program) throws InterruptedException {
-    try {
-      return new ProcessBuilder(program, "--version")
-              .redirectOutput(Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (IOException missing) {
-      return false;
     }
   }
 
@@ -108,28 +91,19 @@ final class ReleaseIT {
         .formatted(root.resolve("published").toUri(), near, near);
   }
 
-  private static String run(Path folder, String... command) throws Exception {
-    Path log = Files.createTempFile(root, "log", "");
-    Process process = begin(folder, log, command);
-    assertThat(process.waitFor(15, TimeUnit.MINUTES)).isTrue();
-    String said = Files.readString(log);
-    assertThat(process.exitValue()).as("%s: %s", String.join(" ", command), said).isZero();
-    return said;
+  private static String run(Path folder, String... command) {
+    return prepare(folder, command).timeout(Duration.ofMinutes(15)).output();
   }
 
-  private static Process begin(Path folder, Path log, String... command) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    return builder.start();
+  private static Command prepare(Path folder, String... command) {
+    return Command.of(List.of(command))
+        .in(folder)
+        .with("JAVA_HOME", System.getProperty("java.home"));
   }
 
   private Path start(Path folder, String... command) throws IOException {
     Path log = Files.createTempFile(root, "log", "");
-    running.add(begin(folder, log, command));
+    running.add(prepare(folder, command).start(log));
     return log;
   }
 
@@ -243,16 +217,11 @@ final class ReleaseIT {
             "--server.port=0",
             "--server.address=127.0.0.1",
             "--peer.data=" + data);
-    URI orders =
-        URI.create("http://127.0.0.1:" + awaitLine(service, "started on port (\\d+)") + "/orders");
-    HttpClient http = HttpClient.newHttpClient();
+    ApiClient shop =
+        ApiClient.at("http://127.0.0.1:" + awaitLine(service, "started on port (\\d+)"));
     assertThat(
-            http.send(
-                    HttpRequest.newBuilder(orders)
-                        .header("Content-Type", "application/octet-stream")
-                        .POST(BodyPublishers.ofString("order 3"))
-                        .build(),
-                    BodyHandlers.ofString())
+            shop.withHeaders("Content-Type", "application/octet-stream")
+                .post("/orders", "order 3")
                 .body())
         .contains("\"envelope\":\"");
 
@@ -260,11 +229,10 @@ final class ReleaseIT {
     awaitLine(
         start(script, "node", "orders.js", data),
         "order 1 from .*\\s+received order 2 from .*\\s+received order 3");
-    HttpRequest list = HttpRequest.newBuilder(orders).build();
     await()
         .atMost(Duration.ofSeconds(30))
         .untilAsserted(() ->
-            assertThat(http.send(list, BodyHandlers.ofString()).body())
+            assertThat(shop.get("/orders").body())
                 .as(Files.readString(service))
                 .contains("order 1", "order 2", "order 3"));
 

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.test;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.sorcha.peer.support.Command;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -63,10 +62,7 @@ final class ReleasedApi {
 
   /** Builds the commit unless that was done before. */
   ReleasedApi(String commit) throws Exception {
-    Process build =
-        new ProcessBuilder("../build/released", commit).redirectErrorStream(true).start();
-    String output = build.inputReader().lines().collect(Collectors.joining("\n"));
-    assertThat(build.waitFor()).as(output).isZero();
+    Command.of("../build/released", commit).succeed();
     try (Stream<Path> files = Files.list(Path.of("../target/released", commit))) {
       classPath = files.map(Path::toString).sorted().toList();
     }

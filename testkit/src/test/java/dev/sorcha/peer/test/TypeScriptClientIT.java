@@ -3,8 +3,9 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
+import dev.sorcha.peer.support.Command;
 import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,13 +33,17 @@ final class TypeScriptClientIT {
 
   @Test
   void clientPassesItsOwnTestsAndTheContract() throws Exception {
-    assumeTrue(isInstalled("node") && isInstalled("npm"), "Node.js or npm is not installed");
+    assumeTrue(Command.isInstalled("node", "npm"), "Node.js or npm is not installed");
     if (Files.notExists(PACKAGE.resolve("node_modules"))) {
-      assertThat(exitCode(run("npm", "ci", "--no-audit", "--no-fund"))).as("npm ci").isZero();
+      Command.of("npm", "ci", "--no-audit", "--no-fund").in(PACKAGE).succeed();
     }
-    assertThat(exitCode(run("npm", "test"))).as("npm test").isZero();
+    System.out.print(Command.of("npm", "test").in(PACKAGE).output());
 
-    Process contract = run("node", "test/contract.js", network.node(0).dataFolder().toString());
+    Process contract =
+        Command.of("node", "test/contract.js", network.node(0).dataFolder())
+            .in(PACKAGE)
+            .errorsTo(Redirect.INHERIT)
+            .start();
     List<String> output = new ArrayList<>();
     try (Writer replies = contract.outputWriter()) {
       for (String line = contract.inputReader().readLine();
@@ -69,27 +74,6 @@ final class TypeScriptClientIT {
       case "isolate" -> network.partition(0);
       case "submit elsewhere" -> network.node(1).submit(command.getBytes(StandardCharsets.UTF_8));
       default -> throw new IllegalArgumentException("unknown command: " + command);
-    }
-  }
-
-  private static Process run(String... command) throws IOException {
-    return new ProcessBuilder(command)
-        .directory(PACKAGE.toFile())
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
-        .start();
-  }
-
-  /** Copies the output, because Maven reads its own messages from the inherited one. */
-  private static int exitCode(Process process) throws IOException, InterruptedException {
-    process.getInputStream().transferTo(System.out);
-    return process.waitFor();
-  }
-
-  private static boolean isInstalled(String program) throws InterruptedException {
-    try {
-      return new ProcessBuilder(program, "--version").start().waitFor() == 0;
-    } catch (IOException missing) {
-      return false;
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.support.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,35 +27,15 @@ final class BlockedDemoIT {
   void everyTransactionArrivesOverTheFallback(String blocked, String used) throws Exception {
     Path kept = folder.resolve("nodes");
     Path said = folder.resolve("said");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                // Names are looked up nowhere else.
-                "-Djdk.net.hosts.file=/dev/null",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "dev.sorcha.peer.node.Main",
-                "demo",
-                "--nodes",
-                "7",
-                "--for",
-                "5",
-                "--rate",
-                "20",
-                "--block",
-                blocked,
-                "--keep",
-                kept.toString(),
-                "--output",
-                "json")
-            .redirectErrorStream(true)
-            .redirectOutput(said.toFile());
-    // The proxy of an office, with a name that a URI does not allow.
-    builder.environment().put("HTTPS_PROXY", "http://office_proxy:3128");
-    Process demo = builder.start();
+    Process demo =
+        Command.smallJvm("-cp", Command.CLASS_PATH)
+            // Names are looked up nowhere else.
+            .arguments("-Djdk.net.hosts.file=/dev/null")
+            .arguments("dev.sorcha.peer.node.Main", "demo", "--nodes", "7", "--for", "5")
+            .arguments("--rate", "20", "--block", blocked, "--keep", kept, "--output", "json")
+            // The proxy of an office, with a name that a URI does not allow.
+            .with("HTTPS_PROXY", "http://office_proxy:3128")
+            .start(said);
     try {
       String first = kept.resolve("alder").toString();
       await()

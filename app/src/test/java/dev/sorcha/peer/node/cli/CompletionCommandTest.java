@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
+import dev.sorcha.peer.support.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -49,13 +49,8 @@ final class CompletionCommandTest {
         echo "${COMPREPLY[*]}"
         """;
 
-    Process bash =
-        new ProcessBuilder("bash", "-c", press, "bash", typed)
-            .directory(folder.toFile())
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
+    Command bash = Command.of("bash", "-c", press, "bash", typed).in(folder).separateErrors();
 
-    assertThat(new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .isEqualTo(completed + "\n");
+    assertThat(bash.run().output()).isEqualTo(completed + "\n");
   }
 }

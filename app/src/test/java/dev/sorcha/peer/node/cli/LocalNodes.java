@@ -6,11 +6,9 @@ import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,11 +56,7 @@ final class LocalNodes implements AutoCloseable {
 
   /** Returns the body at this address of a telemetry listener. */
   static String get(URI address) throws IOException, InterruptedException {
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      return http.send(
-              HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
-          .body();
-    }
+    return ApiClient.at(address).get("").body();
   }
 
   @Override

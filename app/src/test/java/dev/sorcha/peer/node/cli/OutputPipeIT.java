@@ -3,7 +3,9 @@ package dev.sorcha.peer.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.cli.terminal.OutputPipe;
+import dev.sorcha.peer.support.Command;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,27 +33,18 @@ final class OutputPipeIT {
       var node = nodes.start("quiet", changes -> {});
       node.submit(dev.sorcha.peer.core.model.Transaction.of(new byte[] {1}))
           .get(60, TimeUnit.SECONDS);
-      Process shell =
-          new ProcessBuilder(
-                  "sh",
-                  "-c",
-                  "\"$0\" -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -cp \"$1\""
-                      + " dev.sorcha.peer.node.Main "
-                      + command
-                      + " --data-dir \"$2\" | head -n 1",
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  System.getProperty("java.class.path"),
-                  root.resolve("quiet").toString())
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      try {
-        // The shell ends after both programs of the pipe.
-        assertThat(shell.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(shell.inputReader().readLine()).isNotEmpty();
-      } finally {
-        shell.descendants().forEach(ProcessHandle::destroyForcibly);
-        shell.destroyForcibly();
-      }
+      String pipe =
+          "\"$0\" -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -cp \"$1\""
+              + " dev.sorcha.peer.node.Main "
+              + command
+              + " --data-dir \"$2\" | head -n 1";
+      Command shell =
+          Command.of("sh", "-c", pipe, Command.JAVA, Command.CLASS_PATH, root.resolve("quiet"));
+
+      // The shell ends after both programs of the pipe.
+      String output = shell.separateErrors().timeout(Duration.ofSeconds(60)).run().output();
+
+      assertThat(output.lines()).first().asString().isNotEmpty();
     }
   }
 

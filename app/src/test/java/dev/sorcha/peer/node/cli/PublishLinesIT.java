@@ -7,12 +7,12 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.sorcha.peer.node.Main;
 import dev.sorcha.peer.node.cli.json.CliJson;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -90,12 +90,11 @@ final class PublishLinesIT {
 
   /** Returns the command's standard error. */
   private String terminateWithSixLinesGathered() throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-    command.addAll(arguments("readings"));
-    Process process = new ProcessBuilder(command).start();
+    Process process =
+        Command.of(Command.JAVA, "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED")
+            .arguments("-cp", Command.CLASS_PATH, Main.class.getName(), arguments("readings"))
+            .separateErrors()
+            .start();
     try {
       process.getOutputStream().write("l\n".repeat(1_030).getBytes(UTF_8));
       process.getOutputStream().flush();

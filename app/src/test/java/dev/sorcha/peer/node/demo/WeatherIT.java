@@ -5,15 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.faults.FaultInjector;
 import dev.sorcha.peer.node.faults.TcpModel;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.ByteArrayOutputStream;
 import java.io.PipedReader;
 import java.io.PipedWriter;
 import java.io.PrintStream;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -117,16 +114,9 @@ final class WeatherIT {
   }
 
   private JsonNode get(DemoNetwork network, String path) throws Exception {
-    String token = Files.readString(folder.resolve("alder/api.token")).strip();
-    HttpRequest request =
-        HttpRequest.newBuilder(
-                network.nodes().getFirst().api().orElseThrow().resolve("/api/v1/" + path))
-            .header("Authorization", "Bearer " + token)
-            .build();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      return JsonMapper.shared()
-          .readTree(client.send(request, HttpResponse.BodyHandlers.ofString()).body());
-    }
+    ApiClient client =
+        ApiClient.ofNode(network.nodes().getFirst().api().orElseThrow(), folder.resolve("alder"));
+    return JsonMapper.shared().readTree(client.get("/" + path).body());
   }
 
   @Test

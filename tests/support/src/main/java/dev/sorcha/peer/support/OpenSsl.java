@@ -2,11 +2,8 @@ package dev.sorcha.peer.support;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Runs openssl, an independent check of keys and IDs. */
@@ -18,17 +15,10 @@ public final class OpenSsl {
   public record Identity(File key, File certificate, String id) {}
 
   public static boolean isThere() {
-    try {
-      return new ProcessBuilder("openssl", "version").start().waitFor() == 0;
-    } catch (IOException notInstalled) {
-      return false;
-    } catch (InterruptedException interruption) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return Command.isInstalled("openssl");
   }
 
-  public static Identity identity(Path folder) throws IOException, InterruptedException {
+  public static Identity identity(Path folder) throws IOException {
     Files.createDirectories(folder);
     Path key = folder.resolve("seed.key");
     Path certificate = folder.resolve("seed.crt");
@@ -57,16 +47,11 @@ public final class OpenSsl {
   }
 
   /** Runs a command and returns its output. */
-  public static String run(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("openssl"));
-    command.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    try (InputStream output = process.getInputStream()) {
-      String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
-        throw new IOException(command + ": " + text);
-      }
-      return text;
+  public static String run(String... arguments) throws IOException {
+    Command.Ended ended = Command.of("openssl", List.of(arguments)).run();
+    if (ended.exitCode() != 0) {
+      throw new IOException("openssl " + List.of(arguments) + ": " + ended.output());
     }
+    return ended.output();
   }
 }

@@ -1,7 +1,5 @@
 package dev.sorcha.peer.support;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,8 +8,8 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Data folders and backups that released commits wrote. The default is commit 0fdb649. */
 public final class ReleasedData {
@@ -25,21 +23,14 @@ public final class ReleasedData {
   private ReleasedData() {}
 
   /** Unpacks {@code killed}, {@code stopped} or {@code backup} into a folder of that name. */
-  public static Path unpack(String name, Path root) throws IOException, InterruptedException {
+  public static Path unpack(String name, Path root) {
     return unpack("0fdb649", name, root);
   }
 
   /** Unpacks data that another commit wrote. */
-  public static Path unpack(String commit, String name, Path root)
-      throws IOException, InterruptedException {
+  public static Path unpack(String commit, String name, Path root) {
     Path archive = ARCHIVES.resolve(commit, name + ".tar.gz").toAbsolutePath();
-    Process tar =
-        new ProcessBuilder("tar", "-xzf", archive.toString())
-            .directory(root.toFile())
-            .inheritIO()
-            .start();
-    assertThat(tar.waitFor(30, TimeUnit.SECONDS)).isTrue();
-    assertThat(tar.exitValue()).isZero();
+    Command.of("tar", "-xzf", archive).in(root).timeout(Duration.ofSeconds(30)).succeed();
     return root.resolve(name);
   }
 

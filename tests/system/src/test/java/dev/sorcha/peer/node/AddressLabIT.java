@@ -3,6 +3,7 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -258,15 +259,15 @@ final class AddressLabIT {
       JsonNode found = settled(lab, "a1");
       assertThat(found.path("good").asBoolean(false)).as(found.toString()).isTrue();
       assertThat(found.path("source").asString("")).contains("forwarded");
-      NetLab.Ended reachable = lab.command("a1", "netcheck", root.resolve("a1"));
+      Command.Ended reachable = lab.command("a1", "netcheck", root.resolve("a1"));
       assertThat(reachable.exitCode()).as(reachable.toString()).isZero();
       assertThat(reachable.output()).containsPattern("VERDICT +Probably reachable at ");
       JsonNode carrier = settled(lab, "b1");
       assertThat(carrier.path("good").asBoolean(true)).as(carrier.toString()).isFalse();
-      NetLab.Ended branch = lab.command("b1", "netcheck", root.resolve("b1"));
+      Command.Ended branch = lab.command("b1", "netcheck", root.resolve("b1"));
       assertThat(branch.exitCode()).as(branch.toString()).isZero();
       assertThat(branch.output()).contains("all that a branch needs").doesNotContain("FIX");
-      NetLab.Ended closed = lab.command("b1", "netcheck", root.resolve("b1"), "--inbound");
+      Command.Ended closed = lab.command("b1", "netcheck", root.resolve("b1"), "--inbound");
       assertThat(closed.exitCode()).as(closed.toString()).isEqualTo(1);
       assertThat(closed.output())
           .containsPattern("VERDICT +Probably outbound only")

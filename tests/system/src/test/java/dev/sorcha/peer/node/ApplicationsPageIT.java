@@ -14,13 +14,13 @@ import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -255,9 +255,9 @@ final class ApplicationsPageIT {
 
   private Process start(String... command) throws IOException {
     Process process =
-        new ProcessBuilder(command)
-            .directory(root.toFile())
-            .redirectError(ProcessBuilder.Redirect.appendTo(root.resolve("errors").toFile()))
+        Command.of(List.of(command))
+            .in(root)
+            .errorsTo(Redirect.appendTo(root.resolve("errors").toFile()))
             .start();
     started.add(process);
     return process;
@@ -268,15 +268,7 @@ final class ApplicationsPageIT {
   }
 
   private String call(URI api, String method, String path, String body) throws Exception {
-    String token = Files.readString(root.resolve("peer-data/api.token")).strip();
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(api + "/api/v1" + path))
-            .header("Authorization", "Bearer " + token)
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      return client.send(request, BodyHandlers.ofString()).body();
-    }
+    return ApiClient.ofNode(api, root.resolve("peer-data")).call(method, path, body).body();
   }
 
   /** The page's examples in a language, in their order. */

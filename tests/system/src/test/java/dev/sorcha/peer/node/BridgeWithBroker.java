@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.released.Program;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,22 +31,16 @@ final class BridgeWithBroker implements AutoCloseable {
             folder.resolve("mosquitto.conf"),
             "user %s\nlistener %s 127.0.0.1\nallow_anonymous true\n"
                 .formatted(System.getProperty("user.name"), port));
-    launch("broker", Map.of(), List.of("mosquitto", "-c", settings.toString()));
+    launch("broker", Command.of("mosquitto", "-c", settings));
   }
 
   /** Starts the bridge with a configuration that takes its node and broker from variables. */
   void start(Path configuration, Path dataDir, String token) throws IOException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     launch(
         "bridge",
-        Map.of("DATA_DIR", dataDir.toString(), "BRIDGE_TOKEN", token, "MQTT_PORT", port),
-        List.of(
-            java,
-            "-XX:TieredStopAtLevel=1",
-            "-Xmx128m",
-            "-jar",
-            jar.toString(),
-            configuration.toString()));
+        Command.of(Command.JAVA, "-XX:TieredStopAtLevel=1", "-Xmx128m", "-jar", jar, configuration)
+            .with(
+                Map.of("DATA_DIR", dataDir.toString(), "BRIDGE_TOKEN", token, "MQTT_PORT", port)));
   }
 
   /** Leaves a session in which the broker queues the messages that match a filter. */
@@ -70,7 +65,7 @@ final class BridgeWithBroker implements AutoCloseable {
         new ArrayList<>(
             List.of(program, "-h", "127.0.0.1", "-p", port, "-V", "5", "-q", "1", "-t", topic));
     command.addAll(List.of(options));
-    Process process = launch("device", Map.of(), command);
+    Process process = launch("device", Command.of(command));
     boolean succeeded =
         process.waitFor(Program.TIMEOUT.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0;
     assertThat(succeeded)
@@ -79,14 +74,8 @@ final class BridgeWithBroker implements AutoCloseable {
     return output("device").lines().toList();
   }
 
-  private Process launch(String name, Map<String, String> variables, List<String> command)
-      throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve(name).toFile());
-    builder.environment().putAll(variables);
-    processes.add(builder.start());
+  private Process launch(String name, Command command) throws IOException {
+    processes.add(command.start(folder.resolve(name)));
     return processes.getLast();
   }
 

@@ -4,9 +4,11 @@ import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.support.Command;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,21 +57,10 @@ final class Crowd implements AutoCloseable {
   static Crowd start(int nodes, Path folder, PeerNode bootstrap, Duration refreshInterval)
       throws IOException {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx512m",
-                "--enable-native-access=ALL-UNNAMED",
-                "-DSORCHA_PEER_LOG=ERROR",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Crowd.class.getName(),
-                Integer.toString(nodes),
-                folder.toString(),
-                bootstrap.id() + "@" + bootstrap.peerAddress(),
-                refreshInterval.toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
+        Command.smallJvm("-Xmx512m", "-DSORCHA_PEER_LOG=ERROR", "-cp", Command.CLASS_PATH)
+            .arguments(Crowd.class.getName(), nodes, folder)
+            .arguments(bootstrap.id() + "@" + bootstrap.peerAddress(), refreshInterval)
+            .errorsTo(Redirect.INHERIT)
             .start();
     Crowd crowd = new Crowd(process);
     BufferedReader out =

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -102,17 +102,9 @@ class DependantIT {
 
   @Test
   void jarFindsTheLibrariesBesideIt() throws Exception {
-    Process program =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                Checkout.file("app/target/sorcha-peer-app-" + VERSION + ".jar").toString(),
-                "--version")
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    Path jar = Checkout.file("app/target/sorcha-peer-app-" + VERSION + ".jar");
+    String said = Command.of(Command.JAVA, "-jar", jar, "--version").output();
 
-    assertThat(program.waitFor()).as(said).isZero();
     assertThat(said).startsWith("sorcha-peer " + VERSION + " (Java ");
     assertThat(said.matches("(?s).*, commit \\p{XDigit}{8,}(-dirty)?\\)\\s*"))
         .as("names a commit: %s", said)
@@ -152,22 +144,11 @@ class DependantIT {
     Path pom = Files.writeString(root.resolve("pom.xml"), pom(management));
     Path found = root.resolve("class-path");
 
-    Process maven =
-        new ProcessBuilder(
-                "mvn",
-                "-B",
-                "-q",
-                "-Dmaven.repo.local=" + artefacts,
-                "-f",
-                pom.toString(),
-                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
-                "-DincludeScope=runtime",
-                "-Dmdep.outputFile=" + found)
-            .redirectErrorStream(true)
-            .redirectOutput(root.resolve("log").toFile())
-            .start();
-    assertThat(maven.waitFor(2, TimeUnit.MINUTES)).isTrue();
-    assertThat(maven.exitValue()).as(Files.readString(root.resolve("log"))).isZero();
+    Command.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + artefacts, "-f", pom)
+        .arguments("org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath")
+        .arguments("-DincludeScope=runtime", "-Dmdep.outputFile=" + found)
+        .timeout(Duration.ofMinutes(2))
+        .succeed();
 
     return names(Stream.of(Files.readString(found).split(":")).map(Path::of));
   }

@@ -1,11 +1,13 @@
 package dev.sorcha.peer.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.DrainRequest;
 import dev.sorcha.peer.wire.node.v1.DrainResponse;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
@@ -13,10 +15,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,9 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("system")
 final class DrainIT {
-
-  private static final HttpClient CLIENT =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /** Guarantee D9. */
   private static final Duration STOPPED_WITHIN = Duration.ofSeconds(10);
@@ -104,12 +101,13 @@ final class DrainIT {
       assertThat(drain(node, "{\"atMostMillis\":\"soon\"}").statusCode()).isEqualTo(400);
       assertThat(drain(node, "{\"atMostMillis\":-1}").statusCode()).isEqualTo(400);
       assertThat(node.submit(new byte[] {2})).isEqualTo(202);
+      ApiClient api = node.client();
+      var request = api.posting("/api/v1/drain", "{\"atMostMillis\":600000}".getBytes(UTF_8));
       CompletableFuture<HttpResponse<String>> drained =
-          CLIENT.sendAsync(
-              request(node, "{\"atMostMillis\":600000}"), HttpResponse.BodyHandlers.ofString());
+          api.sendAsync(request, BodyHandlers.ofString());
       await()
           .atMost(Nodes.SOON)
-          .until(() -> get(node, "/api/v1/status").contains("\"draining\":true"));
+          .until(() -> node.get("/api/v1/status").contains("\"draining\":true"));
 
       assertThat(node.submit(new byte[] {3})).isEqualTo(503);
       assertThat(drained).isNotDone();
@@ -177,23 +175,6 @@ final class DrainIT {
   }
 
   private static HttpResponse<String> drain(NodeProcess node, String body) throws Exception {
-    return CLIENT.send(request(node, body), HttpResponse.BodyHandlers.ofString());
-  }
-
-  private static HttpRequest request(NodeProcess node, String body) throws Exception {
-    return HttpRequest.newBuilder(URI.create(node.api() + "/api/v1/drain"))
-        .header("Authorization", "Bearer " + node.token())
-        .POST(HttpRequest.BodyPublishers.ofString(body))
-        .build();
-  }
-
-  private static String get(NodeProcess node, String path) throws Exception {
-    return CLIENT
-        .send(
-            HttpRequest.newBuilder(URI.create(node.api() + path))
-                .header("Authorization", "Bearer " + node.token())
-                .build(),
-            HttpResponse.BodyHandlers.ofString())
-        .body();
+    return node.client().post("/api/v1/drain", body);
   }
 }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.config.AddressSettings;
 import dev.sorcha.peer.node.config.FrontEndSettings;
 import dev.sorcha.peer.node.config.IpRange;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import dev.sorcha.peer.support.OpenSsl;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,8 +36,7 @@ public final class FrontServer implements AutoCloseable {
     // Another listener would pass for this server, which tries to bind for a while.
     assertThat(isListening(port)).as("port %d is taken", port).isFalse();
     this.log = log;
-    this.process =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    this.process = Command.of(command).start(log);
     await().atMost(Nodes.SOON).until(() -> !process.isAlive() || isListening(port));
     assertThat(process.isAlive()).as(log()).isTrue();
   }

@@ -14,16 +14,14 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.exchange.FileHead;
 import dev.sorcha.peer.node.exchange.TransactionWriter;
 import dev.sorcha.peer.node.peerport.SlowPeer;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Checkout;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,11 +173,10 @@ final class FullBoundsIT {
                 disk.folder().resolve("node"),
                 "--config",
                 config.toString());
-        HttpClient http = HttpClient.newHttpClient();
         AutoCloseable _ = this::end) {
       assertThat(node.isReady()).as(node.output()).isTrue();
       assertThat(Path.of("/proc", Long.toString(node.pid()), "maps")).content().contains(".aot");
-      assertThat(use(http, node)).containsEntry("announcements", 0.0);
+      assertThat(use(node)).containsEntry("announcements", 0.0);
       fillKnown(node);
       List<TxId> bodies = new ArrayList<>();
       for (int i = 0; i < 40; i++) {
@@ -200,7 +197,7 @@ final class FullBoundsIT {
       // Twelve of them fill the memory for peers, which they then share with the others.
       await()
           .atMost(Duration.ofSeconds(30))
-          .until(() -> use(http, node).getOrDefault("history_readers", 0.0) > 8);
+          .until(() -> use(node).getOrDefault("history_readers", 0.0) > 8);
       link(node, READERS, LINKS, i -> new Filler(bodies, large, COMPARED, i % 2 == 0, unasked));
       block(node);
       long slowest = 0;
@@ -212,7 +209,7 @@ final class FullBoundsIT {
           full < SECONDS && System.nanoTime() < end; ) {
         hold(node, large, turn++);
         long began = System.nanoTime();
-        use(http, node).forEach((name, used) -> most.merge(name, used, Math::max));
+        use(node).forEach((name, used) -> most.merge(name, used, Math::max));
         long took = System.nanoTime() - began;
         if (isQueueFull()) {
           full++;
@@ -255,7 +252,7 @@ final class FullBoundsIT {
       TimeUnit.MINUTES.sleep(1);
       long after = node.memory("VmRSS");
       long began = System.nanoTime();
-      Map<String, Double> left = use(http, node);
+      Map<String, Double> left = use(node);
       assertThat(node.submit(new byte[] {1})).isEqualTo(202);
       Duration answered = Duration.ofNanos(System.nanoTime() - began);
       System.out.printf(
@@ -448,13 +445,12 @@ final class FullBoundsIT {
   }
 
   /** The use of all bounded resources. */
-  private Map<String, Double> use(HttpClient http, NodeProcess node) throws Exception {
-    URI metrics = URI.create(node.telemetry() + "/metrics");
+  private Map<String, Double> use(NodeProcess node) throws Exception {
     // A node that has ended keeps its sockets while a thread of it waits for the stalled disk.
-    HttpRequest request = HttpRequest.newBuilder(metrics).timeout(Duration.ofSeconds(20)).build();
+    ApiClient telemetry = ApiClient.at(node.telemetry()).withTimeout(Duration.ofSeconds(20));
     String page;
     try {
-      page = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+      page = telemetry.keepAlive().get("/metrics").body();
     } catch (IOException silent) {
       throw new AssertionError("no answer from the node:\n" + node.output(), silent);
     }

@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.store.RepairConfig;
 import dev.sorcha.peer.node.store.backup.Backup;
 import dev.sorcha.peer.node.store.backup.Restore;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.Sharing;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
@@ -25,10 +26,8 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +54,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("system")
 final class GapsIT {
 
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String LOST = "{\"after\":2,\"through\":5000,\"cause\":\"lost\"}";
   private static final String DAMAGED = "{\"after\":1,\"through\":2,\"cause\":\"damaged\"}";
 
@@ -106,23 +104,20 @@ final class GapsIT {
     return "Bearer " + Files.readString(folder.resolve("api.token")).strip();
   }
 
-  private HttpRequest.Builder request(String path) throws IOException {
-    return HttpRequest.newBuilder(URI.create(node.api().orElseThrow() + "/api/v1" + path))
-        .header("Authorization", authorization());
+  private ApiClient client() throws IOException {
+    return ApiClient.ofNode(node.api().orElseThrow(), folder);
   }
 
   private HttpResponse<String> get(String path) throws Exception {
-    return HTTP.send(request(path).build(), HttpResponse.BodyHandlers.ofString());
+    return client().get(path);
   }
 
   private void post(String path, String json) throws Exception {
-    HttpRequest post = request(path).POST(HttpRequest.BodyPublishers.ofString(json)).build();
-    assertThat(HTTP.send(post, HttpResponse.BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+    assertThat(client().post(path, json).statusCode()).isEqualTo(200);
   }
 
   private Stream<String> lines(String query) throws Exception {
-    HttpRequest stream = request("/transactions/stream?" + query).build();
-    return HTTP.send(stream, HttpResponse.BodyHandlers.ofLines()).body();
+    return client().get("/transactions/stream?" + query, BodyHandlers.ofLines()).body();
   }
 
   /** Returns the data of the first events of a stream. */

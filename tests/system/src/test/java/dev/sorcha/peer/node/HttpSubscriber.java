@@ -1,33 +1,27 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.support.ApiClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** An application that reads one node's deliveries over HTTP, one stream at a time. */
 final class HttpSubscriber implements AutoCloseable {
 
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-  private final String api;
-  private final String token;
+  private final ApiClient api;
   private BufferedReader stream = new BufferedReader(Reader.nullReader());
 
   /**
    * @param api address of the API from node.json
    */
   HttpSubscriber(String api, String token) {
-    this.api = api;
-    this.token = token;
+    this.api = ApiClient.at(api + "/api/v1").withToken(token).keepAlive();
   }
 
   /** Type and sequence of an event; 0 if it has none. */
@@ -37,9 +31,7 @@ final class HttpSubscriber implements AutoCloseable {
   int begin(String query) throws IOException, InterruptedException {
     close();
     HttpResponse<InputStream> response =
-        HTTP.send(
-            request("/api/v1/transactions/stream?" + query).build(),
-            HttpResponse.BodyHandlers.ofInputStream());
+        api.get("/transactions/stream?" + query, BodyHandlers.ofInputStream());
     stream = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
     return response.statusCode();
   }
@@ -62,67 +54,46 @@ final class HttpSubscriber implements AutoCloseable {
 
   /** Acknowledges a sequence. Returns status and body. */
   String acknowledge(String name, long sequence) throws IOException, InterruptedException {
-    return answer(
-        request("/api/v1/subscribers/" + name + "/ack")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"sequence\":" + sequence + "}"))
-            .build());
+    return answer(api.post("/subscribers/" + name + "/ack", "{\"sequence\":" + sequence + "}"));
   }
 
   /** Acknowledges single sequences of a shared subscriber. Returns status and body. */
   String acknowledgeEach(String name, List<Long> sequences)
       throws IOException, InterruptedException {
-    return answer(
-        request("/api/v1/subscribers/" + name + "/ack")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"sequences\":" + sequences + "}"))
-            .build());
+    return answer(api.post("/subscribers/" + name + "/ack", "{\"sequences\":" + sequences + "}"));
   }
 
   /** Sends a verdict. Returns status and body. */
   String judge(String name, String json) throws IOException, InterruptedException {
-    return answer(
-        request("/api/v1/subscribers/" + name + "/verdicts")
-            .POST(HttpRequest.BodyPublishers.ofString(json))
-            .build());
+    return answer(api.post("/subscribers/" + name + "/verdicts", json));
   }
 
   /** Resumes a subscriber. Returns status and body. */
   String resume(String name) throws IOException, InterruptedException {
-    return answer(
-        request("/api/v1/subscribers/" + name + "/resume")
-            .POST(HttpRequest.BodyPublishers.noBody())
-            .build());
+    return answer(api.post("/subscribers/" + name + "/resume", ""));
   }
 
   /** Returns the bytes of a transaction; empty if they are unavailable. */
   byte[] bytes(String hash) throws IOException, InterruptedException {
-    HttpResponse<byte[]> response =
-        HTTP.send(
-            request("/api/v1/transactions/" + hash).build(),
-            HttpResponse.BodyHandlers.ofByteArray());
+    HttpResponse<byte[]> response = api.get("/transactions/" + hash, BodyHandlers.ofByteArray());
     return response.statusCode() == 200 ? response.body() : new byte[0];
   }
 
   /** Returns the status of a transaction. */
   String status(String hash) throws IOException, InterruptedException {
-    return answer(request("/api/v1/transactions/" + hash + "/status").build());
+    return answer(api.get("/transactions/" + hash + "/status"));
   }
 
   String list() throws IOException, InterruptedException {
-    return answer(request("/api/v1/subscribers").build());
+    return answer(api.get("/subscribers"));
   }
 
   String remove(String name) throws IOException, InterruptedException {
-    return answer(request("/api/v1/subscribers/" + name).DELETE().build());
+    return answer(api.send(api.request("/subscribers/" + name).DELETE()));
   }
 
-  private static String answer(HttpRequest request) throws IOException, InterruptedException {
-    HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+  private static String answer(HttpResponse<String> response) {
     return response.statusCode() + " " + response.body();
-  }
-
-  private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create(api + path))
-        .header("Authorization", "Bearer " + token);
   }
 
   /** Disconnects without an acknowledgement. */

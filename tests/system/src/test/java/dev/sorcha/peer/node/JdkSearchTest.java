@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,11 +108,8 @@ final class JdkSearchTest {
     String script =
         "set -euo pipefail; PATH=$HOME/bin; . build/jdk.sh; jdk_needed=90; find_jdk_and_maven; echo"
             + " $jdk";
-    ProcessBuilder bash = new ProcessBuilder("bash", "-c", script).redirectErrorStream(true);
-    bash.directory(Checkout.root().toFile()).environment().clear();
-    bash.environment().put("HOME", home.toString());
-    bash.environment().put("JAVA_HOME", home.resolve("default").toString());
-    Process process = bash.start();
-    return new String(process.getInputStream().readAllBytes(), UTF_8) + process.waitFor();
+    Command bash = Command.of("bash", "-c", script).in(Checkout.root()).without(".*");
+    Command.Ended ended = bash.with("HOME", home).with("JAVA_HOME", home.resolve("default")).run();
+    return ended.output() + ended.exitCode();
   }
 }

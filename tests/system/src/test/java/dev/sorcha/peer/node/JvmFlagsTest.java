@@ -3,8 +3,8 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -14,19 +14,11 @@ final class JvmFlagsTest {
   /** Fails on JDK 25.0.3 without {@code -XX:-ReduceBulkZeroing}. */
   @Test
   void optimisedCodeCopiesArraysCorrectly() throws Exception {
-    Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + Checkout.file("package/jvm/common"),
-                "-Xbatch",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ArrayCopies.class.getName())
-            .redirectErrorStream(true)
-            .start();
+    Command jvm =
+        Command.of(Command.JAVA, "@" + Checkout.file("package/jvm/common"), "-Xbatch")
+            .arguments("-cp", Command.CLASS_PATH, ArrayCopies.class.getName());
 
-    assertThat(new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .endsWith("wrong copies: 0");
+    assertThat(jvm.run().output()).endsWith("wrong copies: 0");
   }
 
   /** Copies a fresh copy often enough for the optimising compiler to take over. */

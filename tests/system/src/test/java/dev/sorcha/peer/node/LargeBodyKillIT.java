@@ -5,10 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,16 +32,12 @@ final class LargeBodyKillIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
   @TempDir Path root;
   private final List<NodeProcess> nodes = new ArrayList<>();
 
   @AfterEach
   void end() {
     nodes.forEach(NodeProcess::close);
-    http.close();
   }
 
   private NodeProcess start(int number, String... options) throws IOException {
@@ -86,11 +78,7 @@ final class LargeBodyKillIT {
   }
 
   private JsonNode get(NodeProcess node, String path) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(node.api() + "/api/v1/" + path))
-            .header("Authorization", "Bearer " + node.token())
-            .build();
-    String answer = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    String answer = node.get("/api/v1/" + path);
     assertThat(answer).as(path).startsWith("{");
     return JSON.readTree(answer);
   }

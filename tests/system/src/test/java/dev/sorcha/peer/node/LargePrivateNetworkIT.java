@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -28,12 +28,6 @@ final class LargePrivateNetworkIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  private static final Map<String, String> NO_ADDRESS_LOOKUP =
-      Map.of(
-          "PeerService__NetworkAddress__StunServers", "[]",
-          "PeerService__NetworkAddress__HttpLookupServices", "[]",
-          "PeerService__NetworkAddress__PortMapping", "false");
-
   @TempDir Path root;
 
   @ParameterizedTest
@@ -41,7 +35,7 @@ final class LargePrivateNetworkIT {
   void newMemberGetsTheWholeList(int members) throws Exception {
     MemberList.create(root.resolve("first"), members, 0);
     long began = System.nanoTime();
-    try (NodeProcess first = NodeProcess.launch(NO_ADDRESS_LOOKUP, root.resolve("first"))) {
+    try (NodeProcess first = NodeProcess.launch(Command.NO_ADDRESS_LOOKUP, root.resolve("first"))) {
       assertThat(first.isReady()).as(first.output()).isTrue();
       report("start with a list of " + members, began, first.pid());
       String response =
@@ -50,7 +44,8 @@ final class LargePrivateNetworkIT {
 
       began = System.nanoTime();
       try (NodeProcess joined =
-          NodeProcess.launch(NO_ADDRESS_LOOKUP, root.resolve("new"), "--join", invitation)) {
+          NodeProcess.launch(
+              Command.NO_ADDRESS_LOOKUP, root.resolve("new"), "--join", invitation)) {
         assertThat(joined.isReady()).as(joined.output()).isTrue();
         await().atMost(TIMEOUT).until(() -> statementsOf("new") == statementsOf("first"));
         report("join and fetch a list of " + members, began, joined.pid());
@@ -99,14 +94,10 @@ final class LargePrivateNetworkIT {
   }
 
   private Process demo() throws IOException {
-    String launcher = Checkout.root().resolve("sorcha-peer").toString();
-    ProcessBuilder builder =
-        new ProcessBuilder(launcher, "demo", "--nodes", "50", "--transactions", "20")
-            .redirectErrorStream(true)
-            .redirectOutput(root.resolve("output").toFile());
-    builder.environment().put("SORCHA_PEER_BUILD", "never");
-    builder.environment().put("SORCHA_PEER_OPTS", "-Djava.io.tmpdir=" + root);
-    return builder.start();
+    return Command.of(Checkout.file("sorcha-peer"), "demo", "--nodes", "50", "--transactions", "20")
+        .with("SORCHA_PEER_BUILD", "never")
+        .with("SORCHA_PEER_OPTS", "-Djava.io.tmpdir=" + root)
+        .start(root.resolve("output"));
   }
 
   private String output() throws IOException {

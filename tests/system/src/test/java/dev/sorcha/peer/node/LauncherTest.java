@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,17 +38,13 @@ final class LauncherTest {
   })
   void withoutAUtf8LocaleItSetsOne(String variable, String value, String expected)
       throws Exception {
-    ProcessBuilder bash =
-        new ProcessBuilder(
-            "bash", "-c", ". package/launch.sh; use_utf8; printf %s \"${LC_ALL:-}\"");
-    bash.directory(Checkout.root().toFile()).redirectErrorStream(true);
-    bash.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
-    bash.environment().putAll(Map.of(variable, value));
+    Command bash =
+        Command.of("bash", "-c", ". package/launch.sh; use_utf8; printf %s \"${LC_ALL:-}\"")
+            .in(Checkout.root())
+            .without("LC_.*|LANG")
+            .with(variable, value);
 
-    Process process = bash.start();
-
-    assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .isEqualTo(expected);
+    assertThat(bash.run().output()).isEqualTo(expected);
   }
 
   @Test
@@ -264,16 +259,14 @@ final class LauncherTest {
         "#!/usr/bin/env bash\nexec '%s/bin/java' \"${@:1:$#-2}\" '%s'\n"
             .formatted(System.getProperty("java.home"), Probe.class.getName()));
     assertThat(java.toFile().setExecutable(true)).isTrue();
-    ProcessBuilder builder = new ProcessBuilder("sh", "-euc", script, java.toString());
-    builder.directory(Checkout.root().toFile()).redirectError(home.resolve("errors").toFile());
-    builder.environment().keySet().removeIf(name -> name.matches(".*_(OPTS|OPTIONS)"));
-    builder.environment().put(variable, options);
     URI classes = Probe.class.getProtectionDomain().getCodeSource().getLocation().toURI();
-    builder.environment().put("CLASSPATH", Path.of(classes).toString());
-    Process process = builder.start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output + Files.readString(home.resolve("errors"))).isZero();
-    return output;
+    return Command.of("sh", "-euc", script, java)
+        .in(Checkout.root())
+        .separateErrors()
+        .without(".*_(OPTS|OPTIONS)")
+        .with(variable, options)
+        .with("CLASSPATH", Path.of(classes))
+        .output();
   }
 
   /** Prints the JVM's collector, a property and its highest compiler. */
@@ -337,12 +330,11 @@ final class LauncherTest {
 
   /** Returns the output, and the exit code as its last line. */
   private String start(List<String> command) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("SORCHA_PEER_JAVA_HOME", home.resolve("jdk").toString());
-    builder.environment().remove("SORCHA_PEER_OPTS");
-    builder.environment().remove("SORCHA_PEER_BUILD");
-    Process process = builder.start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return output + process.waitFor();
+    Command.Ended ended =
+        Command.of(command)
+            .with("SORCHA_PEER_JAVA_HOME", home.resolve("jdk"))
+            .without("SORCHA_PEER_(OPTS|BUILD)")
+            .run();
+    return ended.output() + ended.exitCode();
   }
 }

@@ -11,14 +11,11 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.OpenSsl;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -399,13 +396,7 @@ class LegacyPeerIT {
   }
 
   private String health(PeerNode node) throws Exception {
-    String token = Files.readString(root.resolve(node.name()).resolve("api.token")).strip();
-    HttpRequest request =
-        HttpRequest.newBuilder(node.api().orElseThrow().resolve("/api/v1/health"))
-            .header("Authorization", "Bearer " + token)
-            .build();
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-    }
+    ApiClient api = ApiClient.ofNode(node.api().orElseThrow(), root.resolve(node.name()));
+    return api.get("/health").body();
   }
 }

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
@@ -10,11 +11,10 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A small ext4 file system in a file that simulates a power cut: unsynced data is lost. Needs Linux
@@ -45,10 +45,10 @@ final class LoopDisk implements AutoCloseable {
     if (!Files.exists(Path.of("/dev/loop-control"))) {
       return Optional.of("there are no loop devices here");
     }
-    if (!run("id", "-u").output().strip().equals("0")) {
+    if (!Command.of("id", "-u").run().output().strip().equals("0")) {
       return Optional.of("mounting needs root");
     }
-    return run("which", "mkfs.ext4", "mount", "umount").code() == 0
+    return Command.of("which", "mkfs.ext4", "mount", "umount").run().exitCode() == 0
         ? Optional.empty()
         : Optional.of("mkfs.ext4 or mount was not found");
   }
@@ -131,7 +131,7 @@ final class LoopDisk implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
-      if (run("umount", mountPoint.toString()).code() != 0) {
+      if (Command.of("umount", mountPoint.toString()).run().exitCode() != 0) {
         must("umount", "--lazy", mountPoint.toString());
       }
     } finally {
@@ -139,21 +139,7 @@ final class LoopDisk implements AutoCloseable {
     }
   }
 
-  private record Ended(int code, String output) {}
-
-  static void must(String... command) throws IOException {
-    Ended ended = run(command);
-    assertThat(ended.code()).as("%s: %s", String.join(" ", command), ended.output()).isZero();
-  }
-
-  private static Ended run(String... command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    try {
-      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    } catch (InterruptedException stopping) {
-      throw new AssertionError(stopping);
-    }
-    return new Ended(process.exitValue(), output);
+  static void must(String... command) {
+    Command.of(List.of(command)).succeed();
   }
 }

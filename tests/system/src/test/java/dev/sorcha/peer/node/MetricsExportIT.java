@@ -7,16 +7,13 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.support.ApiClient;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import io.opentelemetry.proto.metrics.v1.Histogram;
 import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -158,11 +155,7 @@ final class MetricsExportIT {
   }
 
   private static String scrape(PeerNode node) throws Exception {
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      URI page = node.telemetry().orElseThrow().resolve("/metrics");
-      return http.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
-          .body();
-    }
+    return ApiClient.at(node.telemetry().orElseThrow()).get("/metrics").body();
   }
 
   @Test

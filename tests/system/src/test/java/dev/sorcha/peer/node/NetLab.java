@@ -1,15 +1,16 @@
 package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
+import dev.sorcha.peer.support.Command.Ended;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** An Internet of network namespaces on this machine, created by {@code build/netlab/lab.sh}. */
 final class NetLab implements AutoCloseable {
@@ -118,7 +119,7 @@ final class NetLab implements AutoCloseable {
     List<String> command =
         new ArrayList<>(
             List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Command.JAVA,
                 "-XX:+UseSerialGC",
                 "-Xmx128m",
                 "--enable-native-access=ALL-UNNAMED"));
@@ -218,14 +219,6 @@ final class NetLab implements AutoCloseable {
     return exec(host, command.toArray(String[]::new)).strip();
   }
 
-  /**
-   * Result of a command.
-   *
-   * @param output standard output
-   * @param errors standard error
-   */
-  record Ended(int exitCode, String output, String errors) {}
-
   private String run(String... arguments) {
     Ended ended = ended(arguments);
     if (ended.exitCode() != 0) {
@@ -236,34 +229,12 @@ final class NetLab implements AutoCloseable {
   }
 
   private Ended ended(String... arguments) {
-    List<String> command = new ArrayList<>(List.of(SCRIPT.toString()));
-    command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("LAB", NAME);
-    builder.environment().put("LAB_NET", NET);
-    builder.environment().put("LAB_NET6", NET_6);
-    try {
-      Path output = Files.createTempFile("lab", ".out");
-      // Separate from the output, because curl reports each failed attempt there.
-      Path errors = Files.createTempFile("lab", ".err");
-      // Files instead of pipes, because programs started in a host keep a pipe open.
-      Process process =
-          builder.redirectOutput(output.toFile()).redirectError(errors.toFile()).start();
-      if (!process.waitFor(5, TimeUnit.MINUTES)) {
-        process.destroyForcibly();
-        throw new AssertionError(String.join(" ", command) + " takes more than 5 minutes");
-      }
-      String printed = Files.readString(output, StandardCharsets.UTF_8);
-      String complaints = Files.readString(errors, StandardCharsets.UTF_8);
-      Files.delete(output);
-      Files.delete(errors);
-      return new Ended(process.exitValue(), printed, complaints);
-    } catch (IOException unusable) {
-      throw new UncheckedIOException(unusable);
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError(stopped);
-    }
+    return Command.of(SCRIPT, List.of(arguments))
+        .with(Map.of("LAB", NAME, "LAB_NET", NET, "LAB_NET6", NET_6))
+        // Separate from the output, because curl reports each failed attempt there.
+        .separateErrors()
+        .timeout(Duration.ofMinutes(5))
+        .run();
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,12 +84,12 @@ final class NetworksPageIT {
     return "cd '%s' && PATH=%s/bin:$PATH && %s".formatted(root, root, line);
   }
 
-  private NetLab.Ended shell(NetLab lab, String host, String line) {
+  private Command.Ended shell(NetLab lab, String host, String line) {
     return lab.shell(host, inFolder(line));
   }
 
   private String run(NetLab lab, String host, String line) {
-    NetLab.Ended ended = shell(lab, host, line);
+    Command.Ended ended = shell(lab, host, line);
     assertThat(ended.exitCode()).as(line + ": " + ended.errors()).isZero();
     return ended.output();
   }

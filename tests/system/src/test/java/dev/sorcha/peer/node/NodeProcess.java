@@ -1,15 +1,14 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Blamed;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +26,6 @@ import java.util.stream.Stream;
 
 /** A node in a separate process, started like {@code sorcha-peer run}, which tests can kill. */
 public final class NodeProcess implements AutoCloseable {
-
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /** Default options: loopback and free ports. */
   private static final Map<String, String> DEFAULTS =
@@ -120,7 +116,7 @@ public final class NodeProcess implements AutoCloseable {
       List<String> command =
           new ArrayList<>(
               List.of(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  Command.JAVA,
                   "-XX:+UseSerialGC",
                   "-Xmx256m",
                   "--enable-native-access=ALL-UNNAMED"));
@@ -189,13 +185,14 @@ public final class NodeProcess implements AutoCloseable {
       }
     });
     command.addAll(given);
-    ProcessBuilder builder = heedingHangUps(command).redirectErrorStream(true);
-    // Like the start script.
-    builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "1");
-    builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "524288");
-    builder.environment().putIfAbsent("MALLOC_TRIM_THRESHOLD_", "8388608");
-    builder.environment().putAll(environment);
-    Process process = builder.start();
+    Process process =
+        heedingHangUps(command)
+            // Like the start script.
+            .withDefault("MALLOC_ARENA_MAX", "1")
+            .withDefault("MALLOC_MMAP_THRESHOLD_", "524288")
+            .withDefault("MALLOC_TRIM_THRESHOLD_", "8388608")
+            .with(environment)
+            .start();
     NodeProcess node = new NodeProcess(dataDir, process);
     BufferedReader reader =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
@@ -214,7 +211,7 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /** Prepares a command that receives SIGHUP even if the tests run under {@code nohup}. */
-  static ProcessBuilder heedingHangUps(List<String> command) throws IOException {
+  static Command heedingHangUps(List<String> command) throws IOException {
     Path status = Path.of("/proc/self/status");
     // The last hexadecimal digit of the mask is odd if SIGHUP is ignored, which children inherit.
     boolean ignored =
@@ -222,7 +219,7 @@ public final class NodeProcess implements AutoCloseable {
             && Files.readAllLines(status).stream()
                 .anyMatch(line -> line.matches("SigIgn:.*[13579bdf]"));
     List<String> prefix = ignored ? List.of("env", "--default-signal=HUP") : List.of();
-    return new ProcessBuilder(Stream.concat(prefix.stream(), command.stream()).toList());
+    return Command.of(prefix, command);
   }
 
   private static void readOn(BufferedReader reader) {
@@ -252,13 +249,9 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /** Returns the size of the objects that survive a full collection, which pauses the node. */
-  long liveBytes() throws IOException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    Process histogram =
-        new ProcessBuilder(jcmd, Long.toString(pid()), "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  long liveBytes() {
+    String output =
+        Command.of(Command.jdkProgram("jcmd"), pid(), "GC.class_histogram").run().output();
     Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(output);
     if (!total.find()) {
       throw new AssertionError("jcmd printed no histogram: " + output);
@@ -283,34 +276,26 @@ public final class NodeProcess implements AutoCloseable {
     return process.exitValue();
   }
 
+  /** Returns a client of the local API, whose paths begin at the root. */
+  ApiClient client() throws IOException {
+    return ApiClient.at(api()).withToken(token()).keepAlive();
+  }
+
   /** Submits bytes over the local API and returns the status. */
   public int submit(byte[] body) throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(api() + "/api/v1/transactions"))
-            .header("Authorization", "Bearer " + token())
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-            .build();
-    return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    return client().post("/api/v1/transactions", body).statusCode();
   }
 
   /** Returns the answer of the local API at this path. */
   String get(String path) throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(api() + path))
-            .header("Authorization", "Bearer " + token())
-            .build();
-    return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    return client().get(path).body();
   }
 
   /** Returns the answer of the local API to this content. */
   String post(String path, HttpRequest.BodyPublisher content)
       throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(api() + path))
-            .header("Authorization", "Bearer " + token())
-            .POST(content)
-            .build();
-    return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    ApiClient client = client();
+    return client.send(client.request(path).POST(content)).body();
   }
 
   /** Returns the address of the API. */
@@ -340,7 +325,7 @@ public final class NodeProcess implements AutoCloseable {
 
   /** Returns the token of the API. */
   String token() throws IOException {
-    return Files.readString(dataDir.resolve("api.token")).strip();
+    return ApiClient.token(dataDir);
   }
 
   /** Kills the process, like {@code kill -9}. */

@@ -1,12 +1,11 @@
 package dev.sorcha.peer.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import dev.sorcha.peer.support.ApiClient;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +20,7 @@ final class PackingIT {
 
   @Test
   void concurrentMessagesReachAPeerWithALowLimit(@TempDir Path root) throws Exception {
-    try (Nodes nodes = new Nodes(root);
-        HttpClient client = HttpClient.newHttpClient()) {
+    try (Nodes nodes = new Nodes(root)) {
       PeerNode office = nodes.start(nodes.settings("office").with(it -> it.localListeners = true));
       PeerNode shop =
           nodes.start(
@@ -33,14 +31,9 @@ final class PackingIT {
                     it.gossip = it.gossip.withMaxTransactionBytes(32 << 10);
                   }));
       Nodes.awaitReachable(1, office, shop);
-      HttpRequest request =
-          HttpRequest.newBuilder(
-                  office.api().orElseThrow().resolve("/api/v1/topics/prices/messages"))
-              .header(
-                  "Authorization",
-                  "Bearer " + Files.readString(root.resolve("office", "api.token")).strip())
-              .POST(HttpRequest.BodyPublishers.ofString("x".repeat(12_000)))
-              .build();
+      ApiClient client =
+          ApiClient.ofNode(office.api().orElseThrow(), root.resolve("office")).keepAlive();
+      var request = client.posting("/topics/prices/messages", "x".repeat(12_000).getBytes(UTF_8));
 
       var responses =
           IntStream.range(0, REQUESTS)

@@ -1,13 +1,10 @@
 package dev.sorcha.peer.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -45,15 +42,15 @@ final class PostgresServer {
   }
 
   /** Starts a server in an empty folder, whose parents every user must be able to enter. */
-  static PostgresServer start(Path folder) throws IOException, InterruptedException {
+  static PostgresServer start(Path folder) throws IOException {
     Path programs = findPrograms().orElseThrow();
     if (IS_ROOT) {
       // PostgreSQL refuses to run as root, and another user may be unable to read the checkout.
       if (programs.startsWith(UNPACKED)) {
-        run(folder, List.of("cp", "-r", UNPACKED.resolve("usr").toString(), "."));
+        Command.of("cp", "-r", UNPACKED.resolve("usr"), ".").in(folder).succeed();
         programs = folder.resolve(UNPACKED.relativize(programs));
       }
-      run(folder, List.of("chown", "-R", "nobody", "."));
+      Command.of("chown", "-R", "nobody", ".").in(folder).succeed();
     }
     PostgresServer server = new PostgresServer(folder, programs);
     server.control("initdb", "-U", "test", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync");
@@ -65,26 +62,15 @@ final class PostgresServer {
     return "postgresql:///postgres?user=test&host=" + folder;
   }
 
-  void stop() throws IOException, InterruptedException {
+  void stop() {
     control("pg_ctl", "-m", "immediate", "stop");
   }
 
-  private void control(String program, String... arguments)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
+  private void control(String program, String... arguments) {
+    Command command = Command.of().in(folder);
     if (IS_ROOT) {
-      command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"));
+      command.arguments("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups");
     }
-    command.addAll(List.of(programs.resolve(program).toString(), "-D", "data"));
-    command.addAll(List.of(arguments));
-    run(folder, command);
-  }
-
-  private static void run(Path folder, List<String> command)
-      throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as("%s printed:%n%s", command, output).isZero();
+    command.arguments(programs.resolve(program), "-D", "data", List.of(arguments)).succeed();
   }
 }

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +21,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** A real Prometheus on loopback, which evaluates the shipped rules every second. */
 final class PrometheusServer implements AutoCloseable {
 
-  private final HttpClient client = HttpClient.newHttpClient();
   private final int port = Ports.unused();
   private final Path log;
   private final Process process;
@@ -46,14 +44,11 @@ final class PrometheusServer implements AutoCloseable {
             "  - {targets: ['127.0.0.1:%d'], labels: {instance: %s}}%n".formatted(target, name)));
     this.log = folder.resolve("prometheus.log");
     this.process =
-        new ProcessBuilder(
-                "prometheus",
-                "--config.file=" + Files.writeString(folder.resolve("prometheus.yml"), config),
-                "--storage.tsdb.path=" + folder.resolve("prometheus"),
-                "--web.listen-address=127.0.0.1:" + port)
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+        Command.of("prometheus", "--web.listen-address=127.0.0.1:" + port)
+            .arguments(
+                "--config.file=" + Files.writeString(folder.resolve("prometheus.yml"), config))
+            .arguments("--storage.tsdb.path=" + folder.resolve("prometheus"))
+            .start(log);
   }
 
   /** Waits until a PromQL expression has a result. */
@@ -68,16 +63,10 @@ final class PrometheusServer implements AutoCloseable {
 
   /** Returns the samples of a PromQL expression. */
   JsonNode query(String expression) throws IOException, InterruptedException {
-    URI uri =
-        URI.create(
-            "http://127.0.0.1:"
-                + port
-                + "/api/v1/query?query="
-                + URLEncoder.encode(expression, UTF_8));
     HttpResponse<String> response =
-        client.send(
-            HttpRequest.newBuilder(uri).timeout(Nodes.SOON).build(),
-            HttpResponse.BodyHandlers.ofString());
+        ApiClient.at("http://127.0.0.1:" + port)
+            .withTimeout(Nodes.SOON)
+            .get("/api/v1/query?query=" + URLEncoder.encode(expression, UTF_8));
     if (response.statusCode() != 200) {
       throw new IOException(expression + ": " + response.body());
     }
@@ -86,7 +75,6 @@ final class PrometheusServer implements AutoCloseable {
 
   @Override
   public void close() {
-    client.shutdownNow();
     process.destroyForcibly().onExit().join();
   }
 }

@@ -19,11 +19,8 @@ import dev.sorcha.peer.node.peerport.TestOptions;
 import dev.sorcha.peer.node.peerport.proxy.NoProxy;
 import dev.sorcha.peer.node.peerport.proxy.WebProxy;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -204,16 +201,9 @@ final class ProxiesIT {
 
   static String invite(Path root, PeerNode hub, String terms)
       throws IOException, InterruptedException {
-    String token = Files.readString(root.resolve("hub/api.token")).strip();
-    HttpRequest request =
-        HttpRequest.newBuilder(hub.api().orElseThrow().resolve("/api/v1/network/invitations"))
-            .header("Authorization", "Bearer " + token)
-            .POST(HttpRequest.BodyPublishers.ofString(terms))
-            .build();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      String response = client.send(request, HttpResponse.BodyHandlers.ofString()).body();
-      return JsonMapper.shared().readTree(response).required("invitation").asString();
-    }
+    ApiClient api = ApiClient.ofNode(hub.api().orElseThrow(), root.resolve("hub"));
+    String response = api.post("/network/invitations", terms).body();
+    return JsonMapper.shared().readTree(response).required("invitation").asString();
   }
 
   private static Optional<PeerAddress> addressOf(PeerNode peer, PeerNode at) {

@@ -67,8 +67,7 @@ record RecordedReport(String commit, String name) {
   void assertRetriesAreRecognised(ReportedState state) throws Exception {
     for (String[] row : rows("retry")) {
       JsonNode response =
-          ReportedState.send(
-              state.publication(row[1], row[2], row[4]).header("Idempotency-Key", row[3]));
+          state.send(state.publication(row[1], row[2], row[4]).header("Idempotency-Key", row[3]));
       assertThat(ReportedState.columns(response, "already", "firstNumber", "envelope"))
           .as(String.join(" ", row))
           .startsWith("true " + row[6] + " " + row[5]);

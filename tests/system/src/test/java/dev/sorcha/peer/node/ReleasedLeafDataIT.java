@@ -94,7 +94,7 @@ final class ReleasedLeafDataIT {
     assertIsTheHub(hub);
 
     byte[] awaited = Base64.getDecoder().decode(HUB.lines("awaited").getFirst().split(" ", 2)[1]);
-    ReportedState.send(
+    hub.send(
         hub.request(ReportedState.OPERATOR, "transactions")
             .POST(HttpRequest.BodyPublishers.ofByteArray(awaited)));
 
@@ -194,7 +194,7 @@ final class ReleasedLeafDataIT {
 
   private static JsonNode acknowledgeAsBooks(ReportedState hub, String subscriber)
       throws Exception {
-    return ReportedState.send(
+    return hub.send(
         hub.request("books", "subscribers/" + subscriber + "/ack")
             .POST(HttpRequest.BodyPublishers.ofString("{\"sequence\":13}")));
   }

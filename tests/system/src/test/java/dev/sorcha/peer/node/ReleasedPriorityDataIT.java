@@ -139,7 +139,7 @@ final class ReleasedPriorityDataIT {
     ReleasedData.unpack(COMMIT, "leaf", root);
     ReportedState alone = start("shop-1", LEAF);
     for (String[] row : LEAF.rows("room")) {
-      JsonNode response = ReportedState.send(alone.publication(row[1], row[2], PROBE));
+      JsonNode response = alone.send(alone.publication(row[1], row[2], PROBE));
       assertThat(response.has("envelope") ? "accepted" : text(response, "code"))
           .as(String.join(" ", row))
           .isEqualTo(row[3]);

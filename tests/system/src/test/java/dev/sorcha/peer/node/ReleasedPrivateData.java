@@ -8,15 +8,13 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.cli.Cli;
 import dev.sorcha.peer.node.cli.terminal.Console;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.ReleasedData;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -203,14 +201,8 @@ abstract class ReleasedPrivateData {
   }
 
   static int statusWith(String token, PeerNode node, String method, String path) throws Exception {
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      HttpRequest request =
-          HttpRequest.newBuilder(node.api().orElseThrow().resolve("/api/v1/" + path))
-              .header("Authorization", "Bearer " + token)
-              .method(method, HttpRequest.BodyPublishers.noBody())
-              .build();
-      return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-    }
+    ApiClient api = ApiClient.at(node.api().orElseThrow() + "/api/v1/").withToken(token);
+    return api.call(method, path, "").statusCode();
   }
 
   /** Runs a command that must succeed, and returns what it prints into a pipe. */

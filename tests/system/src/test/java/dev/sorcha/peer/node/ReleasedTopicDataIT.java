@@ -7,10 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.PrivateNetwork;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.ReleasedData;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,22 +137,19 @@ final class ReleasedTopicDataIT extends ReleasedPrivateData {
     String till =
         Files.readAllLines(root.resolve(node.name(), "api.tokens")).getFirst().split(" ", 3)[2];
     List<JsonNode> messages = reported(node).messages();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      for (var used :
-          Map.of("sale-1041", messages.getFirst(), "sale-1042", messages.getLast()).entrySet()) {
-        JsonNode message = used.getValue();
-        HttpRequest.Builder retry =
-            HttpRequest.newBuilder(
-                    node.api().orElseThrow().resolve("/api/v1/topics/stock.eu/messages"))
-                .header("Authorization", "Bearer " + till)
-                .header("Idempotency-Key", used.getKey())
-                .POST(HttpRequest.BodyPublishers.ofString(text(message, "text")));
-        message
-            .required("headers")
-            .forEachEntry((name, value) -> retry.header("Sorcha-Header-" + name, value.asString()));
-        assertThat(client.send(retry.build(), HttpResponse.BodyHandlers.ofString()).body())
-            .contains(text(message, "envelope"), "\"already\":true");
-      }
+    ApiClient client = ApiClient.at(node.api().orElseThrow()).withToken(till);
+    for (var used :
+        Map.of("sale-1041", messages.getFirst(), "sale-1042", messages.getLast()).entrySet()) {
+      JsonNode message = used.getValue();
+      HttpRequest.Builder retry =
+          client
+              .request("/api/v1/topics/stock.eu/messages")
+              .header("Idempotency-Key", used.getKey())
+              .POST(HttpRequest.BodyPublishers.ofString(text(message, "text")));
+      message
+          .required("headers")
+          .forEachEntry((name, value) -> retry.header("Sorcha-Header-" + name, value.asString()));
+      assertThat(client.send(retry).body()).contains(text(message, "envelope"), "\"already\":true");
     }
   }
 

@@ -3,8 +3,8 @@ package dev.sorcha.peer.node;
 import static dev.sorcha.peer.node.ReleasedPrivateData.text;
 
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -23,19 +23,20 @@ import tools.jackson.databind.json.JsonMapper;
 /** What a node's API reports, in the lines that the READMEs of the released data explain. */
 record ReportedState(PeerNode node, Path dataDir) {
 
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   /** The name of the operator's token. */
   static final String OPERATOR = "api.token";
 
   HttpRequest.Builder request(String tokenName, String path) throws IOException {
-    return HttpRequest.newBuilder(node.api().orElseThrow().resolve("/api/v1/" + path))
-        .header("Authorization", "Bearer " + token(tokenName));
+    return client().withToken(token(tokenName)).request(path);
+  }
+
+  private ApiClient client() {
+    return ApiClient.at(node.api().orElseThrow() + "/api/v1/");
   }
 
   String token(String tokenName) throws IOException {
     return tokenName.equals(OPERATOR)
-        ? Files.readString(dataDir.resolve(OPERATOR)).strip()
+        ? ApiClient.token(dataDir)
         : grants().stream().filter(it -> it[0].equals(tokenName)).findFirst().orElseThrow()[2];
   }
 
@@ -50,9 +51,8 @@ record ReportedState(PeerNode node, Path dataDir) {
         .toList();
   }
 
-  static JsonNode send(HttpRequest.Builder request) throws Exception {
-    return JsonMapper.shared()
-        .readTree(HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
+  JsonNode send(HttpRequest.Builder request) throws Exception {
+    return JsonMapper.shared().readTree(client().send(request).body());
   }
 
   JsonNode read(String path) throws Exception {
@@ -197,7 +197,7 @@ record ReportedState(PeerNode node, Path dataDir) {
   /** Returns the first messages or transactions of a stream. */
   private List<JsonNode> events(String path, long count) throws Exception {
     try (Stream<String> lines =
-        HTTP.send(request(OPERATOR, path).build(), HttpResponse.BodyHandlers.ofLines()).body()) {
+        client().send(request(OPERATOR, path), HttpResponse.BodyHandlers.ofLines()).body()) {
       return lines
           .filter(line -> line.startsWith("data:"))
           .map(line -> JsonMapper.shared().readTree(line.substring("data:".length())))

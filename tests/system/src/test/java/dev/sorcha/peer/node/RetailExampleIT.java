@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -86,7 +87,7 @@ final class RetailExampleIT {
   void salesAreStoredByALimitedRoleAndInAnyEncoding(@TempDir Path database) throws Exception {
     PostgresServer server = startPostgres(database);
     try {
-      assertThat(withPackage("-c", STORE_AS_CLERK, server.url()).lines())
+      assertThat(withPackage("-c", STORE_AS_CLERK, server.url()).output().lines())
           .containsExactly(
               "utf8 ['1 \\u20ac', 'tea']",
               "latin1 receipt or article: the database's encoding lacks a character; use UTF8",
@@ -107,9 +108,7 @@ final class RetailExampleIT {
 
   @Test
   void handlersPassTheirOwnTestsOnSqlite() throws Exception {
-    withPackage("-m", "unittest");
-
-    assertThat(root.resolve("errors")).content().containsPattern("Ran [1-9]\\d* tests");
+    assertThat(withPackage("-m", "unittest").errors()).containsPattern("Ran [1-9]\\d* tests");
   }
 
   @Test
@@ -127,7 +126,7 @@ final class RetailExampleIT {
   private static PostgresServer startPostgres(Path folder) throws Exception {
     assumeTrue(PostgresServer.findPrograms().isPresent(), "postgresql is not installed");
     assumeTrue(
-        new ProcessBuilder(PYTHON, "-c", "import psycopg").start().waitFor() == 0,
+        Command.of(PYTHON, "-c", "import psycopg").run().exitCode() == 0,
         "python3-psycopg is not installed");
     return PostgresServer.start(folder);
   }
@@ -147,41 +146,23 @@ final class RetailExampleIT {
   }
 
   /** Runs a Python that lacks the package, as the demo's users do. */
-  private String python(String... arguments) throws IOException, InterruptedException {
-    return run(PYTHON, arguments);
+  private String python(String... arguments) {
+    return run(PYTHON, arguments).output();
   }
 
-  private String withPackage(String... arguments) throws IOException, InterruptedException {
+  private Command.Ended withPackage(String... arguments) throws IOException {
     return run(PythonPackage.installIn(root.resolve("python")).toString(), arguments);
   }
 
-  /** Runs Python in the example's folder, expects success, and returns the standard output. */
-  private String run(String python, String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(python, "-u"));
-    command.addAll(List.of(arguments));
-    Path output = root.resolve("output");
-    Path errors = root.resolve("errors");
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(root.resolve(EXAMPLE).toFile())
-            .redirectOutput(output.toFile())
-            .redirectError(errors.toFile());
-    // A mistake in the example must not make the test contact public servers or the router.
-    builder.environment().put("PeerService__NetworkAddress__StunServers", "[]");
-    builder.environment().put("PeerService__NetworkAddress__HttpLookupServices", "[]");
-    builder.environment().put("PeerService__NetworkAddress__PortMapping", "false");
-    builder.environment().put("PIP_NO_INDEX", "1");
-    Process process = builder.start();
-    try {
-      boolean succeeded = process.waitFor(20, TimeUnit.MINUTES) && process.exitValue() == 0;
-      assertThat(succeeded)
-          .as("success after printing:%n%s%s", Files.readString(output), Files.readString(errors))
-          .isTrue();
-      return Files.readString(output);
-    } finally {
-      List<ProcessHandle> children = process.descendants().toList();
-      process.destroyForcibly();
-      children.forEach(ProcessHandle::destroyForcibly);
-    }
+  /** Runs Python in the example's folder, and expects success. */
+  private Command.Ended run(String python, String... arguments) {
+    return Command.of(python, "-u", List.of(arguments))
+        .in(root.resolve(EXAMPLE))
+        .separateErrors()
+        // A mistake in the example must not make the test contact public servers or the router.
+        .with(Command.NO_ADDRESS_LOOKUP)
+        .with("PIP_NO_INDEX", "1")
+        .timeout(Duration.ofMinutes(20))
+        .succeed();
   }
 }

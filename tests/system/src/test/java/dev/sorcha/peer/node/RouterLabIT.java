@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.support.Command;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -35,10 +36,9 @@ final class RouterLabIT {
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
             .map(entry -> Path.of(entry).toAbsolutePath().toString())
             .collect(Collectors.joining(File.pathSeparator));
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     return lab.exec(
         "a1",
-        java,
+        Command.JAVA,
         "-XX:+UseSerialGC",
         "-Xmx64m",
         "-cp",

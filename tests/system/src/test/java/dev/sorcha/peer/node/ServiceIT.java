@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.health.ConfigWarnings;
 import dev.sorcha.peer.node.service.NotifyListener;
+import dev.sorcha.peer.support.Command;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -72,7 +73,7 @@ class ServiceIT {
       await().atMost(SOON).until(() -> !listener.messages().isEmpty());
       Files.writeString(file, LONELY + "peer-discovery: {min-healthy-peers: 2}");
 
-      hangUp(node.pid());
+      Command.signal("HUP", node.pid());
       await().atMost(SOON).until(() -> listener.messages().size() > 2);
 
       assertThat(listener.messages().get(1)).startsWith("RELOADING=1\nMONOTONIC_USEC=");
@@ -88,14 +89,14 @@ class ServiceIT {
     assumeThat(Path.of("/usr/bin/script")).exists();
     Path data = root.resolve("data");
     Path file = Files.writeString(root.resolve("peer.yaml"), LONELY);
-    ProcessBuilder builder =
+    Command script =
         NodeProcess.heedingHangUps(
             List.of(
                 "/usr/bin/script",
                 "--quiet",
                 "--command",
                 "exec "
-                    + Path.of(System.getProperty("java.home"), "bin", "java")
+                    + Command.JAVA
                     + " -XX:TieredStopAtLevel=1 -Xmx256m --enable-native-access=ALL-UNNAMED "
                     + NodeProcess.Program.PLAIN.mainClass()
                     + " run --listen-address 127.0.0.1 --port 0 --api-port 0 --api-grpc-port 0"
@@ -104,15 +105,14 @@ class ServiceIT {
                     + " --data-dir "
                     + data,
                 "/dev/null"));
-    builder.environment().put("CLASSPATH", NodeProcess.Program.PLAIN.classPath());
     Path shown = root.resolve("shown");
-    Process terminal = builder.redirectOutput(shown.toFile()).start();
+    Process terminal = script.with("CLASSPATH", NodeProcess.Program.PLAIN.classPath()).start(shown);
     try {
       // A starting node ignores the signal. This line follows the start, unlike node.json.
       await().atMost(SOON).until(() -> Files.readString(shown).contains("dashboard"));
       ProcessHandle node = terminal.descendants().reduce((first, last) -> last).orElseThrow();
       Files.writeString(file, LONELY + "peer-discovery: {min-healthy-peers: 2}");
-      hangUp(node.pid());
+      Command.signal("HUP", node.pid());
       await().atMost(SOON).until(() -> Files.readString(shown).contains("MinHealthyPeers: 2"));
       assertThat(node.isAlive()).isTrue();
 
@@ -123,10 +123,6 @@ class ServiceIT {
       terminal.descendants().forEach(ProcessHandle::destroyForcibly);
       terminal.destroyForcibly();
     }
-  }
-
-  private static void hangUp(long pid) throws Exception {
-    assertThat(new ProcessBuilder("kill", "-HUP", Long.toString(pid)).start().waitFor()).isZero();
   }
 
   @Test

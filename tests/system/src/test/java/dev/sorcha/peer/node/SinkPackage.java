@@ -3,7 +3,7 @@ package dev.sorcha.peer.node;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.support.Checkout;
-import java.io.IOException;
+import dev.sorcha.peer.support.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -20,9 +20,9 @@ public final class SinkPackage {
   }
 
   /** Skips the test unless the broker for the MQTT bridge is installed, with its commands. */
-  static void assumeMosquitto() throws IOException, InterruptedException {
-    String check = "command -v mosquitto && command -v mosquitto_pub && command -v mosquitto_sub";
+  static void assumeMosquitto() {
     assumeTrue(
-        new ProcessBuilder("sh", "-c", check).start().waitFor() == 0, "Mosquitto is not installed");
+        Command.isInstalled("mosquitto", "mosquitto_pub", "mosquitto_sub"),
+        "Mosquitto is not installed");
   }
 }

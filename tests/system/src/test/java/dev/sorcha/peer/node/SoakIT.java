@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.seeds.Seeds;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,10 +56,9 @@ final class SoakIT {
 
   @Test
   void nothingIsLostAndNothingGrowsUnderRandomFaults() throws Exception {
-    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     try {
       for (String name : List.of("steady", "second", "third")) {
-        nodes.add(new SoakNode(name, root, nodes, http));
+        nodes.add(new SoakNode(name, root, nodes));
       }
       try (SoakLoad load = new SoakLoad(nodes, random.split())) {
         int faults = 0;
@@ -76,7 +74,6 @@ final class SoakIT {
       }
     } finally {
       nodes.forEach(SoakNode::close);
-      http.shutdownNow();
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.support.ApiClient;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -36,7 +36,6 @@ final class SoakNode implements AutoCloseable {
   final String name;
 
   private final Path dataDir;
-  private final HttpClient http;
   private final List<String> options = new ArrayList<>();
 
   /** Counts the beginnings and ends of faults, so it is odd during one. */
@@ -44,7 +43,7 @@ final class SoakNode implements AutoCloseable {
 
   private volatile Running running;
 
-  private record Running(NodeProcess process, String api, String token) {}
+  private record Running(NodeProcess process, ApiClient api) {}
 
   /**
    * What a process takes from the system.
@@ -53,10 +52,9 @@ final class SoakNode implements AutoCloseable {
    */
   record Usage(long memoryBytes, long threads, long openFiles) {}
 
-  SoakNode(String name, Path root, List<SoakNode> bootstrap, HttpClient http) throws IOException {
+  SoakNode(String name, Path root, List<SoakNode> bootstrap) throws IOException {
     this.name = name;
     this.dataDir = root.resolve(name);
-    this.http = http;
     for (SoakNode other : bootstrap) {
       options.addAll(List.of("--bootstrap", other.running.process().peerAddress()));
     }
@@ -71,7 +69,7 @@ final class SoakNode implements AutoCloseable {
       process.close();
       throw new AssertionError(name + " does not start: " + process.output());
     }
-    return new Running(process, process.api(), process.token());
+    return new Running(process, process.client().withTimeout(REQUEST_TIMEOUT));
   }
 
   /** Starts the node again after {@link #kill} or {@link #stop}. */
@@ -90,21 +88,14 @@ final class SoakNode implements AutoCloseable {
     running.process().stop();
   }
 
-  void freeze() throws IOException, InterruptedException {
+  void freeze() {
     faultEdges.incrementAndGet();
-    signal("STOP");
+    Command.signal("STOP", running.process().pid());
   }
 
-  void thaw() throws IOException, InterruptedException {
-    signal("CONT");
+  void thaw() {
+    Command.signal("CONT", running.process().pid());
     faultEdges.incrementAndGet();
-  }
-
-  private void signal(String signal) throws IOException, InterruptedException {
-    String command = "kill -" + signal + " " + running.process().pid();
-    if (new ProcessBuilder("sh", "-c", command).start().waitFor() != 0) {
-      throw new AssertionError(command + " failed");
-    }
   }
 
   /** Returns a check that is true as long as no fault has touched this node since this call. */
@@ -116,14 +107,11 @@ final class SoakNode implements AutoCloseable {
   /** Sends a GET, or a POST with this body. Returns nothing if no response arrives in time. */
   Optional<HttpResponse<byte[]>> send(String path, Optional<byte[]> body)
       throws InterruptedException {
-    Running now = running;
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(now.api() + "/api/v1" + path))
-            .header("Authorization", "Bearer " + now.token())
-            .timeout(REQUEST_TIMEOUT);
+    ApiClient api = running.api();
+    HttpRequest.Builder request = api.request("/api/v1" + path);
     body.ifPresent(bytes -> request.POST(HttpRequest.BodyPublishers.ofByteArray(bytes)));
     try {
-      return Optional.of(http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray()));
+      return Optional.of(api.send(request, HttpResponse.BodyHandlers.ofByteArray()));
     } catch (IOException unanswered) {
       return Optional.empty();
     }

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import dev.sorcha.peer.support.ApiClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,8 +39,7 @@ final class StalledDiskIT {
                 StartUpCache.program().with("-XX:ActiveProcessorCount=1"),
                 disk.folder().resolve("node"),
                 "--config",
-                config.toString());
-        HttpClient http = HttpClient.newHttpClient()) {
+                config.toString())) {
       assertThat(node.isReady()).as(node.output()).isTrue();
       List<String> pages =
           List.of(
@@ -55,11 +51,9 @@ final class StalledDiskIT {
 
       try (AutoCloseable _ = disk.stall()) {
         Thread.startVirtualThread(upload);
-        await()
-            .atMost(TIMEOUT)
-            .until(() -> status(http, node, node.telemetry() + "/readyz") == 503);
+        await().atMost(TIMEOUT).until(() -> status(node, node.telemetry() + "/readyz") == 503);
         for (String page : pages) {
-          assertThat(status(http, node, page)).as(page).isEqualTo(200);
+          assertThat(status(node, page)).as(page).isEqualTo(200);
         }
         await()
             .untilAsserted(() -> assertThat(node.get("/api/v1/health")).contains("storage.failed"));
@@ -67,16 +61,11 @@ final class StalledDiskIT {
       }
 
       assertThat(upload.get(30, TimeUnit.SECONDS)).isEqualTo(202);
-      await().until(() -> status(http, node, node.telemetry() + "/readyz") == 200);
+      await().until(() -> status(node, node.telemetry() + "/readyz") == 200);
     }
   }
 
-  private static int status(HttpClient http, NodeProcess node, String page) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(page))
-            .header("Authorization", "Bearer " + node.token())
-            .timeout(TIMEOUT)
-            .build();
-    return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+  private static int status(NodeProcess node, String page) throws Exception {
+    return ApiClient.at(page).withToken(node.token()).withTimeout(TIMEOUT).get("").statusCode();
   }
 }

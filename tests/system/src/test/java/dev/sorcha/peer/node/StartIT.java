@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.support.Command;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -166,19 +167,10 @@ class StartIT {
     Path file = Files.writeString(root.resolve("peer.yaml"), sections);
     Path place = Files.createFile(root.resolve("juniper"));
     Process node =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "dev.sorcha.peer.node.Main",
-                "run",
-                "--config",
-                file.toString(),
-                "--data-dir",
-                place.toString(),
-                "--listen-address",
-                "127.0.0.1")
+        Command.of(Command.JAVA, "-XX:TieredStopAtLevel=1", "-cp", Command.CLASS_PATH)
+            .arguments("dev.sorcha.peer.node.Main", "run", "--config", file, "--data-dir", place)
+            .arguments("--listen-address", "127.0.0.1")
+            .separateErrors()
             .start();
     try {
       assertThat(node.waitFor(30, TimeUnit.SECONDS)).isTrue();

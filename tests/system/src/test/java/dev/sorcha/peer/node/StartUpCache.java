@@ -1,8 +1,7 @@
 package dev.sorcha.peer.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,23 +61,12 @@ public final class StartUpCache {
   /** Makes a new cache every time, because the JVM silently ignores one of an earlier build. */
   private static Path train(NodeProcess.Program program) throws IOException {
     Path caches = FILE.resolveSibling("launched-caches");
-    Path log = FILE.resolveSibling("launched-caches.log");
-    ProcessBuilder script =
-        new ProcessBuilder(
-            "bash",
-            "-c",
-            ". package/launch.sh; . build/train.sh; train \"$@\"",
-            "train",
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            Checkout.file("package/jvm").toString(),
-            caches.toString());
-    script
-        .directory(Checkout.root().toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(log.toFile());
-    script.environment().put("CLASSPATH", program.classPath());
-    Process ended = script.start().onExit().orTimeout(2L * MAX_SECONDS, TimeUnit.SECONDS).join();
-    assertThat(ended.exitValue()).as("exit code of the training; see %s", log).isZero();
+    Command.of("bash", "-c", ". package/launch.sh; . build/train.sh; train \"$@\"", "train")
+        .arguments(Command.JAVA, Checkout.file("package/jvm"), caches)
+        .in(Checkout.root())
+        .with("CLASSPATH", program.classPath())
+        .timeout(Duration.ofSeconds(2L * MAX_SECONDS))
+        .succeed();
     return caches.resolve("node.aot");
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import io.grpc.Grpc;
@@ -14,10 +15,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
@@ -59,8 +57,6 @@ final class StatedLimitsIT {
 
   private record Limit(String subject, int value, String refusal, Trial trial) {}
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<InputStream> streams = new ArrayList<>();
   private NodeProcess node;
   private String authorization;
@@ -131,7 +127,7 @@ final class StatedLimitsIT {
             "half KiB of headers",
             16,
             "BAD_REQUEST",
-            n -> outcome(request("/status").header("Padding", "x".repeat((n - 1) * 512)))),
+            n -> outcome(client().request("/status").header("Padding", "x".repeat((n - 1) * 512)))),
         new Limit("subscribers", 64, "TOO_MANY_SUBSCRIBERS", this::subscribers),
         new Limit("live streams", 16, "TOO_MANY_STREAMS", this::streams));
   }
@@ -156,7 +152,6 @@ final class StatedLimitsIT {
 
   @AfterAll
   void stopNode() throws Exception {
-    http.shutdownNow();
     node.close();
   }
 
@@ -200,8 +195,7 @@ final class StatedLimitsIT {
   /** Opens streams until there are this many. No earlier row has left one of this kind. */
   private String streams(int count) throws Exception {
     while (streams.size() < count) {
-      HttpResponse<InputStream> response =
-          http.send(request("/live").build(), BodyHandlers.ofInputStream());
+      HttpResponse<InputStream> response = client().get("/live", BodyHandlers.ofInputStream());
       if (response.statusCode() != 200) {
         return outcome(response);
       }
@@ -234,7 +228,7 @@ final class StatedLimitsIT {
   }
 
   private String get(String path) throws Exception {
-    return outcome(request(path));
+    return outcome(client().request(path));
   }
 
   private String post(String path, String json) throws Exception {
@@ -242,16 +236,17 @@ final class StatedLimitsIT {
   }
 
   private String post(String path, byte[] body) throws Exception {
-    return outcome(request(path).POST(BodyPublishers.ofByteArray(body)));
+    return outcome(client().posting(path, body));
   }
 
-  private HttpRequest.Builder request(String path) throws IOException {
-    return HttpRequest.newBuilder(URI.create(node.api() + "/api/v1" + path))
-        .header("Authorization", authorization);
+  private ApiClient client() throws IOException {
+    return ApiClient.at(node.api() + "/api/v1")
+        .withHeaders("Authorization", authorization)
+        .keepAlive();
   }
 
   private String outcome(HttpRequest.Builder request) throws Exception {
-    return outcome(http.send(request.build(), BodyHandlers.ofInputStream()));
+    return outcome(client().send(request, BodyHandlers.ofInputStream()));
   }
 
   private static String outcome(HttpResponse<InputStream> response) throws IOException {

@@ -3,12 +3,10 @@ package dev.sorcha.peer.node;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,19 +33,15 @@ final class Submitters implements AutoCloseable {
   /** Polls for a transaction from a peer, which may never arrive if the link is down. */
   private static final int LOOKS = 1_000;
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final SubmitLog log;
-  private final URI submit;
-  private final String token;
+  private final ApiClient api;
   private final List<Thread> clients = new ArrayList<>();
   private final AtomicInteger repeated = new AtomicInteger();
   private volatile boolean stopped;
 
   Submitters(NodeProcess node, SubmitLog log) throws IOException {
     this.log = log;
-    this.submit = URI.create(node.api() + "/api/v1/transactions");
-    this.token = node.token();
+    this.api = node.client();
   }
 
   /** Starts this number of clients, which send random bytes up to this size. */
@@ -119,13 +113,10 @@ final class Submitters implements AutoCloseable {
   }
 
   private void awaitArrival(Transaction transaction) {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(submit + "/" + transaction.id().hex()))
-            .header("Authorization", "Bearer " + token)
-            .build();
+    String path = "/api/v1/transactions/" + transaction.id().hex();
     try {
       for (int i = 0; i < LOOKS && !stopped; i++) {
-        if (http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()
+        if (api.get(path, HttpResponse.BodyHandlers.discarding()).statusCode()
             == HttpURLConnection.HTTP_OK) {
           return;
         }
@@ -151,13 +142,8 @@ final class Submitters implements AutoCloseable {
   int submit(byte[] bytes) {
     Transaction transaction = Transaction.of(bytes);
     log.onSent(transaction.id(), bytes);
-    HttpRequest request =
-        HttpRequest.newBuilder(submit)
-            .header("Authorization", "Bearer " + token)
-            .POST(HttpRequest.BodyPublishers.ofByteArray(bytes))
-            .build();
     try {
-      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+      HttpResponse<String> answer = api.post("/api/v1/transactions", bytes);
       Matcher sequence = SEQUENCE.matcher(answer.body());
       if (answer.statusCode() < 300 && sequence.find()) {
         log.onAcknowledged(transaction.id(), Long.parseLong(sequence.group(1)));
@@ -183,6 +169,5 @@ final class Submitters implements AutoCloseable {
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     }
-    http.shutdownNow();
   }
 }

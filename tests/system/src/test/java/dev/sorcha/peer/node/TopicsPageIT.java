@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.support.Checkout;
-import java.nio.charset.StandardCharsets;
+import dev.sorcha.peer.support.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -34,14 +34,10 @@ final class TopicsPageIT {
     Path script = Files.writeString(folder.resolve("verify.cjs"), program);
     Path vector = Checkout.file("tests/data/envelopes/" + name + ".bin");
 
-    Process node =
-        new ProcessBuilder("node", script.toString(), vector.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    Command.Ended node = Command.of("node", script, vector).run();
 
-    assertThat(node.waitFor() == 0).as(output).isEqualTo(isValid);
-    assertThat(output)
+    assertThat(node.exitCode() == 0).as(node.output()).isEqualTo(isValid);
+    assertThat(node.output())
         .contains(
             isValid ? Envelope.parse(Files.readAllBytes(vector)).key().hex() : "Error: invalid");
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -121,7 +122,7 @@ final class TraceLabIT {
   private String trace(NetLab lab, String hash) {
     return lab.exec(
         "pub1",
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Command.JAVA,
         "-XX:TieredStopAtLevel=1",
         "-cp",
         System.getProperty("java.class.path"),

@@ -9,13 +9,11 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.OtlpCollector.Exported;
+import dev.sorcha.peer.support.ApiClient;
 import io.opentelemetry.proto.trace.v1.Span;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,9 +33,6 @@ import org.slf4j.LoggerFactory;
 /** Tests the spans of real nodes, with and without a collector. */
 @Tag("system")
 final class TracingIT {
-
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /** Silenced as in the program's logback.xml: the SDK logs every failed batch. */
   private static final java.util.logging.Logger BATCHES =
@@ -189,14 +184,10 @@ final class TracingIT {
       Transaction transaction = Nodes.transaction(300, 7);
       String calling = "0af7651916cd43dd8448eb211c80319c";
       try (HttpSubscriber subscriber = new HttpSubscriber(api.toString(), token)) {
-        HttpRequest request =
-            HttpRequest.newBuilder(api.resolve("/api/v1/transactions"))
-                .header("Authorization", "Bearer " + token)
-                .header("traceparent", "00-" + calling + "-b7ad6b7169203331-01")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(transaction.bytes()))
-                .build();
-        assertThat(HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
-            .isEqualTo(202);
+        ApiClient traced =
+            ApiClient.ofNode(api, data)
+                .withHeaders("traceparent", "00-" + calling + "-b7ad6b7169203331-01");
+        assertThat(traced.post("/transactions", transaction.bytes()).statusCode()).isEqualTo(202);
         assertThat(subscriber.begin("subscriber=billing&after=0")).isEqualTo(200);
         subscriber.next();
         await()
@@ -286,9 +277,7 @@ final class TracingIT {
     try (NodeProcess node = NodeProcess.run(program, root.resolve(name))) {
       assertThat(node.isReady()).as(node.output()).isTrue();
       assertThat(node.submit(new byte[] {1})).isEqualTo(202);
-      HttpRequest scrape =
-          HttpRequest.newBuilder(URI.create(node.telemetry() + "/metrics")).build();
-      assertThat(HTTP.send(scrape, HttpResponse.BodyHandlers.ofString()).body())
+      assertThat(ApiClient.at(node.telemetry()).get("/metrics").body())
           .contains("spans_exported_total");
       assertThat(node.stop()).isZero();
     }

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.ports.Ports;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,9 +58,9 @@ final class TutorialPageIT {
   void vesselPrintsWhatThePageShows() throws Exception {
     Path jar = SinkPackage.jar();
     SinkPackage.assumeMosquitto();
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     install(
-        "sorcha-peer-sink", "'%s' -XX:TieredStopAtLevel=1 -Xmx128m -jar '%s'".formatted(java, jar));
+        "sorcha-peer-sink",
+        "'%s' -XX:TieredStopAtLevel=1 -Xmx128m -jar '%s'".formatted(Command.JAVA, jar));
     install("python3", "'" + PythonPackage.installIn(root.resolve("python")) + "'");
     Files.createSymbolicLink(root.resolve("deploy"), Checkout.file("deploy"));
 
@@ -164,34 +166,20 @@ final class TutorialPageIT {
 
   private String run(List<Step> steps) throws IOException, InterruptedException {
     InstalledProgram.in(root);
-    Path output = root.resolve("output");
     Path script = root.resolve("steps.sh");
     Files.writeString(
         script,
         steps.stream()
             .map(step -> step.commands() + "echo '" + END_OF_STEP + "'\n")
             .collect(Collectors.joining()));
-    ProcessBuilder builder =
-        new ProcessBuilder("bash", script.toString())
-            .directory(root.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
-    builder.environment().merge("PATH", root.toString(), (path, own) -> own + ":" + path);
-    // A mistake on the page must not make the test contact public servers or the router.
-    builder.environment().put("PeerService__NetworkAddress__StunServers", "[]");
-    builder.environment().put("PeerService__NetworkAddress__HttpLookupServices", "[]");
-    builder.environment().put("PeerService__NetworkAddress__PortMapping", "false");
-    Process shell = builder.start();
-    try {
-      boolean finished = shell.waitFor(5, TimeUnit.MINUTES);
-      String printed = Files.readString(output);
-      assertThat(finished).as("finished after printing:%n%s", printed).isTrue();
-      return printed;
-    } finally {
-      List<ProcessHandle> children = shell.descendants().toList();
-      shell.destroyForcibly();
-      children.forEach(ProcessHandle::destroyForcibly);
-    }
+    return Command.of("bash", script)
+        .in(root)
+        .with("PATH", root + ":" + System.getenv("PATH"))
+        // A mistake on the page must not make the test contact public servers or the router.
+        .with(Command.NO_ADDRESS_LOOKUP)
+        .timeout(Duration.ofMinutes(5))
+        .run()
+        .output();
   }
 
   /** Returns the expected lines that were not printed. Order and column widths do not matter. */

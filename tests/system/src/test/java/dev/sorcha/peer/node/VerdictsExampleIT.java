@@ -12,6 +12,7 @@ import dev.sorcha.peer.client.SubscriberStatus;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.seeds.Seeds;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -51,11 +52,6 @@ final class VerdictsExampleIT {
   private static final String VALIDATOR = "Validator";
   private static final String REGISTER = "Register";
   private static final List<String> ACCOUNTS = List.of("alice", "bob", "carol", "dave");
-  private static final Map<String, String> NO_ADDRESS_LOOKUP =
-      Map.of(
-          "PeerService__NetworkAddress__StunServers", "[]",
-          "PeerService__NetworkAddress__HttpLookupServices", "[]",
-          "PeerService__NetworkAddress__PortMapping", "false");
 
   @TempDir Path root;
   private final Random random = new Random(Seeds.next(1));
@@ -193,28 +189,17 @@ final class VerdictsExampleIT {
 
   private void start(String name) throws Exception {
     if (name.equals(NODE)) {
-      NodeProcess node = NodeProcess.run(NO_ADDRESS_LOOKUP, root.resolve("data"));
+      NodeProcess node = NodeProcess.run(Command.NO_ADDRESS_LOOKUP, root.resolve("data"));
       nodes.add(node);
       assertThat(node.isReady()).as(node.output()).isTrue();
       return;
     }
-    programs.put(
-        name,
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                // A killed process leaves its copy of SQLite's native library behind.
-                "-Djava.io.tmpdir=" + root,
-                "-cp",
-                root + File.pathSeparator + libraries(),
-                name,
-                "data")
-            .directory(root.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(root.resolve("programs.log").toFile()))
-            .start());
+    // A killed process leaves its copy of SQLite's native library behind.
+    Command program =
+        Command.smallJvm("-Djava.io.tmpdir=" + root)
+            .arguments("-cp", root + File.pathSeparator + libraries(), name, "data")
+            .in(root);
+    programs.put(name, program.start(Redirect.appendTo(root.resolve("programs.log").toFile())));
   }
 
   private void kill(String name) throws InterruptedException {

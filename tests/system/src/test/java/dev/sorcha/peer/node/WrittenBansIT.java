@@ -3,10 +3,8 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,19 +33,8 @@ final class WrittenBansIT {
             .readTree(Files.readAllBytes(folder.resolve("node.json")))
             .get("api")
             .asString();
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(api + "/api/v1/peers/" + PEER + "/ban"))
-            .header(
-                "Authorization", "Bearer " + Files.readString(folder.resolve("api.token")).strip())
-            .method(
-                method,
-                method.equals("POST")
-                    ? HttpRequest.BodyPublishers.ofString("{}")
-                    : HttpRequest.BodyPublishers.noBody())
-            .build();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      return client.send(request, HttpResponse.BodyHandlers.ofString());
-    }
+    String body = method.equals("POST") ? "{}" : "";
+    return ApiClient.ofNode(api, folder).call(method, "/peers/" + PEER + "/ban", body);
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.node.facts.Setting;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -625,7 +626,7 @@ final class ConfigurationTest {
   @Test
   void endlessPipeIsRefused() throws Exception {
     Path pipe = folder.resolve("pipe.yaml");
-    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Command.of("mkfifo", pipe).succeed();
     Thread writer =
         Thread.ofPlatform()
             .daemon()

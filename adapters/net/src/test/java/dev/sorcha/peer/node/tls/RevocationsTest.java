@@ -5,6 +5,7 @@ import static dev.sorcha.peer.node.tls.TestCertificate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.sorcha.peer.support.Command;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -115,24 +116,10 @@ final class RevocationsTest {
     Path file = Files.write(folder.resolve("large.crl"), largestList());
     Path authority = Files.write(folder.resolve("root.crt"), root.certificate().getEncoded());
     Path revoked = Files.write(folder.resolve("laptop.crt"), laptop.certificate().getEncoded());
-    Process reader =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx122m",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Reader.class.getName(),
-                file.toString(),
-                authority.toString(),
-                revoked.toString())
-            .redirectErrorStream(true)
-            .start();
-    try {
-      assertThat(reader.inputReader().readAllAsString()).contains("revoked: true true");
-    } finally {
-      reader.destroyForcibly();
-    }
+    Command reader =
+        Command.of(Command.JAVA, "-Xmx122m", "-XX:+UseSerialGC", "-cp", Command.CLASS_PATH)
+            .arguments(Reader.class.getName(), file, authority, revoked);
+    assertThat(reader.run().output()).contains("revoked: true true");
 
     Files.write(file, new byte[1], StandardOpenOption.APPEND);
     assertThatIOException()

@@ -1,13 +1,9 @@
 package dev.sorcha.peer.node.demo.criteria;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.sorcha.peer.support.Checkout;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.sorcha.peer.support.Command;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -19,30 +15,16 @@ final class BenchProcess {
   private BenchProcess() {}
 
   static List<Criterion> run(BenchSettings settings) throws Exception {
-    Path output = Files.createTempFile("bench", ".log");
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + Checkout.file("package/jvm/common"),
-                "@" + Checkout.file("package/jvm/demo"),
-                "-cp",
-                System.getProperty("java.class.path"),
-                BenchProcess.class.getName(),
-                JsonMapper.shared().writeValueAsString(settings))
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.to(output.toFile()))
-            .start();
-    try {
-      assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
-      List<String> lines = Files.readAllLines(output);
-      lines.forEach(System.out::println);
-      assertThat(process.exitValue()).as("%s", lines).isZero();
-      String json = lines.stream().filter(line -> line.startsWith("[{")).findFirst().orElseThrow();
-      return List.of(JsonMapper.shared().readValue(json, Criterion[].class));
-    } finally {
-      process.destroyForcibly();
-      Files.delete(output);
-    }
+    String output =
+        Command.of(Command.JAVA, "@" + Checkout.file("package/jvm/common"))
+            .arguments("@" + Checkout.file("package/jvm/demo"), "-cp", Command.CLASS_PATH)
+            .arguments(
+                BenchProcess.class.getName(), JsonMapper.shared().writeValueAsString(settings))
+            .timeout(Duration.ofMinutes(10))
+            .output();
+    System.out.print(output);
+    String json = output.lines().filter(line -> line.startsWith("[{")).findFirst().orElseThrow();
+    return List.of(JsonMapper.shared().readValue(json, Criterion[].class));
   }
 
   public static void main(String[] arguments) throws Exception {

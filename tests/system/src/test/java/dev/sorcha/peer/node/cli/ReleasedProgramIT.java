@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.released.v1.AcknowledgeRequest;
 import dev.sorcha.peer.wire.released.v1.GetNodeRequest;
 import dev.sorcha.peer.wire.released.v1.GetRequest;
@@ -32,10 +33,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -141,10 +139,9 @@ final class ReleasedProgramIT {
         .withMessageContaining("the node has stopped");
   }
 
-  private static HttpRequest.Builder request(String path) throws Exception {
-    String token = Files.readString(root.resolve("alder").resolve("api.token")).strip();
-    return HttpRequest.newBuilder(URI.create(alder.api().orElseThrow() + "/api/v1" + path))
-        .header("Authorization", "Bearer " + token);
+  /** Calls the API like a program with the JDK's default client, which offers HTTP/2. */
+  private static ApiClient api(HttpClient http) throws Exception {
+    return ApiClient.ofNode(alder.api().orElseThrow(), root.resolve("alder")).over(http);
   }
 
   /** Each answer has its schema and these members. */
@@ -182,12 +179,9 @@ final class ReleasedProgramIT {
   void httpAnswersHaveTheirMembers(
       String method, String path, String body, int status, String schema, String members)
       throws Exception {
-    HttpRequest request =
-        request(path.replace("HASH", HASH).replace("BIRCH", birch.id().hex()))
-            .method(method, BodyPublishers.ofString(body == null ? "" : body))
-            .build();
+    String route = path.replace("HASH", HASH).replace("BIRCH", birch.id().hex());
     try (HttpClient http = HttpClient.newHttpClient()) {
-      HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
+      HttpResponse<String> answer = api(http).call(method, route, body == null ? "" : body);
 
       assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
       JsonNode json = JsonMapper.shared().readTree(answer.body());
@@ -203,12 +197,11 @@ final class ReleasedProgramIT {
   @Test
   void httpStreamGoesOnAfterTheAcknowledgedTransaction() throws Exception {
     try (HttpClient http = HttpClient.newHttpClient()) {
-      assertThat(
-              http.send(request("/transactions/" + HASH).build(), BodyHandlers.ofByteArray())
-                  .body())
+      ApiClient api = api(http);
+      assertThat(api.get("/transactions/" + HASH, BodyHandlers.ofByteArray()).body())
           .isEqualTo(ORDER);
-      HttpRequest stream = request("/transactions/stream?subscriber=billing&after=0").build();
-      var opened = http.send(stream, BodyHandlers.ofInputStream());
+      var opened =
+          api.get("/transactions/stream?subscriber=billing&after=0", BodyHandlers.ofInputStream());
       try (BufferedReader lines = new BufferedReader(new InputStreamReader(opened.body(), UTF_8))) {
         List<String> event = lines.lines().filter(line -> line.matches("\\w.*")).limit(3).toList();
         assertThat(event.get(0)).isEqualTo("id: 1");
@@ -227,15 +220,10 @@ final class ReleasedProgramIT {
               "\"rejected\":true"
             }
           }) {
-        HttpRequest told =
-            request("/subscribers/billing/" + call[0])
-                .POST(BodyPublishers.ofString(call[1]))
-                .build();
-        assertThat(http.send(told, BodyHandlers.ofString()).body()).contains(call[2], call[3]);
+        assertThat(api.post("/subscribers/billing/" + call[0], call[1]).body())
+            .contains(call[2], call[3]);
       }
-      assertThat(
-              http.send(request("/subscribers/billing").DELETE().build(), BodyHandlers.ofString())
-                  .statusCode())
+      assertThat(api.send(api.request("/subscribers/billing").DELETE()).statusCode())
           .isEqualTo(200);
     }
   }

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.health.Severity;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -120,19 +121,19 @@ final class RunbookPageTest {
         Pages.section("docs/operate/backup.md", "A database outside the data folder")
             .replaceFirst("(?s).*```sh\n(.*?)```.*", "$1");
     assertThat(script).startsWith("mkdir");
-    ProcessBuilder move = new ProcessBuilder("sh", "-c", script).directory(home.toFile());
+    Command move = Command.of("sh", "-c", script).in(home);
     Path from = Files.createDirectory(home.resolve("peer-data"));
     Path to = Files.createDirectory(home.resolve("data"));
     Files.writeString(from.resolve("tx_queue.db"), "in use");
     Files.createFile(from.resolve("tx_queue.db-wal"));
     Path other = Files.writeString(to.resolve("tx_queue.db"), "unused");
 
-    move.start().waitFor();
+    move.run();
     assertThat(other).hasContent("unused");
     assertThat(to.resolve("tx_queue.db-wal")).doesNotExist();
 
     Files.delete(other);
-    assertThat(move.start().waitFor()).isZero();
+    assertThat(move.run().exitCode()).isZero();
     assertThat(other).hasContent("in use");
     assertThat(from).isEmptyDirectory();
   }

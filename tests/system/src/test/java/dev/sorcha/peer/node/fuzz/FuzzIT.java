@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.seeds.Seeds;
+import dev.sorcha.peer.support.Command;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,12 +53,7 @@ final class FuzzIT {
     }
     Path log = folder.resolve("log");
 
-    int exit =
-        new ProcessBuilder(command(corpus, found, seconds))
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start()
-            .waitFor();
+    int exit = Command.of(command(corpus, found, seconds)).start(log).waitFor();
 
     List<Path> kept = keep(found);
     assertThat(exit).withFailMessage(() -> "inputs are in " + kept + ":\n" + tail(log)).isZero();
@@ -80,7 +76,7 @@ final class FuzzIT {
 
   private static List<String> command(Path corpus, Path found, int seconds) {
     return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Command.JAVA,
         "-XX:+UseSerialGC",
         "-Xmx512m",
         "-XX:+EnableDynamicAgentLoading",

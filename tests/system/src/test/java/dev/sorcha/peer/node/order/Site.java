@@ -16,12 +16,9 @@ import dev.sorcha.peer.node.network.enrollment.Networks;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.released.RunningNode;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -46,8 +43,6 @@ final class Site implements RunningNode, AutoCloseable {
 
   final String name;
   final PeerAddress address;
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Wire wire;
   private NodeSettings settings;
   private Optional<PeerNode> node = Optional.empty();
@@ -131,8 +126,9 @@ final class Site implements RunningNode, AutoCloseable {
 
   /** Whether the bytes are on this disk. A download would fetch pruned ones from a peer. */
   boolean has(String hash) throws Exception {
-    var question = BodyPublishers.ofByteArray(HexFormat.of().parseHex(hash));
-    HttpResponse<byte[]> missing = send(request("/transactions/missing").POST(question));
+    ApiClient api = client();
+    var question = api.posting("/transactions/missing", HexFormat.of().parseHex(hash));
+    HttpResponse<byte[]> missing = api.send(question, BodyHandlers.ofByteArray());
     assertThat(missing.statusCode()).isEqualTo(200);
     return missing.body().length == 0;
   }
@@ -154,27 +150,25 @@ final class Site implements RunningNode, AutoCloseable {
 
   /** Opens a stream of events, which the caller must close before this site. */
   InputStream stream(String path) throws Exception {
-    var response = http.send(request(path).build(), BodyHandlers.ofInputStream());
+    var response = client().get(path, BodyHandlers.ofInputStream());
     assertThat(response.statusCode()).as(path).isEqualTo(200);
     return response.body();
   }
 
   JsonNode get(String path) throws Exception {
-    return JsonMapper.shared().readTree(send(request(path)).body());
+    return JsonMapper.shared().readTree(client().get(path).body());
   }
 
   /** Repeats the request while the node is busy. The response must then be a success. */
   JsonNode post(String path, byte[] body, String... headers) throws Exception {
-    HttpRequest.Builder request = request(path).POST(BodyPublishers.ofByteArray(body));
-    if (headers.length > 0) {
-      request.headers(headers);
-    }
-    HttpResponse<byte[]> response =
+    ApiClient api = client().withHeaders(headers);
+    HttpResponse<String> response =
         await()
             .atMost(TIMEOUT)
             .pollDelay(Duration.ZERO)
             .pollInSameThread()
-            .until(() -> send(request), it -> it.statusCode() != 503 && it.statusCode() != 429);
+            .until(
+                () -> api.post(path, body), it -> it.statusCode() != 503 && it.statusCode() != 429);
     JsonNode json = JsonMapper.shared().readTree(response.body());
     assertThat(response.statusCode()).as("%s at %s: %s", path, name, json).isBetween(200, 299);
     return json;
@@ -197,19 +191,12 @@ final class Site implements RunningNode, AutoCloseable {
         .until(condition);
   }
 
-  private HttpRequest.Builder request(String path) throws IOException {
-    return HttpRequest.newBuilder(URI.create(fact("api") + "/api/v1" + path))
-        .header("Authorization", bearer())
-        .timeout(TIMEOUT);
-  }
-
-  private HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
-    return http.send(request.build(), BodyHandlers.ofByteArray());
+  private ApiClient client() throws IOException {
+    return ApiClient.ofNode(fact("api"), dataDir()).withTimeout(TIMEOUT).keepAlive();
   }
 
   @Override
   public void close() {
-    http.close();
     stop();
   }
 }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +61,7 @@ final class Driver implements AutoCloseable {
     name = library.name().toLowerCase(Locale.ROOT);
     log = parent.resolve(name + ".log");
     List<String> command = library.prepare(Files.createDirectory(parent.resolve(name)));
-    process = new ProcessBuilder(command).redirectError(log.toFile()).start();
+    process = Command.of(command).errorsTo(Redirect.to(log.toFile())).start();
     Thread.ofPlatform()
         .daemon()
         .start(() ->

@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +44,7 @@ final class HaproxyIT {
   /** Each message of a bulk request has its own topic, and so its own transaction. */
   private static final int TOPICS = 250;
 
-  @AutoClose private final NodeApi api = new NodeApi();
+  private final NodeApi api = new NodeApi();
   private final Random random = new Random(1);
 
   @TempDir Path folder;

@@ -20,7 +20,6 @@ import java.security.KeyPair;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +39,7 @@ final class LeafAccessIT {
       "{\"name\":\"shop\",\"uses\":2,\"role\":\"leaf\",\"publish\":[\"sales\"]}";
   private static final String PEERS = "/api/v1/peers/list";
 
-  @AutoClose private final NodeApi api = new NodeApi();
+  private final NodeApi api = new NodeApi();
   @TempDir Path folder;
 
   private String invite(Program.Node authority, String terms) throws Exception {

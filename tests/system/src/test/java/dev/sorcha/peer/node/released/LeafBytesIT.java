@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +29,7 @@ final class LeafBytesIT {
   private static final Duration SALE_INTERVAL = Duration.ofSeconds(3);
   private static final int LINE_BYTES_PER_SECOND = 250_000;
 
-  @AutoClose private final NodeApi api = new NodeApi();
+  private final NodeApi api = new NodeApi();
 
   @Test
   void goodDayCostsUnderATenthMoreThanInTheFirstReleaseWithLeaves(

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.released;
 
 import dev.sorcha.peer.node.PythonPackage;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -11,7 +12,7 @@ enum Library {
     @Override
     List<String> prepare(Path folder) {
       return List.of(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+          Command.JAVA,
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-cp",

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.released.Driver.Outgoing;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -81,7 +82,6 @@ final class LibraryScenariosIT {
   @AfterAll
   static void stop() {
     drivers.values().forEach(Driver::close);
-    api.close();
     program.close();
   }
 
@@ -317,9 +317,8 @@ final class LibraryScenariosIT {
     }
   }
 
-  private static void signalHub(String signal) throws Exception {
-    String command = "kill -" + signal + " " + hub.run().process().pid();
-    assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
+  private static void signalHub(String signal) {
+    Command.signal(signal, hub.run().process().pid());
   }
 
   private static void publish(RunningNode node, String topic, List<String> texts) throws Exception {

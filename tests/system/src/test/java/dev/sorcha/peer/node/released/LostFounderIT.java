@@ -7,7 +7,6 @@ import dev.sorcha.peer.node.released.Program.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("system")
 final class LostFounderIT {
 
-  @AutoClose private final NodeApi api = new NodeApi();
+  private final NodeApi api = new NodeApi();
 
   @TempDir Path folder;
 

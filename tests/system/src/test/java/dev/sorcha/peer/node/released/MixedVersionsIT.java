@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 final class MixedVersionsIT {
 
-  @AutoClose private final NodeApi api = new NodeApi();
+  private final NodeApi api = new NodeApi();
   private final Random random = new Random(38);
 
   @TempDir Path folder;

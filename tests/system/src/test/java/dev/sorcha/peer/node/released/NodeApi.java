@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.TxId;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import dev.sorcha.peer.support.ApiClient;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
@@ -27,20 +25,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Calls the HTTP API of launched nodes, which is much cheaper than starting a command. */
-final class NodeApi implements AutoCloseable {
+final class NodeApi {
 
   static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private final HttpClient http = HttpClient.newHttpClient();
-
   JsonNode get(RunningNode node, String path) throws Exception {
-    return JsonMapper.shared().readTree(send(request(node, path)).body());
+    return JsonMapper.shared().readTree(bytes(node, path));
   }
 
   /** Returns the response, which must be a success. */
   byte[] postForBytes(RunningNode node, String path, byte[] body) throws Exception {
-    HttpResponse<byte[]> response =
-        send(request(node, path).POST(BodyPublishers.ofByteArray(body)));
+    ApiClient api = client(node);
+    HttpResponse<byte[]> response = api.send(api.posting(path, body), BodyHandlers.ofByteArray());
     assertThat(response.statusCode())
         .as("%s: %s", path, new String(response.body(), StandardCharsets.UTF_8))
         .isBetween(200, 299);
@@ -61,7 +57,7 @@ final class NodeApi implements AutoCloseable {
     // A failed assertion would format megabytes at every poll, and stall the proxies in this JVM.
     await(path + " on " + node.dataDir().getFileName())
         .atMost(TIMEOUT)
-        .until(() -> Arrays.equals(send(request(node, path)).body(), body));
+        .until(() -> Arrays.equals(bytes(node, path), body));
   }
 
   /** Returns the bodies of the node's deliveries as text, in their order. */
@@ -74,8 +70,7 @@ final class NodeApi implements AutoCloseable {
   void forEachDelivery(RunningNode node, Consumer<byte[]> action) throws Exception {
     long after = 0;
     while (true) {
-      ByteBuffer page =
-          ByteBuffer.wrap(send(request(node, "/transactions/batch?after=" + after)).body());
+      ByteBuffer page = ByteBuffer.wrap(bytes(node, "/transactions/batch?after=" + after));
       if (!page.hasRemaining()) {
         return;
       }
@@ -103,7 +98,7 @@ final class NodeApi implements AutoCloseable {
 
   /** Returns the status of a GET without reading its body, which may be a stream. */
   int status(RunningNode node, String path) throws Exception {
-    var response = http.send(request(node, path).build(), BodyHandlers.ofInputStream());
+    var response = client(node).get(path, BodyHandlers.ofInputStream());
     response.body().close();
     return response.statusCode();
   }
@@ -114,8 +109,8 @@ final class NodeApi implements AutoCloseable {
    */
   void awaitDeliveries(RunningNode node, long after, Set<TxId> expected) throws Exception {
     Queue<JsonNode> events = new ConcurrentLinkedQueue<>();
-    HttpRequest request = request(node, "/transactions/stream?after=" + after).build();
-    HttpResponse<Stream<String>> response = http.send(request, BodyHandlers.ofLines());
+    HttpResponse<Stream<String>> response =
+        client(node).get("/transactions/stream?after=" + after, BodyHandlers.ofLines());
     try (var threads = Executors.newVirtualThreadPerTaskExecutor();
         Stream<String> lines = response.body()) {
       assertThat(response.statusCode()).isEqualTo(200);
@@ -186,18 +181,11 @@ final class NodeApi implements AutoCloseable {
         .until(() -> get(node, "/events?code=removed-from-network").path("events").has(0));
   }
 
-  private HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
-    return http.send(request.build(), BodyHandlers.ofByteArray());
+  private static byte[] bytes(RunningNode node, String path) throws Exception {
+    return client(node).get(path, BodyHandlers.ofByteArray()).body();
   }
 
-  private static HttpRequest.Builder request(RunningNode node, String path) throws Exception {
-    return HttpRequest.newBuilder(URI.create(node.fact("api") + "/api/v1" + path))
-        .header("Authorization", node.bearer())
-        .timeout(TIMEOUT);
-  }
-
-  @Override
-  public void close() {
-    http.close();
+  private static ApiClient client(RunningNode node) throws IOException {
+    return ApiClient.ofNode(node.fact("api"), node.dataDir()).withTimeout(TIMEOUT).keepAlive();
   }
 }

@@ -5,17 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.StartUpCache;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -70,15 +70,10 @@ public final class Program implements AutoCloseable {
 
   /** Returns the program of a released commit, which is built unless that was done before. */
   public static Program released(String commit, Path folder) throws Exception {
-    Process build =
-        new ProcessBuilder(CHECKOUT.resolve("build/released").toString(), commit)
-            .redirectErrorStream(true)
-            .start();
-    String output = build.inputReader().lines().collect(Collectors.joining("\n"));
-    assertThat(build.waitFor()).as(output).isZero();
+    Command.of(CHECKOUT.resolve("build/released"), commit).succeed();
     return new Program(
         folder,
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Command.JAVA,
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
         "--enable-native-access=ALL-UNNAMED",
@@ -157,19 +152,17 @@ public final class Program implements AutoCloseable {
 
   /** Starts a command, whose arguments are separated by spaces. */
   public Run start(String arguments) throws IOException {
-    List<String> words = new ArrayList<>(command);
-    words.addAll(List.of(arguments.split(" +")));
     Path out = Files.createTempFile(folder, "run", ".out");
     Path err = Files.createTempFile(folder, "run", ".err");
-    ProcessBuilder builder =
-        new ProcessBuilder(words)
-            .directory(folder.toFile())
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile());
-    builder.environment().keySet().removeIf(name -> name.matches("SORCHA_PEER_.*|PeerService__.*"));
-    builder.environment().put("SORCHA_PEER_BUILD", "never");
-    builder.environment().put("SORCHA_PEER_JAVA_HOME", System.getProperty("java.home"));
-    Run run = new Run(arguments, builder.start(), out, err);
+    Process process =
+        Command.of(command, List.of(arguments.split(" +")))
+            .in(folder)
+            .without("SORCHA_PEER_.*|PeerService__.*")
+            .with("SORCHA_PEER_BUILD", "never")
+            .with("SORCHA_PEER_JAVA_HOME", System.getProperty("java.home"))
+            .errorsTo(Redirect.to(err.toFile()))
+            .start(out);
+    Run run = new Run(arguments, process, out, err);
     runs.add(run);
     run.process().getOutputStream().close();
     return run;

@@ -7,7 +7,6 @@ import dev.sorcha.peer.node.released.Program.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 /** Only the authority has to know how to replace a machine. */
 @Tag("system")
 final class ReleasedReplacementIT {
-  @AutoClose private final NodeApi api = new NodeApi();
+  private final NodeApi api = new NodeApi();
   @TempDir Path folder;
 
   @Test

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.released;
 
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -20,6 +20,6 @@ public interface RunningNode {
 
   /** Returns the value of the header that authorises calls of the API. */
   default String bearer() throws IOException {
-    return "Bearer " + Files.readString(dataDir().resolve("api.token")).strip();
+    return "Bearer " + ApiClient.token(dataDir());
   }
 }

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +42,7 @@ final class SpecificationConfigIT {
     }
   }
 
-  @AutoClose private final NodeApi api = new NodeApi();
+  private final NodeApi api = new NodeApi();
   private final List<AutoCloseable> started = new ArrayList<>();
   private final List<String> accepted = new ArrayList<>();
   private int firstPort;

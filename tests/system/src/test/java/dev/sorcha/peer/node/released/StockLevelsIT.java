@@ -8,6 +8,7 @@ import dev.sorcha.peer.client.MessageHandler;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.node.RefusingPort;
 import dev.sorcha.peer.node.released.Program.Node;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class StockLevelsIT {
   /** Large messages take other paths than small ones, and so are overtaken on the way. */
   private static final int[] SIZES = {0, 100, 0, 70_000, 0, 2_000, 0, 1_200_000, 0, 0};
 
-  @AutoClose private final NodeApi api = new NodeApi();
+  private final NodeApi api = new NodeApi();
   @AutoClose private final RefusingPort unreachable = new RefusingPort();
   private final Map<String, Site> sites = new LinkedHashMap<>();
   private final List<CompletableFuture<?>> receipts = new ArrayList<>();
@@ -151,14 +152,14 @@ final class StockLevelsIT {
     publishRound();
     mill.restart();
 
-    signal("STOP", hub);
+    Command.signal("STOP", hub.run().process().pid());
     publishRound();
     awaitReceipts();
     site("lab").kill();
     site("lab").restart();
     publishRound();
     awaitReceipts();
-    signal("CONT", hub);
+    Command.signal("CONT", hub.run().process().pid());
     awaitLevels();
 
     api.post(site("shop").node, "/network/key", "{}");
@@ -212,10 +213,5 @@ final class StockLevelsIT {
                     .isEqualTo(origin.published));
       }
     }
-  }
-
-  private static void signal(String name, Node node) throws Exception {
-    String command = "kill -" + name + " " + node.run().process().pid();
-    assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
   }
 }

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.released;
 
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +14,7 @@ final class TypeScriptPackage {
   private TypeScriptPackage() {}
 
   /** Copies the package with its tests into a folder, and compiles it there. */
-  static void buildIn(Path target) throws IOException, InterruptedException {
+  static void buildIn(Path target) throws IOException {
     for (String folder : List.of("", "src", "test")) {
       Path copy = Files.createDirectories(target.resolve(folder));
       try (Stream<Path> files = Files.list(Checkout.file("client-typescript").resolve(folder))) {
@@ -23,13 +23,6 @@ final class TypeScriptPackage {
         }
       }
     }
-    Process npm =
-        new ProcessBuilder("npm", "--prefix", target.toString(), "run", "prepack")
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(npm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (npm.waitFor() != 0) {
-      throw new IOException("cannot build the TypeScript client:\n" + output);
-    }
+    Command.of("npm", "--prefix", target, "run", "prepack").succeed();
   }
 }

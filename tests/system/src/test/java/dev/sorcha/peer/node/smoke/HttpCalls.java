@@ -4,13 +4,12 @@ import dev.sorcha.peer.node.Stranger;
 import dev.sorcha.peer.node.api.http.ApiNames;
 import dev.sorcha.peer.node.peerport.rest.PeerRestPaths;
 import dev.sorcha.peer.node.released.Program;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -24,14 +23,12 @@ import tools.jackson.databind.json.JsonMapper;
  * Makes HTTP requests, one after the other. A call is a line of the form {@code STATUS METHOD PATH
  * [BODY]}; a body of the form {@code @NAME} is the content of that file.
  */
-final class HttpCalls implements AutoCloseable {
+final class HttpCalls {
 
   /** The OpenAPI document has no schema for the members of these routes. */
   private static final String UNDESCRIBED =
       ".*/(stream|live|drain|metrics|dead-letters/export)|route POST /api/v1/messages";
 
-  private final HttpClient client =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Path folder;
   private final Observations seen;
 
@@ -55,15 +52,15 @@ final class HttpCalls implements AutoCloseable {
   void call(Program.Node node, String listener, String calls) throws Exception {
     for (String call : seen.calls(calls)) {
       String[] parts = call.split(" +", 4);
-      URI address = URI.create(node.fact(listener) + parts[2]);
-      String route = "route " + ApiNames.routeOf(parts[1], address.getPath());
+      ApiClient client =
+          ApiClient.at(node.fact(listener))
+              .withHeaders("Authorization", node.bearer())
+              .withTimeout(Program.TIMEOUT)
+              .keepAlive();
+      String route = "route " + ApiNames.routeOf(parts[1], URI.create(parts[2]).getPath());
       HttpResponse<InputStream> response =
           client.send(
-              HttpRequest.newBuilder(address)
-                  .header("Authorization", node.bearer())
-                  .method(parts[1], body(parts))
-                  .timeout(Program.TIMEOUT)
-                  .build(),
+              client.request(parts[2]).method(parts[1], body(parts)),
               HttpResponse.BodyHandlers.ofInputStream());
       String type = response.headers().firstValue("Content-Type").orElse("");
       String content = read(response.body(), type.startsWith("text/event-stream"));
@@ -109,10 +106,5 @@ final class HttpCalls implements AutoCloseable {
           .orElseThrow(() -> new AssertionError("a stream ended without an event"))
           .substring("data: ".length());
     }
-  }
-
-  @Override
-  public void close() {
-    client.shutdownNow();
   }
 }

@@ -461,7 +461,6 @@ final class Tour implements AutoCloseable {
 
   @Override
   public void close() {
-    http.close();
     grpc.close();
   }
 }

@@ -11,12 +11,11 @@ import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.http.HttpApi;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +40,6 @@ final class DashboardRoutesIT {
   private static final JsonMapper JSON = new JsonMapper();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -55,7 +53,6 @@ final class DashboardRoutesIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     api.close();
   }
 
@@ -390,11 +387,11 @@ final class DashboardRoutesIT {
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create(origin() + path));
+    return ApiClient.at(origin()).request(path);
   }
 
   private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return httpClient.send(request.build(), BodyHandlers.ofString());
+    return ApiClient.at(origin()).send(request);
   }
 
   private static HttpRequest.BodyPublisher text(String body) {

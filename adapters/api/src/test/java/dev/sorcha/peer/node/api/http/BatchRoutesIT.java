@@ -11,11 +11,9 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
@@ -44,7 +42,6 @@ final class BatchRoutesIT {
   private static final int LARGEST = 3 << 20;
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -61,21 +58,20 @@ final class BatchRoutesIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     api.close();
   }
 
-  private HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
-    return httpClient.send(request.build(), BodyHandlers.ofByteArray());
+  private ApiClient client() {
+    return ApiClient.at(api.uri() + "/api/v1/transactions/batch").withToken(token.text());
   }
 
-  private HttpRequest.Builder request(String query) {
-    return HttpRequest.newBuilder(api.uri().resolve("/api/v1/transactions/batch" + query))
-        .header("Authorization", "Bearer " + token.text());
+  private HttpResponse<byte[]> get(String query) throws Exception {
+    return client().get(query, BodyHandlers.ofByteArray());
   }
 
-  private HttpResponse<byte[]> post(byte[] body) throws Exception {
-    return send(request("").POST(BodyPublishers.ofByteArray(body)));
+  private HttpResponse<byte[]> post(byte[] body, String... headers) throws Exception {
+    ApiClient client = client().withHeaders(headers);
+    return client.send(client.posting("", body), BodyHandlers.ofByteArray());
   }
 
   private static byte[] batch(String... bodies) {
@@ -99,7 +95,7 @@ final class BatchRoutesIT {
   }
 
   private List<Read> read(String query) throws Exception {
-    HttpResponse<byte[]> answer = send(request(query));
+    HttpResponse<byte[]> answer = get(query);
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.headers().firstValue("Content-Type")).contains("application/octet-stream");
     return parse(answer.body());
@@ -183,13 +179,7 @@ final class BatchRoutesIT {
 
   @Test
   void refusesACompressedBatch() throws Exception {
-    assertProblem(
-        send(
-            request("")
-                .header("Content-Encoding", "gzip")
-                .POST(BodyPublishers.ofByteArray(batch("one")))),
-        415,
-        "WRONG_CONTENT_ENCODING");
+    assertProblem(post(batch("one"), "Content-Encoding", "gzip"), 415, "WRONG_CONTENT_ENCODING");
   }
 
   @Test
@@ -205,7 +195,7 @@ final class BatchRoutesIT {
   @Test
   void waitingReadEndsWithTheNextTransaction() throws Exception {
     CompletableFuture<HttpResponse<byte[]>> waiting =
-        httpClient.sendAsync(request("?after=0&wait=20").build(), BodyHandlers.ofByteArray());
+        client().sendAsync(client().request("?after=0&wait=20"), BodyHandlers.ofByteArray());
     await().until(() -> api.streams() == 1);
     node.deliver("one".getBytes(UTF_8));
 
@@ -233,12 +223,12 @@ final class BatchRoutesIT {
     node.deliver(Stream.of("one", "two", "three").map(text -> text.getBytes(UTF_8)).toList());
     node.pruneBefore(3);
 
-    assertProblem(send(request("?after=-1")), 400, "BAD_CURSOR");
-    assertProblem(send(request("?limit=1025")), 400, "BAD_PARAMETER");
-    assertProblem(send(request("?wait=21")), 400, "BAD_PARAMETER");
-    assertProblem(send(request("?wait=soon")), 400, "BAD_PARAMETER");
-    assertProblem(send(request("?after=1")), 410, "CURSOR_TOO_OLD");
-    assertProblem(send(request("?after=9")), 410, "CURSOR_AHEAD");
+    assertProblem(get("?after=-1"), 400, "BAD_CURSOR");
+    assertProblem(get("?limit=1025"), 400, "BAD_PARAMETER");
+    assertProblem(get("?wait=21"), 400, "BAD_PARAMETER");
+    assertProblem(get("?wait=soon"), 400, "BAD_PARAMETER");
+    assertProblem(get("?after=1"), 410, "CURSOR_TOO_OLD");
+    assertProblem(get("?after=9"), 410, "CURSOR_AHEAD");
   }
 
   @Test
@@ -256,7 +246,7 @@ final class BatchRoutesIT {
 
     assertThat(read("?after=0")).extracting(Read::text).containsExactly("three");
     assertThat(read("?after=1&skipPruned=true")).extracting(Read::text).containsExactly("three");
-    assertThat(send(request("")).headers().firstValue("Sorcha-Gap"))
+    assertThat(get("").headers().firstValue("Sorcha-Gap"))
         .contains("{\"after\":0,\"through\":2,\"cause\":\"pruned\"}");
   }
 
@@ -273,6 +263,6 @@ final class BatchRoutesIT {
     node.services().acknowledgements().acknowledge("billing", 2, OptionalLong.empty());
 
     assertThat(read(query + "&wait=5")).extracting(Read::text).containsExactly("three");
-    assertProblem(send(request(query + "&shared=true")), 400, "BAD_PARAMETER");
+    assertProblem(get(query + "&shared=true"), 400, "BAD_PARAMETER");
   }
 }

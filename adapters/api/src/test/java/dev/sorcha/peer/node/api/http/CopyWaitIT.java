@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import dev.sorcha.peer.wire.node.v1.SubmitResponse;
@@ -23,9 +24,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,7 +51,6 @@ final class CopyWaitIT {
   private static final String PEER = "ab".repeat(32);
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private String token = "";
   private HttpApi http;
   private GrpcApi grpc;
@@ -78,20 +75,13 @@ final class CopyWaitIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     channel.shutdownNow();
     grpc.close();
     http.close();
   }
 
   private HttpResponse<String> post(String query) throws IOException, InterruptedException {
-    return httpClient.send(
-        HttpRequest.newBuilder(
-                URI.create("http://127.0.0.1:" + http.port() + "/api/v1/transactions" + query))
-            .header("Authorization", "Bearer " + token)
-            .POST(HttpRequest.BodyPublishers.ofString("one"))
-            .build(),
-        HttpResponse.BodyHandlers.ofString());
+    return ApiClient.at(http.uri()).withToken(token).post("/api/v1/transactions" + query, "one");
   }
 
   private SubmitResponse submit(SubmitRequest request) {

@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -64,11 +65,9 @@ final class DisconnectIT {
   static void createCertificate(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("api.p12");
     char[] password = "password".toCharArray();
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=localhost"));
-    command.addAll(List.of("-keystore", file.toString(), "-storepass", new String(password)));
-    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    Command.of(Command.jdkProgram("keytool"), "-genkeypair", "-keyalg", "EC")
+        .arguments("-dname", "CN=localhost", "-keystore", file, "-storepass", new String(password))
+        .succeed();
     KeyStore store = KeyStore.getInstance(file.toFile(), password);
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(store, password);

@@ -6,10 +6,9 @@ import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +31,6 @@ final class EventRoutesIT {
 
   @TempDir Path folder;
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient http = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -50,18 +48,15 @@ final class EventRoutesIT {
 
   @AfterEach
   void close() {
-    http.shutdownNow();
     api.close();
   }
 
-  private HttpRequest request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + path))
-        .header("Authorization", "Bearer " + token.text())
-        .build();
+  private ApiClient client() {
+    return ApiClient.at(api.uri()).withToken(token.text());
   }
 
   private String get(String path) throws Exception {
-    return http.send(request(path), HttpResponse.BodyHandlers.ofString()).body();
+    return client().get(path).body();
   }
 
   @Test
@@ -147,29 +142,21 @@ final class EventRoutesIT {
   }
 
   private String post(String path) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(request(path), (_, _) -> true)
-            .POST(HttpRequest.BodyPublishers.ofString("{}"))
-            .build();
-    return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    return client().post(path, "{}").body();
   }
 
   @Test
   void requiresTheToken() throws Exception {
-    HttpRequest bare =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + "/api/v1/events"))
-            .build();
-
-    assertThat(http.send(bare, HttpResponse.BodyHandlers.ofString()).statusCode()).isEqualTo(401);
+    assertThat(ApiClient.at(api.uri()).get("/api/v1/events").statusCode()).isEqualTo(401);
   }
 
   private List<String> stream(String path, String lastEventId, int max) throws Exception {
-    HttpRequest.Builder request = HttpRequest.newBuilder(request(path), (_, _) -> true);
+    HttpRequest.Builder request = client().request(path);
     if (!lastEventId.isEmpty()) {
       request.header("Last-Event-ID", lastEventId);
     }
     List<String> codes = new ArrayList<>();
-    var answer = http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+    var answer = client().send(request, HttpResponse.BodyHandlers.ofInputStream());
     assertThat(answer.headers().firstValue("Content-Type")).contains("text/event-stream");
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {

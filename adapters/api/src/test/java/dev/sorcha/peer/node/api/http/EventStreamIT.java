@@ -12,11 +12,9 @@ import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.reading.DeliveryFeed;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,15 +124,10 @@ final class EventStreamIT {
   void sendsSeveralBatches() throws Exception {
     int many = 2 * DeliveryFeed.MAX_ROWS + 10;
     deliver(many);
-    HttpRequest request =
-        HttpRequest.newBuilder(
-                URI.create(
-                    "http://127.0.0.1:" + api.port() + "/api/v1/transactions/stream?after=0"))
-            .header("Authorization", "Bearer " + token.text())
-            .build();
+    ApiClient client = ApiClient.at(api.uri()).withToken(token.text());
 
-    try (HttpClient client = HttpClient.newHttpClient();
-        Stream<String> lines = client.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+    try (Stream<String> lines =
+        client.get("/api/v1/transactions/stream?after=0", BodyHandlers.ofLines()).body()) {
       assertThat(lines.filter(line -> line.startsWith("id:")).limit(many))
           .isEqualTo(IntStream.rangeClosed(1, many).mapToObj(i -> "id: " + i).toList());
     }

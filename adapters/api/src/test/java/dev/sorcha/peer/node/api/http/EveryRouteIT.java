@@ -8,13 +8,9 @@ import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +28,6 @@ import tools.jackson.databind.json.JsonMapper;
 final class EveryRouteIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -49,7 +44,6 @@ final class EveryRouteIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     api.close();
   }
 
@@ -131,27 +125,21 @@ final class EveryRouteIT {
   }
 
   private int asked(Route route, Session session, String type, String origin) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(origin() + route.path()))
-            .header("Cookie", session.cookie())
-            .header(ApiAuthorizer.KEY_HEADER, session.key())
-            .header("Content-Type", type)
-            .method(route.method(), BodyPublishers.ofString("{}"));
-    if (!origin.isEmpty()) {
-      request.header("Origin", origin);
-    }
-    return httpClient.send(request.build(), BodyHandlers.discarding()).statusCode();
+    ApiClient page =
+        ApiClient.at(origin())
+            .withHeaders("Cookie", session.cookie(), ApiAuthorizer.KEY_HEADER, session.key())
+            .withHeaders("Content-Type", type);
+    return (origin.isEmpty() ? page : page.withHeaders("Origin", origin))
+        .call(route.method(), route.path(), "{}")
+        .statusCode();
   }
 
   private Session session() throws Exception {
     String code = api.signInLink().getFragment().substring("sign-in=".length());
     HttpResponse<String> answer =
-        httpClient.send(
-            HttpRequest.newBuilder(URI.create(origin() + "/api/v1/session"))
-                .header("Origin", origin())
-                .POST(BodyPublishers.ofString("{\"code\":\"" + code + "\"}"))
-                .build(),
-            BodyHandlers.ofString());
+        ApiClient.at(origin())
+            .withHeaders("Origin", origin())
+            .post("/api/v1/session", "{\"code\":\"" + code + "\"}");
     return new Session(
         answer.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0],
         new JsonMapper().readTree(answer.body()).path("key").asString());

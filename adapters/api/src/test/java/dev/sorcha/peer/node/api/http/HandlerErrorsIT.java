@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.LoggedErrors;
 import dev.sorcha.peer.wire.node.v1.GetRequest;
 import dev.sorcha.peer.wire.node.v1.GetStatusRequest;
@@ -16,8 +17,6 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,14 +49,9 @@ final class HandlerErrorsIT {
                 node.services(),
                 node.tokens(token),
                 ApiTestNode.loopback(0),
-                new BodyMemory(1 << 20));
-        HttpClient client = HttpClient.newHttpClient()) {
-      HttpResponse<String> response =
-          client.send(
-              HttpRequest.newBuilder(api.uri().resolve("/api/v1/transactions/" + HASH + "/status"))
-                  .header("Authorization", "Bearer " + token.text())
-                  .build(),
-              HttpResponse.BodyHandlers.ofString());
+                new BodyMemory(1 << 20))) {
+      ApiClient client = ApiClient.at(api.uri()).withToken(token.text());
+      HttpResponse<String> response = client.get("/api/v1/transactions/" + HASH + "/status");
 
       assertThat(response.statusCode()).isEqualTo(500);
       assertThat(response.body()).contains("INTERNAL").doesNotContain(defect.getMessage());

@@ -15,10 +15,10 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,7 +46,10 @@ final class HttpApiIT {
   private static final JsonMapper JSON = new JsonMapper();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
+
+  /** The JDK's default client reuses connections and offers an upgrade to HTTP/2. */
   private final HttpClient httpClient = HttpClient.newHttpClient();
+
   private ApiToken token;
   private HttpApi api;
 
@@ -88,11 +91,7 @@ final class HttpApiIT {
       strings = {"application/octet-stream", "application/x-www-form-urlencoded", "text/plain"})
   void acceptsBytesOfAnyContentType(String type) throws Exception {
     byte[] body = bytes("a=1&b=%20\r\n\0");
-    var answer =
-        send(
-            request("/api/v1/transactions")
-                .header("Content-Type", type)
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body)));
+    var answer = send(client().posting("/api/v1/transactions", body).header("Content-Type", type));
 
     assertThat(json(answer).get("hash").asString()).isEqualTo(TxId.hash(body).hex());
   }
@@ -109,7 +108,8 @@ final class HttpApiIT {
   void refusesTooManyChunks() throws Exception {
     var answer =
         send(
-            request("/api/v1/transactions")
+            client()
+                .request("/api/v1/transactions")
                 .POST(
                     HttpRequest.BodyPublishers.ofInputStream(
                         () -> new ByteArrayInputStream(new byte[3 * MAX]))));
@@ -264,7 +264,7 @@ final class HttpApiIT {
   void refusesOtherPathsAndMethods() throws Exception {
     assertProblem(get("/api/v1/nothing"), 404, "NO_SUCH_PATH");
     assertProblem(get("/nothing"), 404, "NO_SUCH_PATH");
-    assertProblem(send(request("/api/v1/status").DELETE()), 405, "METHOD_NOT_ALLOWED");
+    assertProblem(send(client().request("/api/v1/status").DELETE()), 405, "METHOD_NOT_ALLOWED");
   }
 
   @Test
@@ -493,21 +493,20 @@ final class HttpApiIT {
     return "Authorization: Bearer " + token.text();
   }
 
-  private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + path))
-        .header("Authorization", "Bearer " + token.text());
+  private ApiClient client() {
+    return ApiClient.at(api.uri()).withToken(token.text()).over(httpClient);
   }
 
   private HttpResponse<byte[]> post(byte[] body) throws Exception {
-    return send(request("/api/v1/transactions").POST(HttpRequest.BodyPublishers.ofByteArray(body)));
+    return send(client().posting("/api/v1/transactions", body));
   }
 
   private HttpResponse<byte[]> get(String path) throws Exception {
-    return send(request(path).GET());
+    return send(client().request(path).GET());
   }
 
   private HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
-    return httpClient.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    return client().send(request, HttpResponse.BodyHandlers.ofByteArray());
   }
 
   private static JsonNode json(HttpResponse<byte[]> answer) {

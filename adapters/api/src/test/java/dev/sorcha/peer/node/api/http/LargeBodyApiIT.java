@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.publishing.Uploads;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.GetRequest;
 import dev.sorcha.peer.wire.node.v1.GetResponse;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
@@ -26,10 +27,7 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -63,33 +61,13 @@ final class LargeBodyApiIT {
     ApiToken token = ApiToken.loadOrCreate(folder);
     Transaction film = film(3_000_001);
     try (HttpApi api =
-            HttpApi.open(
-                node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(MAX));
-        HttpClient client = HttpClient.newHttpClient()) {
-      String base = "http://127.0.0.1:" + api.port() + "/api/v1/transactions";
-      HttpRequest.Builder request =
-          HttpRequest.newBuilder().header("Authorization", "Bearer " + token.text());
-      HttpResponse<byte[]> taken =
-          client.send(
-              request
-                  .uri(URI.create(base))
-                  .POST(HttpRequest.BodyPublishers.ofByteArray(film.bytes()))
-                  .build(),
-              HttpResponse.BodyHandlers.ofByteArray());
-      assertThat(taken.statusCode()).isEqualTo(202);
-      HttpResponse<byte[]> got =
-          client.send(
-              request.uri(URI.create(base + "/" + film.id().hex())).GET().build(),
-              HttpResponse.BodyHandlers.ofByteArray());
-      assertThat(got.body()).isEqualTo(film.bytes());
-      HttpResponse<byte[]> refused =
-          client.send(
-              request
-                  .uri(URI.create(base))
-                  .POST(HttpRequest.BodyPublishers.ofByteArray(new byte[MAX + 1]))
-                  .build(),
-              HttpResponse.BodyHandlers.ofByteArray());
-      assertThat(refused.statusCode()).isEqualTo(413);
+        HttpApi.open(
+            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(MAX))) {
+      ApiClient client = ApiClient.at(api.uri() + "/api/v1/transactions").withToken(token.text());
+      assertThat(client.post("", film.bytes()).statusCode()).isEqualTo(202);
+      assertThat(client.get("/" + film.id().hex(), BodyHandlers.ofByteArray()).body())
+          .isEqualTo(film.bytes());
+      assertThat(client.post("", new byte[MAX + 1]).statusCode()).isEqualTo(413);
     }
     assertOnlyFileOfLargeBodies();
   }

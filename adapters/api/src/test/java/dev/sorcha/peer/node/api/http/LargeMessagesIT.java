@@ -21,6 +21,7 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.TestKeys;
 import dev.sorcha.peer.wire.node.v1.NewMessage;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
@@ -39,10 +40,8 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,8 +68,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(180)
 final class LargeMessagesIT {
 
-  private static final HttpClient CLIENT =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final String SLOW_TOKEN = TokenFile.newToken();
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -105,23 +102,17 @@ final class LargeMessagesIT {
     http.close();
   }
 
-  private HttpRequest.Builder request(String token, String path) {
-    return HttpRequest.newBuilder(http.uri().resolve("/api/v1" + path))
-        .header("Authorization", "Bearer " + token);
+  private ApiClient api(String token) {
+    return ApiClient.at(http.uri() + "/api/v1").withToken(token).keepAlive();
   }
 
   private int post(String token, String path, HttpRequest.BodyPublisher body) throws Exception {
-    return CLIENT
-        .send(request(token, path).POST(body).build(), BodyHandlers.discarding())
-        .statusCode();
+    ApiClient client = api(token);
+    return client.send(client.request(path).POST(body)).statusCode();
   }
 
   private JsonNode read(String query) throws Exception {
-    return JsonMapper.shared()
-        .readTree(
-            CLIENT
-                .send(request(token, "/messages?" + query).build(), BodyHandlers.ofByteArray())
-                .body());
+    return JsonMapper.shared().readTree(api(token).get("/messages?" + query).body());
   }
 
   private void publish(String topic, byte[] body) throws Exception {

@@ -21,13 +21,10 @@ import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.publishing.RequestChain;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -97,7 +94,6 @@ final class OpenApiIT {
           "import");
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
   private JsonNode document;
@@ -133,7 +129,6 @@ final class OpenApiIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     api.close();
   }
 
@@ -154,9 +149,7 @@ final class OpenApiIT {
   @Test
   void servesTheDocumentWithoutAToken() throws Exception {
     HttpResponse<byte[]> answer =
-        httpClient.send(
-            HttpRequest.newBuilder(api.uri().resolve("/openapi.json")).build(),
-            BodyHandlers.ofByteArray());
+        ApiClient.at(api.uri()).get("/openapi.json", BodyHandlers.ofByteArray());
 
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.body()).isEqualTo(OpenApi.bytes(""));
@@ -164,10 +157,7 @@ final class OpenApiIT {
 
   @Test
   void serverHasThePrefixOfTheRequest() throws Exception {
-    HttpResponse<String> answer =
-        httpClient.send(
-            HttpRequest.newBuilder(api.uri().resolve("/node-1/openapi.json")).build(),
-            BodyHandlers.ofString());
+    HttpResponse<String> answer = ApiClient.at(api.uri()).get("/node-1/openapi.json");
 
     assertThat(new JsonMapper().readTree(answer.body()).at("/servers/0/url").asString())
         .isEqualTo("/node-1");
@@ -306,14 +296,8 @@ final class OpenApiIT {
             .replace("{topic}", "stock")
             .replace("{invitation}", "lab-2")
             .replace("{member}", "lab-2");
-    BodyPublisher sent =
-        operation.method().equals("GET") ? BodyPublishers.noBody() : BodyPublishers.ofString(body);
-    return httpClient.send(
-        HttpRequest.newBuilder(api.uri().resolve(path))
-            .header("Authorization", "Bearer " + token.text())
-            .method(operation.method(), sent)
-            .build(),
-        BodyHandlers.ofString());
+    String sent = operation.method().equals("GET") ? "" : body;
+    return ApiClient.at(api.uri()).withToken(token.text()).call(operation.method(), path, sent);
   }
 
   private static String dead() {

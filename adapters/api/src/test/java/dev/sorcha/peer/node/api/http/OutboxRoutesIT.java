@@ -12,10 +12,8 @@ import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -41,7 +39,6 @@ final class OutboxRoutesIT {
   private static final JsonMapper JSON = new JsonMapper();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -55,26 +52,15 @@ final class OutboxRoutesIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     api.close();
   }
 
-  private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return httpClient.send(
-        request.header("Authorization", "Bearer " + token.text()).build(),
-        HttpResponse.BodyHandlers.ofString());
-  }
-
-  private HttpRequest.Builder at(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + path));
-  }
-
   private HttpResponse<String> get(String path) throws Exception {
-    return send(at(path).GET());
+    return ApiClient.at(api.uri()).withToken(token.text()).get(path);
   }
 
   private HttpResponse<String> post(String path, String body) throws Exception {
-    return send(at(path).POST(HttpRequest.BodyPublishers.ofString(body)));
+    return ApiClient.at(api.uri()).withToken(token.text()).post(path, body);
   }
 
   private static String code(HttpResponse<String> response) {
@@ -210,9 +196,7 @@ final class OutboxRoutesIT {
   void requiresTheToken() throws Exception {
     for (String path :
         List.of("/api/v1/queue", "/api/v1/dead-letters", "/api/v1/dead-letters/export")) {
-      HttpResponse<String> refused =
-          httpClient.send(at(path).GET().build(), HttpResponse.BodyHandlers.ofString());
-      assertThat(refused.statusCode()).isEqualTo(401);
+      assertThat(ApiClient.at(api.uri()).get(path).statusCode()).isEqualTo(401);
     }
   }
 }

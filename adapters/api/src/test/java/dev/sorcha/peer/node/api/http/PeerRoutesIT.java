@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.api.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,10 +12,8 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -46,7 +43,6 @@ final class PeerRoutesIT {
   private static final JsonMapper JSON = new JsonMapper();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -60,7 +56,6 @@ final class PeerRoutesIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     api.close();
   }
 
@@ -267,24 +262,19 @@ final class PeerRoutesIT {
   }
 
   private HttpResponse<String> get(String path) throws Exception {
-    return send(request(path).GET());
+    return client().get(path);
   }
 
   private HttpResponse<String> post(String path) throws Exception {
-    return send(request(path).POST(HttpRequest.BodyPublishers.noBody()));
+    return client().post(path, "");
   }
 
   private HttpResponse<String> delete(String path) throws Exception {
-    return send(request(path).DELETE());
+    return client().send(client().request(path).DELETE());
   }
 
-  private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + path))
-        .header("Authorization", "Bearer " + token.text());
-  }
-
-  private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return httpClient.send(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
+  private ApiClient client() {
+    return ApiClient.at(api.uri()).withToken(token.text());
   }
 
   private static JsonNode json(HttpResponse<String> answer) {

@@ -14,9 +14,8 @@ import dev.sorcha.peer.node.facts.SubscriberVerdict;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.delivery.RejectionRows;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
@@ -48,7 +47,6 @@ final class ReplayIT {
       "/transactions/stream?subscriber=billing&after=0&bodies=true";
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private String token;
   private HttpApi api;
 
@@ -66,18 +64,13 @@ final class ReplayIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     api.close();
   }
 
   private byte[] send(String method, String path, String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(api.uri().resolve("/api/v1" + path))
-            .header("Authorization", "Bearer " + token)
-            .method(
-                method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body))
-            .build();
-    return httpClient.send(request, BodyHandlers.ofByteArray()).body();
+    ApiClient client = ApiClient.at(api.uri() + "/api/v1").withToken(token);
+    var request = client.request(path).method(method, BodyPublishers.ofString(body));
+    return client.send(request, BodyHandlers.ofByteArray()).body();
   }
 
   private JsonNode get(String path) throws Exception {

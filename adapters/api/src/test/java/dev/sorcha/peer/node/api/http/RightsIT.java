@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api.http;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.api.ApiTestNode;
@@ -13,6 +14,7 @@ import dev.sorcha.peer.node.api.grpc.CallRights;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -24,12 +26,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -50,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class RightsIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private final Map<Right, String> secrets = new EnumMap<>(Right.class);
   private Path file = Path.of("");
   private Tokens tokens;
@@ -73,7 +69,6 @@ final class RightsIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     http.close();
     grpc.close();
   }
@@ -115,12 +110,9 @@ final class RightsIT {
   private HttpResponse<String> ask(Route route, Right held) throws Exception {
     String method = route.method().equals("GET") ? "HEAD" : route.method();
     String path = route.path().replaceAll("\\{(id|hash)}", "b".repeat(64)).replaceAll("[{}]", "");
-    return httpClient.send(
-        HttpRequest.newBuilder(http.uri().resolve(path))
-            .header("Authorization", "Bearer " + secrets.get(held))
-            .method(method, BodyPublishers.ofString("{}"))
-            .build(),
-        BodyHandlers.ofString());
+    return ApiClient.at(http.uri())
+        .withToken(requireNonNull(secrets.get(held)))
+        .call(method, path, "{}");
   }
 
   @Test
@@ -189,38 +181,23 @@ final class RightsIT {
 
   @Test
   void sessionHasTheRightsOfItsToken() throws Exception {
-    URI listener = http.uri();
-    String origin = listener.toString();
+    ApiClient anybody = ApiClient.at(http.uri() + "/api/v1");
     HttpResponse<String> opened =
-        httpClient.send(
-            HttpRequest.newBuilder(listener.resolve("/api/v1/session"))
-                .header("Authorization", "Bearer " + secrets.get(Right.READ))
-                .POST(BodyPublishers.ofString("{}"))
-                .build(),
-            BodyHandlers.ofString());
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(listener.resolve("/api/v1/status"))
-            .header(
-                "Cookie", opened.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0])
-            .header(
-                ApiAuthorizer.KEY_HEADER,
-                opened.body().replaceFirst(".*\"key\":\"([^\"]+)\".*", "$1"))
-            .header("Content-Type", "application/json")
-            .header("Origin", origin);
+        anybody.withToken(requireNonNull(secrets.get(Right.READ))).post("/session", "{}");
+    String cookie = opened.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
+    String key = opened.body().replaceFirst(".*\"key\":\"([^\"]+)\".*", "$1");
+    ApiClient page =
+        anybody
+            .withHeaders("Cookie", cookie, ApiAuthorizer.KEY_HEADER, key)
+            .withHeaders("Content-Type", "application/json", "Origin", http.uri().toString());
 
-    assertThat(status(request.GET())).isEqualTo(200);
-    request.uri(listener.resolve("/api/v1/peers/refresh"));
-    assertThat(status(request.POST(BodyPublishers.ofString("{}")))).isEqualTo(403);
+    assertThat(page.get("/status").statusCode()).isEqualTo(200);
+    assertThat(page.post("/peers/refresh", "{}").statusCode()).isEqualTo(403);
 
     TokenFile.remove(file, "read");
     tokens.refresh();
     http.endRevoked();
-    request.uri(listener.resolve("/api/v1/status"));
-    assertThat(status(request.GET())).isEqualTo(401);
-  }
-
-  private int status(HttpRequest.Builder request) throws Exception {
-    return httpClient.send(request.build(), BodyHandlers.discarding()).statusCode();
+    assertThat(page.get("/status").statusCode()).isEqualTo(401);
   }
 
   @Test

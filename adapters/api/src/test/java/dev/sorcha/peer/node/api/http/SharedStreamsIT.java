@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
 import dev.sorcha.peer.wire.node.v1.ListSubscribersRequest;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
@@ -21,10 +22,6 @@ import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -41,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class SharedStreamsIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi http;
   private GrpcApi grpc;
@@ -74,7 +70,6 @@ final class SharedStreamsIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     channel.shutdownNow();
     grpc.close();
     http.close();
@@ -94,14 +89,7 @@ final class SharedStreamsIT {
   }
 
   private String post(String path, String body) throws Exception {
-    return httpClient
-        .send(
-            HttpRequest.newBuilder(http.uri().resolve(path))
-                .header("Authorization", "Bearer " + token.text())
-                .POST(BodyPublishers.ofString(body))
-                .build(),
-            BodyHandlers.ofString())
-        .body();
+    return ApiClient.at(http.uri()).withToken(token.text()).post(path, body).body();
   }
 
   @Test

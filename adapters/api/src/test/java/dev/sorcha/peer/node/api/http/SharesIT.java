@@ -22,6 +22,7 @@ import dev.sorcha.peer.node.store.delivery.RejectionRows;
 import dev.sorcha.peer.node.store.delivery.SubscriberRows;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
 import dev.sorcha.peer.wire.node.v1.GetRequest;
 import dev.sorcha.peer.wire.node.v1.GetStatusRequest;
@@ -37,11 +38,7 @@ import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -91,7 +88,6 @@ final class SharesIT {
           "read,submit,subscriber:own,subscriber:job-*");
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private final List<RawHttp> streams = new ArrayList<>();
   private HttpApi http;
   private GrpcApi grpc;
@@ -114,7 +110,6 @@ final class SharesIT {
 
   @AfterEach
   void close() throws IOException {
-    httpClient.shutdownNow();
     for (RawHttp stream : streams) {
       stream.close();
     }
@@ -129,12 +124,9 @@ final class SharesIT {
 
   private HttpResponse<String> send(String application, String method, String path, String body)
       throws Exception {
-    return httpClient.send(
-        HttpRequest.newBuilder(http.uri().resolve("/api/v1" + path))
-            .header("Authorization", "Bearer " + tokenOf(application))
-            .method(method, BodyPublishers.ofString(body.replace("'", "\"")))
-            .build(),
-        BodyHandlers.ofString());
+    return ApiClient.at(http.uri() + "/api/v1")
+        .withToken(tokenOf(application))
+        .call(method, path, body.replace("'", "\""));
   }
 
   private static String member(HttpResponse<String> response, String name) {

@@ -15,14 +15,13 @@ import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.StoreConfig;
+import dev.sorcha.peer.support.ApiClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -41,7 +40,6 @@ import tools.jackson.databind.json.JsonMapper;
 final class SuspendedSubscriberIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode(StoreConfig.DEFAULT.withMaxRows(3));
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private final Subscriptions subscriptions = node.services().subscriptions();
   private ApiToken token;
   private HttpApi api;
@@ -71,38 +69,31 @@ final class SuspendedSubscriberIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     api.close();
   }
 
-  private HttpRequest.Builder at(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + path))
-        .header("Authorization", "Bearer " + token.text());
-  }
-
-  private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return httpClient.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  private ApiClient client() {
+    return ApiClient.at(api.uri()).withToken(token.text());
   }
 
   private HttpResponse<String> resume(String name) throws Exception {
-    return send(
-        at("/api/v1/subscribers/" + name + "/resume").POST(HttpRequest.BodyPublishers.noBody()));
+    return client().post("/api/v1/subscribers/" + name + "/resume", "");
   }
 
   @Test
   void isRefusedAndShownWithItsGap() throws Exception {
-    HttpResponse<String> refused = send(at("/api/v1/transactions/stream?subscriber=app"));
+    HttpResponse<String> refused = client().get("/api/v1/transactions/stream?subscriber=app");
     assertThat(refused.statusCode()).isEqualTo(409);
     assertThat(refused.body())
         .contains("\"code\":\"SUBSCRIBER_SUSPENDED\"", "Of the sequences 1 to 3 some are missing");
-    assertThat(send(at("/api/v1/subscribers")).body())
+    assertThat(client().get("/api/v1/subscribers").body())
         .contains("\"suspended\":true,\"gap\":{\"after\":0,\"through\":3,\"since\":" + since + "}");
-    assertThat(send(at("/api/v1/status")).body()).contains("\"suspendedSubscribers\":1");
+    assertThat(client().get("/api/v1/status").body()).contains("\"suspendedSubscribers\":1");
   }
 
   @Test
   void storageShowsWhatRetentionReallyCovers() throws Exception {
-    JsonNode storage = JsonMapper.shared().readTree(send(at("/api/v1/storage")).body());
+    JsonNode storage = JsonMapper.shared().readTree(client().get("/api/v1/storage").body());
 
     JsonNode retention = storage.get("retention");
     assertThat(retention.get("transactions").asLong()).isEqualTo(3);
@@ -145,16 +136,14 @@ final class SuspendedSubscriberIT {
                 + since
                 + "}}");
     HttpResponse<InputStream> stream =
-        httpClient.send(
-            at("/api/v1/transactions/stream?subscriber=app").build(),
-            HttpResponse.BodyHandlers.ofInputStream());
+        client().get("/api/v1/transactions/stream?subscriber=app", BodyHandlers.ofInputStream());
     assertThat(stream.statusCode()).isEqualTo(200);
     try (BufferedReader lines = new BufferedReader(new InputStreamReader(stream.body(), UTF_8))) {
       assertThat(lines.lines().filter(line -> line.startsWith("id:")).findFirst())
           .contains("id: 4");
     }
-    assertThat(send(at("/api/v1/status")).body()).contains("\"suspendedSubscribers\":0");
-    assertThat(send(at("/api/v1/subscribers")).body()).contains("\"through\":3");
+    assertThat(client().get("/api/v1/status").body()).contains("\"suspendedSubscribers\":0");
+    assertThat(client().get("/api/v1/subscribers").body()).contains("\"through\":3");
   }
 
   @Test
@@ -199,7 +188,7 @@ final class SuspendedSubscriberIT {
     node.deliver("t7".getBytes(UTF_8));
     node.awaitPrunedBefore(5);
 
-    assertThat(send(at("/api/v1/transactions/stream?subscriber=later&after=0")).body())
+    assertThat(client().get("/api/v1/transactions/stream?subscriber=later&after=0").body())
         .contains("SUBSCRIBER_SUSPENDED");
   }
 }

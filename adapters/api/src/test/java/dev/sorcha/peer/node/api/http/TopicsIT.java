@@ -31,6 +31,7 @@ import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.topics.order.KeyValidity;
 import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.TestKeys;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
 import dev.sorcha.peer.wire.node.v1.ListTopicsRequest;
@@ -50,11 +51,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,7 +94,6 @@ final class TopicsIT {
   private static final String SHOP_TOKEN = TokenFile.newToken();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient httpClient = HttpClient.newHttpClient();
   private String token;
   private HttpApi http;
   private GrpcApi grpc;
@@ -119,7 +115,6 @@ final class TopicsIT {
 
   @AfterEach
   void close() {
-    httpClient.shutdownNow();
     channel.shutdownNow();
     grpc.close();
     http.close();
@@ -127,15 +122,8 @@ final class TopicsIT {
 
   private HttpResponse<String> send(String path, byte @Nullable [] body, String... headers)
       throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(http.uri().resolve("/api/v1" + path))
-            .header("Authorization", "Bearer " + token);
-    if (headers.length > 0) {
-      request.headers(headers);
-    }
-    return httpClient.send(
-        (body == null ? request : request.POST(BodyPublishers.ofByteArray(body))).build(),
-        BodyHandlers.ofString());
+    ApiClient client = ApiClient.at(http.uri() + "/api/v1").withToken(token).withHeaders(headers);
+    return body == null ? client.get(path) : client.post(path, body);
   }
 
   private JsonNode post(String path, String body, String... headers) throws Exception {

@@ -9,10 +9,7 @@ import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.Trail;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import dev.sorcha.peer.support.ApiClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +30,6 @@ final class TraceRouteIT {
 
   @TempDir Path folder;
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private final HttpClient http = HttpClient.newHttpClient();
   private ApiToken token;
   private HttpApi api;
 
@@ -51,7 +47,6 @@ final class TraceRouteIT {
 
   @AfterEach
   void close() {
-    http.shutdownNow();
     api.close();
   }
 
@@ -60,11 +55,8 @@ final class TraceRouteIT {
   }
 
   private String get(String hash, String what) throws Exception {
-    URI uri =
-        URI.create("http://127.0.0.1:" + api.port() + "/api/v1/transactions/" + hash + "/" + what);
-    HttpRequest request =
-        HttpRequest.newBuilder(uri).header("Authorization", "Bearer " + token.text()).build();
-    return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    ApiClient client = ApiClient.at(api.uri()).withToken(token.text());
+    return client.get("/api/v1/transactions/" + hash + "/" + what).body();
   }
 
   private static Trail.Step step(long millis, Trail.What what, String detail) {

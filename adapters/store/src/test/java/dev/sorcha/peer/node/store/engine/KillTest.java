@@ -7,12 +7,13 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
+import dev.sorcha.peer.support.Command;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,13 +111,9 @@ final class KillTest {
   }
 
   private Process child(String round) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.add("--enable-native-access=ALL-UNNAMED");
-    command.add("-Djava.io.tmpdir=" + temporary);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(AcceptUntilKilled.class.getName(), folder.toString(), round));
-    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    return Command.smallJvm("-Djava.io.tmpdir=" + temporary, "-cp", Command.CLASS_PATH)
+        .arguments(AcceptUntilKilled.class.getName(), folder, round)
+        .errorsTo(Redirect.DISCARD)
+        .start();
   }
 }
