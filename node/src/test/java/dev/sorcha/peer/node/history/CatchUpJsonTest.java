@@ -74,7 +74,7 @@ final class CatchUpJsonTest {
                 HubReading.of(List.of("all.*", "news"))
                     .finished(Optional.of(at(11)))
                     .changedTo(List.of("news", "promo"), CURSOR.position())
-                    .withTimes(it -> it.plusMillis(1))));
+                    .withTimes(it -> OptionalInstant.of(it.orEpoch().plusMillis(1)))));
 
     assertThat(CatchUpJson.read(JsonMapper.shared().valueToTree(CatchUpJson.write(state))))
         .isEqualTo(state);
