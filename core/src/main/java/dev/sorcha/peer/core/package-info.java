@@ -32,13 +32,14 @@
  *       calls but no transactions.
  *   <li>{@code refill} and {@code trace}: requests to linked peers, for pruned bodies and for the
  *       route of a transaction. They follow no published design.
- *   <li>{@code hints}: long polling, for the envelopes of priority topics.
- *   <li>{@code summary} spreads what members report about themselves, {@code leaves} checks what
- *       leaves submit, and {@code fallback} serves peers that have no log.
+ *   <li>{@code topics} serves leaves, and brings the envelopes of priority topics by long polling.
+ *   <li>{@code summary} spreads what members report about themselves, and {@code fallback} serves
+ *       peers that have no log.
  * </ul>
  *
- * <p>State machines do not know each other. The packages in {@code wiring} connect them by subject,
- * and each uses only those on the lines below it:
+ * <p>State machines do not know each other, except that {@code topics} builds on {@code history}.
+ * The packages in {@code wiring} connect them by subject, and each uses only those on the lines
+ * below it:
  *
  * <pre>
  *   transactions          own and incoming transactions, and the store's responses

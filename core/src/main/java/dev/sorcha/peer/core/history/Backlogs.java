@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * the new transactions that have overtaken it. The store therefore keeps their IDs, even if the
  * backlog displaces them from this node's log.
  */
-final class Backlogs {
+public final class Backlogs {
 
   /** Live traffic waits when the overtakers leave only this fraction of the capacity free. */
   private static final int RESERVE_PART = 4;
@@ -68,14 +68,14 @@ final class Backlogs {
     saved.forEach((log, state) -> backlogs.put(log, new Backlog(state)));
   }
 
-  Map<PeerId, IdHolds.Backlog> state() {
+  public Map<PeerId, IdHolds.Backlog> state() {
     Map<PeerId, IdHolds.Backlog> state = new LinkedHashMap<>();
     backlogs.forEach((log, it) ->
         state.put(log, new IdHolds.Backlog(it.after, it.since, it.keptSince, it.overtakers)));
     return state;
   }
 
-  void onFetchedAhead(Instant now) {
+  public void onFetchedAhead(Instant now) {
     fetchedAheadAt = OptionalInstant.of(now);
   }
 
@@ -83,7 +83,8 @@ final class Backlogs {
    * A log that was last read to its end at this time has further pages. If a hint has brought a
    * transaction since, they are a backlog that it has overtaken, however young they are.
    */
-  void onBehind(PeerId log, OptionalInstant readUntil, OptionalInstant oldAt, LogMemory memory) {
+  public void onBehind(
+      PeerId log, OptionalInstant readUntil, OptionalInstant oldAt, LogMemory memory) {
     if (fetchedAheadAt.isPresent() && !readUntil.isAfter(fetchedAheadAt)) {
       begin(log, oldAt, memory);
       Optional.ofNullable(backlogs.get(log)).ifPresent(it -> it.isHinted = true);
@@ -91,7 +92,7 @@ final class Backlogs {
   }
 
   /** A log has listed old transactions of this date that this node lacks. */
-  void begin(PeerId log, OptionalInstant oldAt, LogMemory memory) {
+  public void begin(PeerId log, OptionalInstant oldAt, LogMemory memory) {
     if (!backlogs.containsKey(log) && backlogs.size() < CatchUpState.MAX_ROWS) {
       var begun = new IdHolds.Backlog(memory.forgottenThrough(), oldAt, OptionalInstant.NONE, 0);
       backlogs.put(log, new Backlog(begun));
@@ -100,7 +101,8 @@ final class Backlogs {
   }
 
   /** A page of a log is complete. */
-  void onPage(PeerId log, OptionalInstant oldAt, int records, boolean lackedOld, LogMemory memory) {
+  public void onPage(
+      PeerId log, OptionalInstant oldAt, int records, boolean lackedOld, LogMemory memory) {
     if (lackedOld) {
       begin(log, oldAt, memory);
     }
@@ -123,7 +125,7 @@ final class Backlogs {
   }
 
   /** Moves the limit of a request back, so that an interrupted backlog continues where it was. */
-  OptionalInstant widen(PeerId log, OptionalInstant limit) {
+  public OptionalInstant widen(PeerId log, OptionalInstant limit) {
     Backlog backlog = backlogs.get(log);
     return backlog == null ? limit : limit.earlier(backlog.since);
   }
@@ -132,7 +134,7 @@ final class Backlogs {
    * New transactions were stored. Local submissions never wait, so they must not make a backlog
    * expire that the traffic from peers waits for.
    */
-  void onOvertaken(long count, long capacity, Predicate<PeerId> isWaitedFor) {
+  public void onOvertaken(long count, long capacity, Predicate<PeerId> isWaitedFor) {
     backlogs.forEach((log, backlog) -> {
       if (backlog.overtakers < capacity || !isWaitedFor.test(log)) {
         backlog.overtakers += count;
@@ -144,7 +146,7 @@ final class Backlogs {
   }
 
   /** The logs whose backlogs have little room left for overtakers, oldest first. */
-  List<PeerId> crowded(long capacity) {
+  public List<PeerId> crowded(long capacity) {
     return backlogs.isEmpty()
         ? List.of()
         : backlogs.entrySet().stream()
@@ -158,7 +160,7 @@ final class Backlogs {
    * The cursor in a log has passed its backlog. If that fills this node's memory, the hold lasts
    * until the overtakers are no longer recent: any new neighbour could list them until then.
    */
-  void onPassed(PeerId log, LogMemory memory) {
+  public void onPassed(PeerId log, LogMemory memory) {
     Backlog backlog = backlogs.get(log);
     if (backlog == null) {
       return;
@@ -183,7 +185,7 @@ final class Backlogs {
     }
   }
 
-  void end(PeerId log) {
+  public void end(PeerId log) {
     if (backlogs.remove(log) != null) {
       onChanged.run();
     }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** The five dates of the {@link CatchUpState}, which say for which time nothing is missing. */
-final class Completeness {
+public final class Completeness {
 
   /** How stale the saved time of the last complete state may be. */
   private static final Duration RESOLUTION = Duration.ofMinutes(1);
@@ -53,15 +53,15 @@ final class Completeness {
     return latest;
   }
 
-  OptionalInstant firstStartTime() {
+  public OptionalInstant firstStartTime() {
     return firstStartTime;
   }
 
-  OptionalInstant completeSince() {
+  public OptionalInstant completeSince() {
     return completeSince;
   }
 
-  OptionalInstant completeUntil() {
+  public OptionalInstant completeUntil() {
     return completeUntil;
   }
 
@@ -74,18 +74,18 @@ final class Completeness {
   }
 
   /** Whether this node still has what it stored itself at a time, which a rollback may undo. */
-  boolean hasOwnRecords(Instant time) {
+  public boolean hasOwnRecords(Instant time) {
     return rolledBackAt.isBefore(time) || !completeUntil.isBefore(time);
   }
 
   /** A peer has read a part of this node's log that no longer exists. */
-  void onRollbackShown(Instant now) {
+  public void onRollbackShown(Instant now) {
     rolledBackAt = OptionalInstant.of(now);
     onChanged.run();
   }
 
   /** This node has passed over transactions up to a time, or up to its first start. */
-  void onPassedOver(Instant time) {
+  public void onPassedOver(Instant time) {
     OptionalInstant until = firstStartTime.earlier(OptionalInstant.ifAfterEpoch(time));
     if (until.isAfter(completeSince)) {
       completeSince = until;

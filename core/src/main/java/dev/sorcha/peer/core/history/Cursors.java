@@ -5,6 +5,8 @@ import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
+import dev.sorcha.peer.core.history.losses.GapRule;
+import dev.sorcha.peer.core.history.losses.SkippedRange;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
@@ -18,7 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** How far this node has come in the logs of others, and what it can therefore not have missed. */
-final class Cursors {
+public final class Cursors {
 
   /** Limit for each table among strangers. */
   private static final int MAX_STRANGER_ROWS = 1_000;
@@ -66,22 +68,22 @@ final class Cursors {
     vouched.replaceAll((_, it) -> it.withAsOf(it.asOf().earlier(latest)));
   }
 
-  void onMemberLinked() {
+  public void onMemberLinked() {
     maxRows = CatchUpState.MAX_ROWS;
   }
 
   // Looking cursors up.
 
-  PeerId self() {
+  public PeerId self() {
     return self;
   }
 
-  Optional<Cursor> of(PeerId peer) {
+  public Optional<Cursor> of(PeerId peer) {
     return Optional.ofNullable(own.get(peer));
   }
 
   /** Whether this node remembers all that it has stored since it took its cursor in a log. */
-  boolean isRecent(PeerId log) {
+  public boolean isRecent(PeerId log) {
     return of(log).map(Cursor::ownPosition).orElse(0L) >= state.memory().recentFrom();
   }
 
@@ -95,16 +97,16 @@ final class Cursors {
   }
 
   /** The logs that this node or a neighbour has read. One may occur twice. */
-  Stream<PeerId> logs() {
+  public Stream<PeerId> logs() {
     return Stream.concat(own.keySet().stream(), vouched.keySet().stream());
   }
 
   /** The peers whose logs this node has read itself. */
-  Stream<PeerId> neighbours() {
+  public Stream<PeerId> neighbours() {
     return own.entrySet().stream().filter(it -> it.getValue().isDirect()).map(Map.Entry::getKey);
   }
 
-  Stream<PeerId> keysOf(PeerId log) {
+  public Stream<PeerId> keysOf(PeerId log) {
     return Stream.concat(Stream.of(log), earlierKeys.apply(log).stream());
   }
 
@@ -113,12 +115,12 @@ final class Cursors {
   }
 
   /** Whether a neighbour's cursor would carry this node further in another node's log. */
-  boolean isAdvancedBy(PeerId log, Cursor offered) {
+  public boolean isAdvancedBy(PeerId log, Cursor offered) {
     return !log.equals(self) && known(log).allMatch(offered::supersedes);
   }
 
   /** Until when a neighbour has read a log, if it is ahead of a position; otherwise none. */
-  OptionalInstant vouchedUntil(PeerId log, LogPosition position) {
+  public OptionalInstant vouchedUntil(PeerId log, LogPosition position) {
     return Optional.ofNullable(vouched.get(log))
         .filter(it -> it.position().position() > position.position())
         .map(Cursor::asOf)
@@ -126,7 +128,7 @@ final class Cursors {
   }
 
   /** Until when this node could keep no cursor in a log, because either ran an earlier version. */
-  OptionalInstant untrackedUntil(PeerId log) {
+  public OptionalInstant untrackedUntil(PeerId log) {
     return known(log)
         .filter(it -> it.position().equals(LogPosition.NONE))
         .map(Cursor::asOf)
@@ -137,11 +139,11 @@ final class Cursors {
     return known(log).mapToLong(Cursor::passedOver).max().orElse(0);
   }
 
-  boolean hasPassedOverAny() {
+  public boolean hasPassedOverAny() {
     return logs().anyMatch(log -> passedOver(log) > 0);
   }
 
-  long copiedThrough(PeerId source) {
+  public long copiedThrough(PeerId source) {
     return copiedThrough.getOrDefault(source, 0L);
   }
 
@@ -152,7 +154,7 @@ final class Cursors {
    *
    * @return whether the range is no gap
    */
-  boolean settle(SkippedRange range, long joinPosition, OptionalInstant presumedUntil) {
+  public boolean settle(SkippedRange range, long joinPosition, OptionalInstant presumedUntil) {
     Completeness times = state.times();
     if (isSelf(range.log())) {
       return covers(range);
@@ -173,7 +175,7 @@ final class Cursors {
   }
 
   /** Whether this node has dealt with the part of a log in which a neighbour has a loss. */
-  boolean covers(Loss loss, Instant reportedAt) {
+  public boolean covers(Loss loss, Instant reportedAt) {
     return state.losses().contains(loss)
         || state.hubs().refutes(loss)
         || covers(new SkippedRange(loss.source(), loss.through(), reportedAt));
@@ -186,7 +188,7 @@ final class Cursors {
   }
 
   /** Whether what is missing in a range belongs to a loss that this node is searching for. */
-  boolean isSearchedFor(SkippedRange range) {
+  public boolean isSearchedFor(SkippedRange range) {
     return state.searches().hasLoss()
         && known(range.log()).anyMatch(it -> GapRule.covers(it, range));
   }
@@ -202,7 +204,7 @@ final class Cursors {
   // Moving cursors.
 
   /** Moves a cursor. What was passed over in that log stays noted. */
-  void put(PeerId peer, Cursor cursor) {
+  public void put(PeerId peer, Cursor cursor) {
     Optional<Cursor> before = of(peer);
     state.saveIf(before.filter(it -> it.position().equals(cursor.position())).isEmpty());
     // A restored log is compared again, and the earlier cursor still covers its older records.
@@ -225,7 +227,7 @@ final class Cursors {
    *
    * @return whether the cursor has moved
    */
-  boolean adopt(PeerId log, Cursor offered, Instant now) {
+  public boolean adopt(PeerId log, Cursor offered, Instant now) {
     Optional<Cursor> before = of(log);
     if (log.equals(self) || !before.map(offered::supersedes).orElse(true)) {
       return false;
@@ -261,7 +263,7 @@ final class Cursors {
   }
 
   /** Notes the cursor of a peer whose log this node has read, without taking it over. */
-  void vouch(PeerId log, Cursor offered) {
+  public void vouch(PeerId log, Cursor offered) {
     if (isAdvancedBy(log, offered)) {
       state.saveIf(known(log).noneMatch(it -> it.position().equals(offered.position())));
       putVouched(log, Cursor.indirect(offered.position(), 0, offered.asOf()));
@@ -269,7 +271,7 @@ final class Cursors {
   }
 
   /** This node may lack records up to a position, which is no gap because they predate it. */
-  void passOver(PeerId log, LogPosition through) {
+  public void passOver(PeerId log, LogPosition through) {
     long last = through.position();
     if (known(log).noneMatch(it -> it.position().position() >= last)) {
       putVouched(log, Cursor.indirect(through, last, OptionalInstant.NONE));
@@ -280,7 +282,7 @@ final class Cursors {
   }
 
   /** A member of version 0.1.0 is linked. Nobody can keep a cursor for it until its upgrade. */
-  void onUntracked(PeerId member, Instant now) {
+  public void onUntracked(PeerId member, Instant now) {
     putVouched(member, Cursor.indirect(LogPosition.NONE, 0, OptionalInstant.of(now)));
   }
 
@@ -288,7 +290,7 @@ final class Cursors {
    * A log does not know a position. If it is of the log's present run, the machine was rolled back
    * with its memory, and the cursor must count as one of another run.
    */
-  void onRefused(PeerId log, LogPosition refused) {
+  public void onRefused(PeerId log, LogPosition refused) {
     if (of(log).filter(it -> it.position().equals(refused)).isPresent() && refused.position() > 0) {
       Cursor was = Objects.requireNonNull(own.remove(log));
       LogPosition withoutRun = new LogPosition(0, refused.position());
@@ -297,7 +299,7 @@ final class Cursors {
   }
 
   /** A leaf's rights have grown, so its cursor at a hub no longer shows that nothing is missing. */
-  void rewind(PeerId hub) {
+  public void rewind(PeerId hub) {
     earlierKeys.apply(hub).forEach(own::remove);
     keysOf(hub).forEach(vouched::remove);
     own.computeIfPresent(
@@ -307,7 +309,7 @@ final class Cursors {
   }
 
   /** Continues the log of a member that has changed its key where this node had left it. */
-  void inherit(PeerId peer) {
+  public void inherit(PeerId peer) {
     earlierKeys.apply(peer).forEach(earlier -> state.backlogs().onKeyChanged(earlier, peer));
     if (of(peer).isEmpty()) {
       // The patterns of a leaf belong to one cursor, which need not be the furthest.
@@ -323,7 +325,7 @@ final class Cursors {
   }
 
   /** The same in place of a cursor under the new key. Returns false if there is no earlier one. */
-  boolean inheritLate(PeerId peer) {
+  public boolean inheritLate(PeerId peer) {
     if (earlierKeys.apply(peer).stream().noneMatch(own::containsKey)) {
       return false;
     }
@@ -346,7 +348,7 @@ final class Cursors {
   }
 
   /** This node fetches records late, up to a position of a member's log. */
-  void onCopied(PeerId source, long through) {
+  public void onCopied(PeerId source, long through) {
     state.saveIf(putRow(copiedThrough, source, through, maxRows));
   }
 

@@ -10,6 +10,9 @@ import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.history.losses.LossSearches;
+import dev.sorcha.peer.core.history.losses.RecordedLosses;
+import dev.sorcha.peer.core.history.losses.UnservedBodies;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
@@ -91,11 +94,11 @@ public final class HistoryState {
     }
   }
 
-  Cursors cursors() {
+  public Cursors cursors() {
     return cursors;
   }
 
-  Completeness times() {
+  public Completeness times() {
     return times;
   }
 
@@ -107,11 +110,11 @@ public final class HistoryState {
     return hubs;
   }
 
-  Backlogs backlogs() {
+  public Backlogs backlogs() {
     return backlogs;
   }
 
-  LossSearches searches() {
+  public LossSearches searches() {
     return searches;
   }
 
@@ -127,16 +130,16 @@ public final class HistoryState {
     return memory;
   }
 
-  IdHolds idHolds() {
+  public IdHolds idHolds() {
     return new IdHolds(searches.state(), backlogs.state(), releasedThrough);
   }
 
-  CatchUpState saved() {
+  public CatchUpState saved() {
     return saved;
   }
 
   /** The saved position in a peer's log, or none. */
-  LogPosition savedAt(PeerId peer) {
+  public LogPosition savedAt(PeerId peer) {
     Cursor cursor = saved.cursors().get(peer);
     return cursor != null && hubs.isCoveredBy(saved.hubs(), peer)
         ? cursor.position()
@@ -171,7 +174,7 @@ public final class HistoryState {
     times.onComplete(time, saved.completeUntil());
   }
 
-  void releaseIdsThrough(long position) {
+  public void releaseIdsThrough(long position) {
     releasedThrough = position;
     isDirty = true;
   }
@@ -183,7 +186,7 @@ public final class HistoryState {
   }
 
   /** A log has shown that this node may have missed transactions. */
-  void onShortfall(Instant now) {
+  public void onShortfall(Instant now) {
     hasNewSearch |= searches.isEmpty();
     searches.onShortfall(memory, times.completeUntil(), now);
   }
@@ -210,7 +213,7 @@ public final class HistoryState {
    * read may yet list what a backlog would displace. And in a large open network, no cursor passes
    * over what a neighbour has stored much later than this node.
    */
-  void holdIds() {
+  public void holdIds() {
     holdsIds = true;
   }
 

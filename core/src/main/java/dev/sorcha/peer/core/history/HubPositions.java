@@ -103,7 +103,7 @@ public final class HubPositions {
   /**
    * Returns the leaf's part of a request. A cursor of version 0.3.0 counts for its present rights.
    */
-  Optional<LeafQuery> queryFor(PeerId hub, HistoryConfig config) {
+  public Optional<LeafQuery> queryFor(PeerId hub, HistoryConfig config) {
     if (!isLeaf) {
       return Optional.empty();
     }
@@ -122,7 +122,7 @@ public final class HubPositions {
   }
 
   /** False for a page that an abandoned read had requested for other patterns. */
-  boolean accepts(PeerId hub, Frame.History.Page page) {
+  public boolean accepts(PeerId hub, Frame.History.Page page) {
     return page.details()
         .flatMap(PageDetails::scope)
         .map(it ->
@@ -133,14 +133,14 @@ public final class HubPositions {
   }
 
   /** A hub has named other patterns. Returns whether the cursor must go back. */
-  boolean onPatterns(PeerId hub, List<String> patterns, LogPosition cursor) {
+  public boolean onPatterns(PeerId hub, List<String> patterns, LogPosition cursor) {
     Optional<HubReading> before = at(hub);
     put(hub, before.map(it -> it.changedTo(patterns, cursor)).orElse(HubReading.of(patterns)));
     return before.filter(it -> it.needsRewindFor(patterns)).isPresent();
   }
 
   /** A page is about to move the cursor from this position. */
-  void onPage(PeerId hub, PageDetails page, LogPosition cursor, Instant arrivedAt) {
+  public void onPage(PeerId hub, PageDetails page, LogPosition cursor, Instant arrivedAt) {
     if (at(hub).isEmpty()) {
       page.scope().ifPresent(_ -> put(hub, HubReading.of(List.of())));
     } else if (page.scope().isEmpty()) {
@@ -157,13 +157,13 @@ public final class HubPositions {
         .ifPresent(it -> doubts.put(hub, new Doubt(it.lossId(), arrivedAt.minus(it.age()))));
   }
 
-  void onReadBegun(PeerId hub) {
+  public void onReadBegun(PeerId hub) {
     upToDateAtStart.add(hub);
     upToDateAtStart.removeIf(isUpToDate.negate());
   }
 
   /** A read has reached the end and lacks nothing. This alone is no reason to write to the disk. */
-  void onFinished(PeerId hub, Instant begunAt) {
+  public void onFinished(PeerId hub, Instant begunAt) {
     Optional<Instant> upToDateAt =
         Optional.of(begunAt).filter(_ -> upToDateAtStart.contains(hub) && isUpToDate.test(hub));
     readings.computeIfPresent(hub, (_, it) -> it.finished(upToDateAt));

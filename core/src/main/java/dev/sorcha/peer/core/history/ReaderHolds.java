@@ -46,7 +46,7 @@ public final class ReaderHolds {
   }
 
   /** A leaf has read this node's topic index up to a position. */
-  void holdForLeaf(PeerId leaf, long position) {
+  public void holdForLeaf(PeerId leaf, long position) {
     state.saveIf(Cursors.putRow(leaves, leaf, position, CatchUpState.MAX_ROWS));
   }
 

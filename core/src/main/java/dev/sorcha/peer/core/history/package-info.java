@@ -1,15 +1,11 @@
 /**
- * Catching up: each node reads the log of each neighbour from a durable cursor (docs/adr/0057).
+ * Catching up: each node reads the log of each neighbour from a durable cursor (docs/adr/0057). A
+ * cursor says that this node has stored, or recorded as a loss, everything in the other log up to
+ * there.
  *
- * <p>{@link dev.sorcha.peer.core.history.LogReader} reads, {@link
- * dev.sorcha.peer.core.history.LogServer} serves, and {@link
- * dev.sorcha.peer.core.history.HistoryState} keeps the positions. A cursor says that this node has
- * stored, or recorded as a loss, everything in the other log up to there. Fetched transactions are
- * not announced: other nodes find them in this node's log. {@code GapRule} decides whether what a
- * read has skipped is a gap.
- *
- * <p>A leaf uses the same reader. {@code LeafPages}, {@code LeafLookups} and {@code LeafBodies}
- * serve it from the topic index (docs/adr/0060).
+ * <p>This package has what survives a restart, in {@link
+ * dev.sorcha.peer.core.history.HistoryState}. {@code reading} and {@code serving} use it, and it
+ * uses {@code losses}.
  */
 @NullMarked
 package dev.sorcha.peer.core.history;

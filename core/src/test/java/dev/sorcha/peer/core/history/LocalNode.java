@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.history.reading.LogReader;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -12,14 +13,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The rest of a node, as its {@link LogReader} sees it. Tests set and read the fields. */
-final class LocalNode implements LogReader.Local {
-  final List<Transaction> saved = new ArrayList<>();
-  final List<TxId> withGossip = new ArrayList<>();
-  Predicate<TxId> isArriving = withGossip::contains;
-  Predicate<PeerId> isMember = _ -> true;
+public final class LocalNode implements LogReader.Local {
+  public final List<Transaction> saved = new ArrayList<>();
+  public final List<TxId> withGossip = new ArrayList<>();
+  public Predicate<TxId> isArriving = withGossip::contains;
+  public Predicate<PeerId> isMember = _ -> true;
   long maxBytes = 10 << 20;
-  long arrivedBytes;
-  boolean isLargeNetwork;
+  public long arrivedBytes;
+  public boolean isLargeNetwork;
 
   @Override
   public boolean isStored(TxId id) {

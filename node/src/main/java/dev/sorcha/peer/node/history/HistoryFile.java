@@ -7,7 +7,7 @@ import dev.sorcha.peer.core.boundary.IdHolds;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.StoredState;
-import dev.sorcha.peer.core.history.LogView;
+import dev.sorcha.peer.core.history.serving.LogView;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.config.RetentionSettings;
 import dev.sorcha.peer.node.store.Delivery;

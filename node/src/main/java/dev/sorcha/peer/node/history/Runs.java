@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.core.boundary.LogPosition;
-import dev.sorcha.peer.core.history.LogView;
+import dev.sorcha.peer.core.history.serving.LogView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.sorcha.peer.sim.world;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogPosition;
-import dev.sorcha.peer.core.history.LogView;
+import dev.sorcha.peer.core.history.serving.LogView;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import dev.sorcha.peer.core.boundary.PieceFor;
 import dev.sorcha.peer.core.boundary.Reputation;
 import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.StoredState;
-import dev.sorcha.peer.core.history.LogListing;
+import dev.sorcha.peer.core.history.serving.LogListing;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Chunk;

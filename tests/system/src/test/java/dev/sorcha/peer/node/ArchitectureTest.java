@@ -73,10 +73,9 @@ final class ArchitectureTest {
           "reconcile",
           "transfer",
           "refill",
-          "hints",
           "tunnel",
           "history",
-          "leaves",
+          "topics",
           "fallback",
           "trace",
           "summary",
@@ -249,12 +248,18 @@ final class ArchitectureTest {
   @FieldSource("MACHINES")
   void machinesDoNotKnowEachOther(String machine) {
     String itself = CORE + "." + machine;
-    // The settings of the peer table have a package of their own, because its name is released.
-    String settings = machine.equals("peers") ? CORE + ".membership" : itself;
-    // What these two need only for peers without a log is kept apart, and knows neither.
-    String fallback =
-        List.of("gossip", "reconcile").contains(machine) ? CORE + ".fallback" : itself;
-    knowsOfOurs(itself, List.of(itself, settings, fallback, CORE + ".boundary", CORE + ".model"));
+    String other =
+        switch (machine) {
+          // The settings of the peer table have a package of their own, because its name is
+          // released.
+          case "peers" -> CORE + ".membership";
+          // What these two need only for peers without a log is kept apart, and knows neither.
+          case "gossip", "reconcile" -> CORE + ".fallback";
+          // A leaf reads its hub like a log.
+          case "topics" -> CORE + ".history";
+          default -> itself;
+        };
+    knowsOfOurs(itself, List.of(itself, other, CORE + ".boundary", CORE + ".model"));
   }
 
   /** The rules get their facts as values, so that table tests can cover them. */

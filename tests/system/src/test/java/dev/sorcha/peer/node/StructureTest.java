@@ -38,8 +38,9 @@ final class StructureTest {
   /** About 40, so that a reader can take in a package at once. */
   private static final int MAX_CLASSES_IN_A_PACKAGE = 42;
 
-  /** Programs import the types of this package, so it cannot be split. */
-  private static final String PROMISED_PACKAGE = "dev/sorcha/peer/client";
+  /** These packages hold released types, which cannot move. */
+  private static final List<String> PROMISED_PACKAGES =
+      List.of("peer/client", "core/boundary", "core/gossip");
 
   /** Two releases have these types in different packages. */
   private static final Set<String> RELEASED_TWICE = Set.of("Traffic.java", "Wire.java");
@@ -65,8 +66,8 @@ final class StructureTest {
   void noPackageHasTooManyClasses() throws IOException {
     Map<Path, Long> classes =
         mainSources().stream()
-            .filter(file -> !moduleOf(file).equals("core") && !file.endsWith("package-info.java"))
-            .filter(file -> !file.getParent().endsWith(PROMISED_PACKAGE))
+            .filter(file -> !file.endsWith("package-info.java"))
+            .filter(file -> PROMISED_PACKAGES.stream().noneMatch(file.getParent()::endsWith))
             .collect(groupingBy(Path::getParent, counting()));
 
     assertThat(classes.entrySet())

@@ -19,7 +19,7 @@ import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.gossip.LargeAnnouncement;
-import dev.sorcha.peer.core.history.LogServer;
+import dev.sorcha.peer.core.history.serving.LogServer;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;

@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.gossip.Gossip;
-import dev.sorcha.peer.core.history.LogReader;
+import dev.sorcha.peer.core.history.reading.LogReader;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.model.NetworkState;

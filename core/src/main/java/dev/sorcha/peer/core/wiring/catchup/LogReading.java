@@ -10,7 +10,7 @@ import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.guard.Budgets;
 import dev.sorcha.peer.core.history.HistoryState;
-import dev.sorcha.peer.core.history.LogReader;
+import dev.sorcha.peer.core.history.reading.LogReader;
 import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.wiring.connections;
 
 import dev.sorcha.peer.core.boundary.Effects;
-import dev.sorcha.peer.core.history.LogReader;
+import dev.sorcha.peer.core.history.reading.LogReader;
 import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.PeerId;

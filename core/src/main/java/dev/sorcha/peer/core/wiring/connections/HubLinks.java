@@ -2,10 +2,10 @@ package dev.sorcha.peer.core.wiring.connections;
 
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.NodeCondition;
-import dev.sorcha.peer.core.leaves.HubChoice;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.topics.HubChoice;
 import dev.sorcha.peer.core.wiring.dialling.Dialling;
 import java.time.Instant;
 import java.util.LinkedHashMap;

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.gossip.Gossip;
-import dev.sorcha.peer.core.history.LogReader;
+import dev.sorcha.peer.core.history.reading.LogReader;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
-import dev.sorcha.peer.core.history.LogView;
+import dev.sorcha.peer.core.history.serving.LogView;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.StoreConfig;
 import java.nio.file.Path;

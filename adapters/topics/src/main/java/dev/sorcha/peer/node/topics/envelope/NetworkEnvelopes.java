@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.topics.envelope;
 
-import dev.sorcha.peer.core.leaves.Envelopes;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.topics.Envelopes;
 import java.util.Optional;
 
 /** Verifies the envelopes of one network for the core. One thread uses it. */

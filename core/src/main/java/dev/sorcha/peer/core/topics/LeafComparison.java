@@ -1,0 +1,250 @@
+package dev.sorcha.peer.core.topics;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
+import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * One comparison of a hub with the streams of one leaf, page by page.
+ *
+ * <pre>
+ *   SUMMARISE ─► CHECK ─► READ_LOGS ─► CHECK ─► FETCH ─► REPORT ─► the next page, or DONE
+ * </pre>
+ *
+ * <p>A page ends as soon as nothing of it is lacking. A step begins only at a tick, so no answer of
+ * the leaf can cause more than one question and one task for the index in a second.
+ *
+ * <p>With priority topics, a first pass fetches only their small envelopes, even during a backlog.
+ * It reports nothing, because the ordinary pass then covers all streams.
+ */
+final class LeafComparison {
+
+  /** The largest answer takes 3 s on the slowest line, but the leaf's index may be busy. */
+  static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
+
+  /** On a thin line, the bursts of a backlog arrive several seconds apart. */
+  private static final Duration MAX_BURST_PAUSE = Duration.ofSeconds(10);
+
+  enum Step {
+    SUMMARISE,
+    CHECK,
+    READ_LOGS,
+    FETCH,
+    REPORT,
+    DONE,
+    /** The leaf may have more, so the comparison must be repeated. */
+    FAILED
+  }
+
+  private record OpenQuestion(Frame.History.Compare frame, Instant dueAt) {}
+
+  private final PeerId leaf;
+  private final LeafComparisons.Hub hub;
+  private final LongSupplier questionNumbers;
+  private final PriorityTopics priority;
+  private boolean isPriorityPass;
+  private boolean hasDifferences;
+  private Step step = Step.SUMMARISE;
+  private Optional<OpenQuestion> open = Optional.empty();
+
+  private String nextPageAfter = "";
+  private List<Comparison.Target> targets = List.of();
+  private Optional<Comparison.Lacks> lacks = Optional.empty();
+  private Instant arrivingUntil = Instant.MIN;
+  private Instant unchangedSince = Instant.MIN;
+  private boolean hasReadLogs;
+  private final ArrayDeque<Comparison.AskOffer> unasked = new ArrayDeque<>();
+
+  /** The envelopes of the last offer that are neither stored nor known to be unobtainable. */
+  private final Set<TxId> awaited = new LinkedHashSet<>();
+
+  /** Those that the hub had at the offer. Later ones may displace their IDs from its memory. */
+  private List<TxId> known = List.of();
+
+  LeafComparison(PeerId leaf, LeafComparisons.Hub hub, LongSupplier questionNumbers) {
+    this.leaf = leaf;
+    this.hub = hub;
+    this.questionNumbers = questionNumbers;
+    this.priority = hub.priorityOf(leaf);
+    this.isPriorityPass = !priority.isEmpty();
+  }
+
+  Step step() {
+    return step;
+  }
+
+  /** Takes the next step, and returns its task for the index if it has one. */
+  Optional<Comparison.Task> onTick(Instant now, Effects out) {
+    if (open.isPresent()) {
+      step = open.get().dueAt().isBefore(now) ? Step.FAILED : step;
+      return Optional.empty();
+    }
+    if (step == Step.FETCH) {
+      continueFetching(now, out);
+    }
+    return switch (step) {
+      case SUMMARISE -> Optional.of(new Comparison.Summarise(nextPageAfter));
+      case CHECK, REPORT -> Optional.of(new Comparison.FindLacks(targets, step == Step.REPORT));
+      case READ_LOGS, FETCH, DONE, FAILED -> Optional.empty();
+    };
+  }
+
+  private void continueFetching(Instant now, Effects out) {
+    awaited.removeIf(hub::isStored);
+    known.stream().filter(id -> !hub.isFetching(id)).forEach(awaited::remove);
+    if (!awaited.isEmpty()) {
+      step = awaited.stream().anyMatch(hub::isFetching) ? step : Step.FAILED;
+    } else if (!unasked.isEmpty()) {
+      ask(unasked.remove(), now, out);
+    } else if (isPriorityPass) {
+      endPage();
+    } else {
+      step = Step.REPORT;
+    }
+  }
+
+  private void ask(Comparison.Question question, Instant now, Effects out) {
+    var frame = new Frame.History.Compare(questionNumbers.getAsLong(), question);
+    open = Optional.of(new OpenQuestion(frame, now.plus(ANSWER_TIMEOUT)));
+    out.send(leaf, frame);
+  }
+
+  void onResult(Comparison.Result result, Instant now, Effects out) {
+    switch (result) {
+      case Comparison.AskEnds question -> ask(question, now, out);
+      case Comparison.Lacks found -> onLacks(found, now);
+      case Comparison.Answer _ -> throw new AssertionError("only a leaf's index answers questions");
+    }
+  }
+
+  private void onLacks(Comparison.Lacks found, Instant now) {
+    // What the leaf's outbox or a member is still delivering needs no offer.
+    boolean isUnchanged = lacks.equals(Optional.of(found));
+    if (step == Step.CHECK && lacks.filter(it -> !held(it).equals(held(found))).isPresent()) {
+      arrivingUntil = now.plus(MAX_BURST_PAUSE);
+    }
+    unchangedSince = isUnchanged ? unchangedSince : now;
+    lacks = Optional.of(found);
+    if (found.lacks().isEmpty() || step == Step.REPORT) {
+      endPage();
+    } else if (isUnchanged && !now.isBefore(arrivingUntil) && !mayComeWithBacklog(now)) {
+      step = hasReadLogs ? Step.FETCH : Step.READ_LOGS;
+      unasked.clear();
+      found.lacks().stream()
+          .filter(lack -> hub.rightsOf(leaf).mayPublish(lack.end().topic()))
+          .forEach(lack -> unasked.add(new Comparison.AskOffer(lack, 0)));
+    }
+  }
+
+  /** The part of a result that arrivals change. The members' answers also move its start time. */
+  private static List<List<Comparison.Range>> held(Comparison.Lacks found) {
+    return found.lacks().stream().map(Comparison.Lack::unwanted).toList();
+  }
+
+  /** Hints bring the priority envelopes of an outbox early, so those that do not come are lost. */
+  private boolean mayComeWithBacklog(Instant now) {
+    return hub.awaitsBodiesOf(leaf, now)
+        && (!isPriorityPass || now.isBefore(unchangedSince.plus(MAX_BURST_PAUSE)));
+  }
+
+  private void endPage() {
+    lacks = Optional.empty();
+    hasReadLogs = false;
+    step = nextPageAfter.isEmpty() ? Step.DONE : Step.SUMMARISE;
+    if (step == Step.DONE && isPriorityPass && hasDifferences) {
+      isPriorityPass = false;
+      step = Step.SUMMARISE;
+    }
+  }
+
+  /** An answer counts only if it has the number and the kind of the open question. */
+  void onAnswer(Frame.History.Compared frame, Instant now, Effects out) {
+    if (open.isEmpty() || open.get().frame().number() != frame.number()) {
+      return;
+    }
+    Comparison.Question question = open.get().frame().question();
+    open = Optional.empty();
+    if (question instanceof Comparison.AskEnds && frame.answer() instanceof Comparison.Ends page) {
+      onEnds(page);
+    } else if (question instanceof Comparison.AskOffer asked
+        && frame.answer() instanceof Comparison.Offer offer) {
+      if (offer.nextAfter() > 0) {
+        unasked.addFirst(new Comparison.AskOffer(asked.lack(), offer.nextAfter()));
+      }
+      List<Announcement> wanted =
+          offer.envelopes().stream()
+              .filter(it -> !isPriorityPass || it.sizeBytes() <= PriorityTopics.MAX_ENVELOPE_BYTES)
+              .toList();
+      awaited.addAll(hub.fetch(leaf, wanted, now, out));
+      known = awaited.stream().filter(hub::isStored).toList();
+    } else {
+      step = Step.FAILED;
+    }
+  }
+
+  private void onEnds(Comparison.Ends page) {
+    nextPageAfter = page.nextAfter();
+    hasDifferences |= !page.ends().isEmpty();
+    targets =
+        page.ends().stream()
+            .filter(end -> !isPriorityPass || priority.matches(end.topic()))
+            .map(end -> new Comparison.Target(end, 0))
+            .toList();
+    step = Step.CHECK;
+    if (targets.isEmpty()) {
+      endPage();
+    }
+  }
+
+  /** What the members are asked before their logs are read. */
+  List<StreamMark> marks() {
+    Comparison.Lacks found = lacks.orElseThrow();
+    return found.lacks().stream()
+        .map(Comparison.Lack::end)
+        .map(end ->
+            new StreamMark(
+                found.origin(),
+                end.topic(),
+                end.epoch(),
+                end.clockSetbacks(),
+                end.time(),
+                end.number()))
+        .toList();
+  }
+
+  /**
+   * @param passed the members' answer to each of the {@link #marks}; empty if the hub could not
+   *     store what their logs had
+   */
+  void onLogsRead(Optional<List<Long>> passed) {
+    if (passed.isEmpty()) {
+      step = Step.FAILED;
+      return;
+    }
+    List<Comparison.Lack> asked = lacks.orElseThrow().lacks();
+    targets =
+        IntStream.range(0, asked.size())
+            .mapToObj(i -> new Comparison.Target(asked.get(i).end(), passed.get().get(i)))
+            .toList();
+    hasReadLogs = true;
+    step = Step.CHECK;
+  }
+
+  void onUnobtainable(TxId id) {
+    awaited.remove(id);
+  }
+}

@@ -1,0 +1,224 @@
+package dev.sorcha.peer.core.topics;
+
+import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PriorityTopics;
+import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.TxId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Decides when a hub compares streams with its leaves: when a link opens, when it can store again,
+ * when it asks about a hole, and when it learns of a further right to publish.
+ *
+ * <p>Invariants: no leaf waits for another one's answer. Each has at most one task at the index,
+ * however often it links again.
+ */
+public final class LeafComparisons {
+
+  /** The pause between two comparisons on one link. It doubles after each failure. */
+  static final Duration MIN_PAUSE = Duration.ofSeconds(5);
+
+  static final Duration MAX_PAUSE = Duration.ofMinutes(10);
+
+  /** What a comparison needs from the rest of the hub. */
+  public interface Hub {
+    LeafRights rightsOf(PeerId leaf);
+
+    /** The topics that are recovered first. */
+    PriorityTopics priorityOf(PeerId leaf);
+
+    /** Whether bodies that a leaf announced a while ago are still on their way. */
+    boolean awaitsBodiesOf(PeerId leaf, Instant now);
+
+    /** Requests envelopes through {@link LeafIntake}, and returns those that it may take. */
+    List<TxId> fetch(PeerId leaf, List<Announcement> envelopes, Instant now, Effects out);
+
+    boolean isFetching(TxId id);
+
+    boolean isStored(TxId id);
+  }
+
+  /** A question for the linked members, after which their logs are read. */
+  public record MemberQuestion(List<StreamMark> marks, Consumer<Optional<List<Long>>> onEnded) {}
+
+  private static final class Leaf {
+    Optional<LeafComparison> running = Optional.empty();
+    boolean isDue = true;
+    List<String> granted = List.of();
+    Instant notBefore = Instant.MIN;
+    Duration pause = MIN_PAUSE;
+
+    /** The latest signed time of an envelope that has waited behind a hole. */
+    long askedThrough = Long.MIN_VALUE;
+
+    /** Its value when the running comparison began, which thus covers all earlier messages. */
+    long comparingThrough = Long.MIN_VALUE;
+
+    /** The same for the last comparison that was completed. */
+    long comparedThrough = Long.MIN_VALUE;
+
+    /** The comparisons so far may have missed something, so they settle no hole. */
+    void compareAgain() {
+      isDue = true;
+      comparingThrough = Long.MIN_VALUE;
+      comparedThrough = Long.MIN_VALUE;
+    }
+  }
+
+  private final Hub hub;
+  private final LinkedHashMap<PeerId, Leaf> leaves = new LinkedHashMap<>();
+  private final LinkedHashMap<PeerId, LeafComparison> atIndex = new LinkedHashMap<>();
+  private long questions;
+  private boolean hasFailedToStore;
+  private boolean canStore = true;
+
+  public LeafComparisons(Hub hub) {
+    this.hub = hub;
+  }
+
+  /** A leaf's hello offers the comparison. May be called repeatedly. */
+  public void onLeafUp(PeerId leaf) {
+    leaves.putIfAbsent(leaf, new Leaf());
+  }
+
+  public void onPeerDown(PeerId peer) {
+    leaves.remove(peer);
+  }
+
+  public void onSaveFailed() {
+    hasFailedToStore = true;
+  }
+
+  /** Comparisons rest while the hub cannot store, and all are repeated afterwards. */
+  public void onStorageChanged(boolean works) {
+    canStore = works;
+    compareAllAgain();
+  }
+
+  public void onStored() {
+    if (hasFailedToStore) {
+      compareAllAgain();
+    }
+  }
+
+  private void compareAllAgain() {
+    hasFailedToStore = false;
+    for (Leaf leaf : leaves.values()) {
+      leaf.compareAgain();
+    }
+  }
+
+  /** The hub asks about a hole. Repeating the question causes no further comparison. */
+  public void onHole(PeerId key, StreamMark mark) {
+    Leaf leaf = leaves.get(key);
+    if (leaf != null && mark.time() > leaf.askedThrough) {
+      leaf.askedThrough = mark.time();
+      leaf.isDue = true;
+    }
+  }
+
+  /** Whether a leaf may still fill a hole in its stream, which must then not be given up. */
+  public boolean maySupply(PeerId key, StreamMark mark) {
+    Leaf leaf = leaves.get(key);
+    return leaf != null && mark.time() > leaf.comparedThrough;
+  }
+
+  public void onTick(Instant now, Effects out) {
+    if (!canStore) {
+      return;
+    }
+    leaves.forEach((key, leaf) -> {
+      List<String> granted = hub.rightsOf(key).publish();
+      if (!leaf.granted.containsAll(granted)) {
+        leaf.compareAgain();
+      }
+      leaf.granted = granted;
+      if (leaf.running.isEmpty() && leaf.isDue && !leaf.notBefore.isAfter(now)) {
+        leaf.isDue = false;
+        leaf.comparingThrough = leaf.askedThrough;
+        leaf.running = Optional.of(new LeafComparison(key, hub, () -> ++questions));
+      }
+      if (leaf.running.isPresent() && !atIndex.containsKey(key)) {
+        advance(key, leaf, leaf.running.get(), now, out);
+      }
+    });
+  }
+
+  private void advance(PeerId key, Leaf leaf, LeafComparison comparison, Instant now, Effects out) {
+    comparison
+        .onTick(now, out)
+        .ifPresent(task -> {
+          atIndex.put(key, comparison);
+          out.history(new Effect.CompareStreams(key, key, task));
+        });
+    if (comparison.step() == LeafComparison.Step.DONE) {
+      leaf.comparedThrough = leaf.comparingThrough;
+      end(leaf, MIN_PAUSE, now);
+    } else if (comparison.step() == LeafComparison.Step.FAILED) {
+      leaf.isDue = true;
+      end(leaf, leaf.pause.multipliedBy(2), now);
+    }
+  }
+
+  private static void end(Leaf leaf, Duration pause, Instant now) {
+    leaf.running = Optional.empty();
+    leaf.pause = pause.compareTo(MAX_PAUSE) < 0 ? pause : MAX_PAUSE;
+    leaf.notBefore = now.plus(leaf.pause);
+  }
+
+  /** Without a result, the task is repeated at the next tick. */
+  public void onResult(PeerId leaf, Optional<Comparison.Result> result, Instant now, Effects out) {
+    LeafComparison asker = atIndex.remove(leaf);
+    running(leaf)
+        .filter(it -> it == asker)
+        .ifPresent(it -> result.ifPresent(found -> it.onResult(found, now, out)));
+  }
+
+  public void onAnswer(PeerId leaf, Frame.History.Compared frame, Instant now, Effects out) {
+    running(leaf).ifPresent(it -> it.onAnswer(frame, now, out));
+  }
+
+  /** The leaf does not have a body after all, or the hub has declined it. */
+  public void onUnobtainable(PeerId leaf, TxId id) {
+    running(leaf).ifPresent(it -> it.onUnobtainable(id));
+  }
+
+  private Optional<LeafComparison> running(PeerId leaf) {
+    return Optional.ofNullable(leaves.get(leaf)).flatMap(it -> it.running);
+  }
+
+  /**
+   * Combines the comparisons that wait for the members' logs, as far as they fit into one question.
+   * Leaves take turns. The previous question must have ended.
+   */
+  public Optional<MemberQuestion> nextMemberQuestion() {
+    List<StreamMark> marks = new ArrayList<>();
+    Consumer<Optional<List<Long>>> onEnded = _ -> {};
+    for (PeerId key : List.copyOf(leaves.keySet())) {
+      Optional<LeafComparison> waiting =
+          running(key).filter(it -> it.step() == LeafComparison.Step.READ_LOGS);
+      int from = marks.size();
+      if (waiting.isPresent() && from + Comparison.MAX_STREAMS <= StreamMark.MAX_PER_QUESTION) {
+        marks.addAll(waiting.get().marks());
+        int to = marks.size();
+        onEnded =
+            onEnded.andThen(
+                passed -> waiting.get().onLogsRead(passed.map(it -> it.subList(from, to))));
+        leaves.putLast(key, leaves.get(key));
+      }
+    }
+    return marks.isEmpty() ? Optional.empty() : Optional.of(new MemberQuestion(marks, onEnded));
+  }
+}

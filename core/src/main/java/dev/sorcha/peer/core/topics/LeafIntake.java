@@ -1,0 +1,78 @@
+package dev.sorcha.peer.core.topics;
+
+import dev.sorcha.peer.core.boundary.DeclineReason;
+import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Offence;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Decides whether a hub takes what a leaf offers: only the leaf's own envelopes in its granted
+ * topics.
+ */
+public final class LeafIntake {
+
+  /** Why a body is declined, with the offence if no honest leaf would have sent it. */
+  public record Refusal(DeclineReason reason, Optional<Offence> offence) {}
+
+  private final Envelopes envelopes;
+  private final Function<PeerId, List<PeerId>> keys;
+  private final int maxBytes;
+
+  /**
+   * @param keys gives all keys that a leaf has had, whose envelopes may still be in the outbox
+   */
+  public LeafIntake(
+      Envelopes envelopes, Function<PeerId, List<PeerId>> keys, int maxTransactionBytes) {
+    this.envelopes = envelopes;
+    this.keys = keys;
+    this.maxBytes = maxBytes(maxTransactionBytes);
+  }
+
+  /** A larger body would be stored in chunks before it could be verified. */
+  public static int maxBytes(int maxTransactionBytes) {
+    return Math.min(Frame.MAX_WHOLE, maxTransactionBytes);
+  }
+
+  public boolean isTooLarge(long sizeBytes) {
+    return sizeBytes > maxBytes;
+  }
+
+  /**
+   * Returns why the hub declines a body; empty if it takes it. The signature is checked last, so
+   * that a leaf cannot choose a costly key.
+   */
+  public Optional<Refusal> refusalOf(
+      PeerId leaf, LeafRights rights, TxId claimed, Transaction body) {
+    if (!body.id().equals(claimed)) {
+      return offence(Offence.WRONG_BYTES);
+    }
+    if (isTooLarge(body.size())) {
+      return declined(DeclineReason.TOO_LARGE);
+    }
+    Optional<Envelopes.Parsed> own =
+        envelopes
+            .parse(body)
+            .filter(it -> it.key().equals(leaf) || keys.apply(leaf).contains(it.key()));
+    if (own.isEmpty()) {
+      return declined(DeclineReason.NOT_OWN_ENVELOPE);
+    }
+    if (!rights.mayPublish(own.get().topic())) {
+      return declined(DeclineReason.TOPIC_NOT_GRANTED);
+    }
+    return own.get().isSigned().getAsBoolean() ? Optional.empty() : offence(Offence.MALFORMED);
+  }
+
+  private static Optional<Refusal> declined(DeclineReason reason) {
+    return Optional.of(new Refusal(reason, Optional.empty()));
+  }
+
+  private static Optional<Refusal> offence(Offence offence) {
+    return Optional.of(new Refusal(DeclineReason.NOT_OWN_ENVELOPE, Optional.of(offence)));
+  }
+}
