@@ -215,7 +215,8 @@ final class InquiriesTest {
     answer(HUB, 7);
     page(HUB);
     // The read asks for the body once more, but does not wait long for it.
-    findBodyMissing();
+    var find = only(Effect.FindMissing.class, out.written()).getLast();
+    findBodyMissing(HUB, (LookupFor.Page) find.requester());
     pass(10);
     assertThat(results().getLast()).contains(List.of(7L));
   }
@@ -375,15 +376,13 @@ final class InquiriesTest {
             after, entries, List.of(), after + 1, after + 1, Optional.of(details)),
         now,
         out);
-    findBodyMissing();
+    findBodyMissing(from, new LookupFor.Page(after + 1));
     endBatch();
   }
 
-  private void findBodyMissing() {
-    Effect.FindMissing find = only(Effect.FindMissing.class, out.written()).getLast();
-    var page = (LookupFor.Page) find.requester();
+  private void findBodyMissing(PeerId from, LookupFor.Page page) {
     reader.onPageChecked(
-        new Input.MissingFound(find.peer(), page, List.of(BODY.id())), page.through(), now, out);
+        new Input.MissingFound(from, page, List.of(BODY.id())), page.through(), now, out);
   }
 
   private void pass(int seconds) {
