@@ -329,7 +329,7 @@ final class GapCauses {
 
   /** A log reports a restore with its next delivery. */
   private static boolean tellsOfARestoreAfter(Node hub, long time) {
-    long restoredAt = hub.history.restoredAt;
+    long restoredAt = hub.history.seemedRestoredAt();
     return restoredAt >= 0
         && hub.history.bySequence.values().stream()
             .noneMatch(it -> restoredAt < it.storedAt && it.storedAt <= time);
@@ -392,9 +392,7 @@ final class GapCauses {
           case PRUNED -> inside.anyMatch(it -> !it.isHeld());
           case DAMAGED -> inside.anyMatch(Copy::isDestroyed);
           case LOST -> inside.anyMatch(Copy::isDestroyed);
-          case RESTORED ->
-              beginsBefore(
-                  gap, node, Math.max(node.history.restoredAt, node.history.markDamagedAt));
+          case RESTORED -> beginsBefore(gap, node, node.history.seemedRestoredAt());
           case ABSENT ->
               justified.stream()
                       .anyMatch(it ->

@@ -126,4 +126,9 @@ final class NodeHistory {
   List<Entry> standing() {
     return bySequence.values().stream().filter(it -> !it.isUndone).toList();
   }
+
+  /** When it was last restored or lost its mark, which it cannot tell apart; negative if never. */
+  long seemedRestoredAt() {
+    return Math.max(restoredAt, markDamagedAt);
+  }
 }
