@@ -175,8 +175,9 @@ final class IndexRecord {
         .forEach(it -> it.handedOutAt = Math.min(it.handedOutAt, now()));
   }
 
-  void onAcknowledged(long first, long last) {
-    slots.subMap(first, true, last, true).values().forEach(it -> it.acknowledgedIn = losses);
+  /** Positions that a crash has taken may lie between those that the subscriber got. */
+  void onAcknowledged(long position) {
+    Optional.ofNullable(slots.get(position)).ifPresent(it -> it.acknowledgedIn = losses);
   }
 
   /** Whether only a crash has given this position to an envelope that was acknowledged. */

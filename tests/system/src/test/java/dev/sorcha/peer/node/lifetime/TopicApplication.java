@@ -148,7 +148,7 @@ final class TopicApplication {
       if (!rows.isEmpty()) {
         if (isNamed) {
           acknowledgements.acknowledge(NAME, cursor, OptionalLong.empty());
-          messaging.indexOf(node).onAcknowledged(rows.getFirst().sequence(), cursor);
+          rows.forEach(row -> messaging.indexOf(node).onAcknowledged(row.sequence()));
         }
         record.onConfirmed(cursor);
       }
