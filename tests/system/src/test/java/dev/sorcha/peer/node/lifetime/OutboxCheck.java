@@ -53,8 +53,8 @@ final class OutboxCheck {
     /** The time until which its last word was that it cannot store. */
     long cannotStoreUntil = LONG_AGO;
 
-    /** The link that brought that word. */
-    Optional<LinkId> conditionLink = Optional.empty();
+    /** The links that brought that word, some of which may have closed since. */
+    final Set<LinkId> conditionLinks = new HashSet<>();
 
     Peer(PeerId id) {
       this.id = id;
@@ -151,7 +151,8 @@ final class OutboxCheck {
         endConditionWithItsLink(by, peer);
       }
       case Frame.Condition(var condition) -> {
-        peer.conditionLink = Optional.of(link);
+        peer.conditionLinks.removeIf(it -> !condition.cannotStore() || !by.links.containsKey(it));
+        peer.conditionLinks.add(link);
         peer.cannotStoreUntil =
             condition.cannotStore() ? Holdings.NEVER : Math.min(peer.cannotStoreUntil, now());
       }
@@ -163,9 +164,9 @@ final class OutboxCheck {
     }
   }
 
-  /** A newer link ends what a peer has said, but only once the older link has closed. */
+  /** A newer link ends what a peer has said, but only once the older links have closed. */
   private void endConditionWithItsLink(Heard by, Peer peer) {
-    if (peer.conditionLink.filter(by.links::containsKey).isEmpty()) {
+    if (peer.conditionLinks.stream().noneMatch(by.links::containsKey)) {
       peer.cannotStoreUntil = Math.min(peer.cannotStoreUntil, now());
     }
   }
