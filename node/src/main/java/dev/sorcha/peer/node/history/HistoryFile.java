@@ -16,6 +16,7 @@ import dev.sorcha.peer.node.store.disk.DiskFiles;
 import dev.sorcha.peer.node.store.engine.LogPages;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.leaves.LeafProgress;
+import dev.sorcha.peer.node.topics.leaves.SlowPeriods;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -183,7 +184,11 @@ public final class HistoryFile implements LogPages.Identity {
     return runs.starts();
   }
 
-  /** Notes that the wall clock has jumped ahead before a position. Blocks for the disk. */
+  SlowPeriods slowPeriods() {
+    return runs.slowPeriods();
+  }
+
+  /** Notes that the wall clock has jumped before a position. Blocks for the disk. */
   void saveClockStep(long position, Duration step, Instant now) {
     write(() -> runs = runs.withClockStep(position, step, now));
   }

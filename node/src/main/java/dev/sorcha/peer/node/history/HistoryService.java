@@ -8,7 +8,6 @@ import dev.sorcha.peer.node.loop.ClockSteps;
 import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -45,13 +44,12 @@ public final class HistoryService {
   }
 
   /**
-   * Notes where the log ended when the wall clock jumped ahead, so that readers do not take the
-   * records before that for old ones. Call it regularly on the event loop. Never blocks.
+   * Notes where the log ended when the wall clock jumped, so that readers do not take the records
+   * before that for old ones. Call it regularly on the event loop. Never blocks.
    */
   public void checkClock() {
     steps
         .poll()
-        .filter(Duration::isPositive)
         .ifPresent(step -> {
           long position = store.lastSequence();
           background.execute(() -> file.saveClockStep(position, step, clock.wall().instant()));

@@ -40,6 +40,7 @@ public final class LeafService {
     opened.leaves().connect(rights, leaf -> sink.accept(new Input.IndexedForLeaf(leaf)));
     opened.watchPriority(grown -> sink.accept(new Input.PriorityIndexed(grown)));
     opened.leaves().setCursors(cursors);
+    opened.leaves().connectSlowPeriods(file::slowPeriods);
     opened.leaves().evidence().connect(file.leafProgress(), file::saveLeafProgress);
     topics = Optional.of(opened);
   }

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.history.serving.LogView;
+import dev.sorcha.peer.node.topics.leaves.SlowPeriods;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 record Runs(List<Run> all) {
 
   /**
+   * @param startedAt when it began, less the steps by which the clock was then set back
    * @param pause see {@link LogView.Start}
    */
   record Run(long id, long position, Instant startedAt, Duration pause) {}
@@ -63,10 +65,16 @@ record Runs(List<Run> all) {
   }
 
   /**
-   * Returns these runs after the clock has jumped ahead. The present run gets a further row, whose
-   * pause is the step.
+   * Returns these runs after the clock has jumped. If it has jumped ahead, the present run gets a
+   * further row, whose pause is the step.
    */
   Runs withClockStep(long position, Duration step, Instant now) {
+    if (step.isNegative()) {
+      List<Run> rows = new ArrayList<>(all);
+      Run last = rows.removeLast();
+      rows.add(new Run(last.id(), last.position(), last.startedAt().plus(step), last.pause()));
+      return new Runs(rows);
+    }
     Run continued = new Run(current(), Math.max(position, currentStart()), now, step);
     return new Runs(Stream.concat(all.stream(), Stream.of(continued)).toList());
   }
@@ -88,6 +96,23 @@ record Runs(List<Run> all) {
       }
     }
     return starts;
+  }
+
+  /** The same steps as ranges of dates, because the topic index has positions of its own. */
+  SlowPeriods slowPeriods() {
+    List<SlowPeriods.Period> periods = new ArrayList<>();
+    for (int i = 1; i < all.size(); i++) {
+      Run before = all.get(i - 1);
+      Run step = all.get(i);
+      if (step.id() == before.id()) {
+        periods.add(
+            new SlowPeriods.Period(
+                before.startedAt().toEpochMilli(),
+                step.startedAt().minus(step.pause()).toEpochMilli(),
+                step.pause().toMillis()));
+      }
+    }
+    return new SlowPeriods(periods);
   }
 
   long current() {

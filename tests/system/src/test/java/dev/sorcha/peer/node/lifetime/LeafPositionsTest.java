@@ -132,6 +132,64 @@ final class LeafPositionsTest {
   }
 
   @Test
+  void addedTopicIncludesWhatAHubStoredBeforeItsRunningClockWasCorrected() {
+    live((script, hub, shop) -> {
+      script.stop(shop);
+      receive(script, shop, "stock,orders");
+      script.bootWithClock(hub, DAY.negated());
+      script.publish(hub, "orders", 0);
+      script.correctClock(hub);
+      script.restart(hub);
+      script.restart(shop);
+      script.pass(Script.EXCHANGE);
+
+      expect(script, shop, 0, "0");
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void leafWithoutACursorGetsWhatAHubStoredBeforeItsRunningClockWasCorrected(boolean bootsWrong) {
+    live((script, hub, shop) -> {
+      Node second = script.lifetime.world.nodes.get(1);
+      script.stop(shop);
+      if (bootsWrong) {
+        script.bootWithClock(second, DAY.negated());
+      } else {
+        script.stepClock(second, DAY.negated());
+      }
+      script.publish(second, 1);
+      script.correctClock(second);
+      script.changeHub(shop, second);
+      script.restart(shop);
+      script.pass(Script.EXCHANGE);
+
+      expect(script, shop, 0, "0");
+    });
+  }
+
+  @Test
+  void correctedClockAddsNothingThatIsOlderThanTheRetentionOfTheLeaf() {
+    live(
+        CHAIN,
+        10,
+        (script, hub, shop) -> {
+          script.stop(shop);
+          script.publish(hub, "orders", 0);
+          script.skip(CHAIN.ownAge().multipliedBy(2));
+          receive(script, shop, "stock,orders");
+          script.bootWithClock(hub, CHAIN.ownAge().multipliedBy(-5));
+          script.publish(hub, "orders", 0);
+          script.correctClock(hub);
+          script.restart(shop);
+          script.pass(Script.EXCHANGE);
+
+          assertThat(script.envelopes()).allMatch(it -> hub.holds(it.id()));
+          expect(script, shop, 0, "1");
+        });
+  }
+
+  @Test
   void whatWasPrunedBeforeTheGrantIsNeitherAGapNorMissing() {
     live((script, hub, shop) -> {
       script.publish(hub, "orders", 0);

@@ -135,7 +135,12 @@ final class Script {
   }
 
   void correctClock(Node node) {
-    node.clock.setBootError(world.simulation.nanos(), Duration.ZERO);
+    stepClock(node, Duration.ZERO);
+  }
+
+  /** Sets the clock of a running node, and gives the node time to notice. */
+  void stepClock(Node node, Duration error) {
+    node.clock.setBootError(world.simulation.nanos(), error);
     pass(Duration.ofSeconds(5));
   }
 

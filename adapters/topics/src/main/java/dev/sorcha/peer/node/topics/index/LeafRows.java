@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /** The queries that serve leaves. Their cost follows a leaf's topics, and not the other traffic. */
@@ -22,6 +23,9 @@ public final class LeafRows {
 
   /** A leaf that was away for more starts compares the index from its beginning. */
   private static final int MAX_RUNS = 256;
+
+  /** The items that a search holds in memory at once. */
+  private static final int SEARCH_PAGE = 1_000;
 
   /** Something at a position that concerns a leaf. Times are Unix milliseconds. */
   public sealed interface Item {
@@ -82,10 +86,22 @@ public final class LeafRows {
     return items(patterns, except, after, through, 0, max);
   }
 
-  /** The position before the first item of this time or later; {@code end} if there is none. */
-  public long before(List<String> patterns, long millis, long end) throws StoreException {
-    List<Item> first = items(patterns, List.of(), 0, end, millis, 1);
-    return first.isEmpty() ? end : first.getFirst().position() - 1;
+  /**
+   * The position before the first item that has this time or a later one, and that passes a test;
+   * {@code end} if there is none.
+   */
+  public long before(List<String> patterns, long millis, LongPredicate isWantedTime, long end)
+      throws StoreException {
+    List<Item> items = items(patterns, List.of(), 0, end, millis, 1);
+    while (!items.isEmpty()) {
+      for (Item item : items) {
+        if (isWantedTime.test(item.time())) {
+          return item.position() - 1;
+        }
+      }
+      items = items(patterns, List.of(), items.getLast().position(), end, millis, SEARCH_PAGE);
+    }
+    return end;
   }
 
   private List<Item> items(

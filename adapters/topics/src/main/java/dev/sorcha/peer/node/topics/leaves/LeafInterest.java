@@ -20,7 +20,8 @@ record LeafInterest(
     List<String> patterns,
     List<LeafQuery.Mark> marks,
     Function<String, Optional<Long>> addedAt,
-    Optional<Duration> retention) {
+    Optional<Duration> retention,
+    SlowPeriods slowPeriods) {
 
   /** What a page does with an item. */
   enum Verdict {
@@ -38,18 +39,22 @@ record LeafInterest(
     return switch (item) {
       case LeafRows.Unknown gap ->
           patterns.stream()
-                  .anyMatch(it -> readThrough(it) < gap.position() && gap.time() >= grantOf(it))
+                  .anyMatch(it -> readThrough(it) < gap.position() && timeOf(gap) >= grantOf(it))
               ? Verdict.LIST
               : Verdict.SKIP;
       case LeafRows.Stored stored when predatesGrant(stored) ->
-          stored.time() < wantedFrom(stored.topic(), oldest) ? Verdict.SKIP : Verdict.LIST;
+          timeOf(stored) < wantedFrom(stored.topic(), oldest) ? Verdict.SKIP : Verdict.LIST;
       case LeafRows.Pruned pruned when predatesGrant(pruned) -> Verdict.SKIP;
-      case LeafRows.OfTopic _ -> item.time() < oldest ? Verdict.OMIT : Verdict.LIST;
+      case LeafRows.OfTopic _ -> timeOf(item) < oldest ? Verdict.OMIT : Verdict.LIST;
     };
   }
 
   boolean predatesGrant(LeafRows.OfTopic item) {
-    return item.time() < grantOf(item.topic());
+    return timeOf(item) < grantOf(item.topic());
+  }
+
+  private long timeOf(LeafRows.Item item) {
+    return slowPeriods.correct(item.time());
   }
 
   /** When a topic or pattern was added; 0 if the leaf has always had it, or if that is unknown. */

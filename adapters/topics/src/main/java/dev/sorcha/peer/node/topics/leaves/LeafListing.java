@@ -101,7 +101,7 @@ final class LeafListing {
       start = held;
       oldest = 0;
     }
-    long joinPosition = rows.before(patterns, joinedAt, index.last());
+    long joinPosition = before(patterns, joinedAt, index.last());
     // A leaf of version 0.3.0 takes a start after its join for a gap.
     start = query.leaf().isPresent() ? start : Math.min(start, joinPosition);
     var contact =
@@ -140,7 +140,8 @@ final class LeafListing {
             grants
                 .flatMap(it -> it.addedAt(topic))
                 .map(at -> Math.min(now, at.toEpochMilli() - lag)),
-        request.query().leaf().flatMap(LeafQuery::retention));
+        request.query().leaf().flatMap(LeafQuery::retention),
+        readers.slowPeriods());
   }
 
   /** Only what the leaf has read, and what predates it or its grant, is skipped without a word. */
@@ -151,9 +152,16 @@ final class LeafListing {
       start =
           read > 0
               ? Math.min(start, read)
-              : rows.before(List.of(pattern), interest.startOf(pattern, oldest, joinedAt), start);
+              : before(List.of(pattern), interest.startOf(pattern, oldest, joinedAt), start);
     }
     return start;
+  }
+
+  /** The position before the first item that arrived at this time or later. */
+  private long before(List<String> patterns, long time, long end) throws StoreException {
+    SlowPeriods slow = readers.slowPeriods();
+    return rows.before(
+        patterns, slow.earliestDateFrom(time), date -> slow.correct(date) >= time, end);
   }
 
   /** Each query ends at a mark, so that the topics which the leaf has read cost no time. */

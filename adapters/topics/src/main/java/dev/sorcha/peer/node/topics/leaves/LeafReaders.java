@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The leaves that read this node's index: their rights, their cursors, and which of them wait for
@@ -27,6 +28,7 @@ public final class LeafReaders {
 
   private volatile Function<PeerId, Optional<LeafRights>> rights = _ -> Optional.empty();
   private volatile Function<PeerId, Optional<LeafGrants>> grants = _ -> Optional.empty();
+  private volatile Supplier<SlowPeriods> slowPeriods = () -> SlowPeriods.NONE;
   private volatile Consumer<PeerId> onNews = _ -> {};
   private volatile Map<PeerId, Long> cursors = Map.of();
   private volatile Map<PeerId, TopicBacklog> backlogs = Map.of();
@@ -66,6 +68,15 @@ public final class LeafReaders {
 
   public Optional<LeafGrants> grantsOf(PeerId key) {
     return grants.apply(key);
+  }
+
+  /** Connects the record of this node's clock steps, which outlasts the index. */
+  public void connectSlowPeriods(Supplier<SlowPeriods> slowPeriods) {
+    this.slowPeriods = slowPeriods;
+  }
+
+  SlowPeriods slowPeriods() {
+    return slowPeriods.get();
   }
 
   public RebuildEvidence evidence() {

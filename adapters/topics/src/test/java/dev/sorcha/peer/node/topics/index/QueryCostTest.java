@@ -152,7 +152,9 @@ final class QueryCostTest {
         Map.of(
             "since", it -> it.index.cursorAfterSequence(middleOf(it).sequence()),
             "first contact",
-                it -> it.leaves.before(List.of("all.*"), lastPrice(it).receivedAt(), it.last),
+                it ->
+                    it.leaves.before(
+                        List.of("all.*"), lastPrice(it).receivedAt(), _ -> true, it.last),
             "pending", it -> it.leaves.firstFrom(lastPrice(it).sequence(), origin(0), "common"),
             "hints",
                 it -> {
