@@ -540,14 +540,20 @@ public final class PeerDirectory {
   }
 
   /**
-   * Forgets a removed key. A leaf keeps the address for the key's successor, because no hub dials
+   * Forgets a removed key. Its successor inherits a verified address, so that custody waits for the
+   * member as for any peer that restarts. A leaf also keeps an unverified one, because no hub dials
    * it, and it may have no other hub to ask.
    */
   public void onRemoved(PeerId peer, Optional<PeerId> presentKey, Instant now, Effects out) {
-    Optional<PeerInfo> known = table.find(peer).map(row -> row.info).filter(PeerInfo::hasAddress);
+    Optional<PeerInfo> known =
+        table
+            .find(peer)
+            .filter(row -> row.reachedAt.isPresent() || config.isLeaf())
+            .map(row -> row.info)
+            .filter(PeerInfo::hasAddress);
     remove(peer, out);
     Optional<PeerId> successor = presentKey.filter(key -> table.find(key).isEmpty());
-    if (config.isLeaf() && known.isPresent() && successor.isPresent()) {
+    if (known.isPresent() && successor.isPresent()) {
       PeerInfo old = known.get();
       var info =
           new PeerInfo(
