@@ -1,7 +1,9 @@
 package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.history.serving.ClockJumps;
 import dev.sorcha.peer.core.history.serving.LogView;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.node.topics.leaves.SlowPeriods;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,18 +100,24 @@ record Runs(List<Run> all) {
     return starts;
   }
 
-  /** The same steps as ranges of dates, because the topic index has positions of its own. */
+  /**
+   * The same corrections as ranges of dates, because the topic index has positions of its own. A
+   * period ends with a step, or with a start after which the clock was no longer behind.
+   */
   SlowPeriods slowPeriods() {
+    ClockJumps jumps = ClockJumps.find(Duration.ZERO, starts());
     List<SlowPeriods.Period> periods = new ArrayList<>();
     for (int i = 1; i < all.size(); i++) {
       Run before = all.get(i - 1);
-      Run step = all.get(i);
-      if (step.id() == before.id()) {
+      Run next = all.get(i);
+      boolean isStep = next.id() == before.id();
+      Duration lag = isStep ? next.pause() : jumps.correctionAt(next.position());
+      if (isStep || (lag.isPositive() && before.position() < next.position())) {
         periods.add(
             new SlowPeriods.Period(
                 before.startedAt().toEpochMilli(),
-                step.startedAt().minus(step.pause()).toEpochMilli(),
-                step.pause().toMillis()));
+                next.startedAt().minus(Times.shorter(lag, next.pause())).toEpochMilli(),
+                lag.toMillis()));
       }
     }
     return new SlowPeriods(periods);

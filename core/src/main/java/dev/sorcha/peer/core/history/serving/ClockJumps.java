@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param corrections for the last position of a run, what to add to the dates of that run
  * @param ofCopies the least to add to the time at which a copy was first seen
  */
-record ClockJumps(NavigableMap<Long, Duration> corrections, Duration ofCopies) {
+public record ClockJumps(NavigableMap<Long, Duration> corrections, Duration ofCopies) {
 
   static final ClockJumps NONE = new ClockJumps(Collections.emptyNavigableMap(), Duration.ZERO);
 
@@ -27,10 +27,12 @@ record ClockJumps(NavigableMap<Long, Duration> corrections, Duration ofCopies) {
   private static final Duration MIN_LEAD = Duration.ofMinutes(1);
 
   /**
+   * Finds the jumps between these starts.
+   *
    * @param lead how far this node's clock is ahead of the reader's
    * @param starts oldest first
    */
-  static ClockJumps find(Duration lead, List<LogView.Start> starts) {
+  public static ClockJumps find(Duration lead, List<LogView.Start> starts) {
     Duration ahead = lead.compareTo(MIN_LEAD) < 0 ? Duration.ZERO : lead;
     Duration behind = Duration.ZERO;
     Duration laterPauses =
@@ -50,13 +52,18 @@ record ClockJumps(NavigableMap<Long, Duration> corrections, Duration ofCopies) {
     return duration.isNegative() ? Duration.ZERO : duration;
   }
 
+  /** What to add to the date of the record at a position. */
+  public Duration correctionAt(long position) {
+    Map.Entry<Long, Duration> jump = corrections.ceilingEntry(position);
+    return jump == null ? Duration.ZERO : jump.getValue();
+  }
+
   /**
    * Dates the record at a position by the present clock. A copy may have been first seen before any
    * of the jumps, which its source could not correct if its own clock is ahead too.
    */
   LogView.Arrival correct(long position, LogView.Arrival arrival) {
-    Map.Entry<Long, Duration> jump = corrections.ceilingEntry(position);
-    Duration correction = jump == null ? Duration.ZERO : jump.getValue();
+    Duration correction = correctionAt(position);
     Instant storedAt = arrival.storedAt().plus(correction);
     Instant firstSeen =
         Times.later(

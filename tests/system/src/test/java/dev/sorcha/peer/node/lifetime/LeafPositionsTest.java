@@ -169,6 +169,21 @@ final class LeafPositionsTest {
   }
 
   @Test
+  void leafWithoutACursorGetsWhatAHubStoredWithASlowClockThatWasRightAtTheNextStart() {
+    live((script, hub, shop) -> {
+      script.stop(shop);
+      script.bootWithClock(hub, DAY.multipliedBy(-400));
+      script.publish(hub, 2);
+      script.bootWithClock(hub, Duration.ZERO);
+      script.restartWithoutIndex(hub);
+      script.restart(shop);
+      script.pass(Script.EVICTION);
+
+      expect(script, shop, 0, "0", "1");
+    });
+  }
+
+  @Test
   void correctedClockAddsNothingThatIsOlderThanTheRetentionOfTheLeaf() {
     live(
         CHAIN,

@@ -3,8 +3,8 @@ package dev.sorcha.peer.node.topics.leaves;
 import java.util.List;
 
 /**
- * The periods in which this node's wall clock was behind, as later steps of that clock have shown.
- * The index keeps the dates of those periods, so its readers must correct them. All times are Unix
+ * The periods in which this node's wall clock was behind, as later steps or starts have shown. The
+ * index keeps the dates of those periods, so its readers must correct them. All times are Unix
  * milliseconds.
  */
 public record SlowPeriods(List<Period> all) {
@@ -12,7 +12,7 @@ public record SlowPeriods(List<Period> all) {
   static final SlowPeriods NONE = new SlowPeriods(List.of());
 
   /**
-   * The time between a start or a step of the clock and its next step ahead.
+   * The time from a start or a step of the clock to the next one.
    *
    * @param from its beginning by the slow clock
    * @param until its end by that clock
