@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.history.Ages;
 import dev.sorcha.peer.core.history.Cursors;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.history.HistoryState;
+import dev.sorcha.peer.core.history.losses.GapRule;
 import dev.sorcha.peer.core.history.losses.Shortfall;
 import dev.sorcha.peer.core.history.losses.SkippedRange;
 import dev.sorcha.peer.core.history.reading.LogSource.Kind;
@@ -203,7 +204,10 @@ final class LogAccount {
     cursors.onRefused(peer, reached.at(page.after()));
     Instant since = page.arrivedAt().minus(first.completeAge());
     boolean hasPassedOver = !Ages.isNever(first.completeAge());
-    if (hasPassedOver && !state.times().firstStartTime().isBefore(since)) {
+    // A restored log leaves out records that this node may have read before.
+    var leftOut = new SkippedRange(peer, reached.at(first.start()), since);
+    boolean wasRead = cursors.of(peer).filter(it -> GapRule.covers(it, leftOut)).isPresent();
+    if (hasPassedOver && !wasRead && !state.times().firstStartTime().isBefore(since)) {
       state.times().onPassedOver(since);
     }
     // An unknown neighbour that began after this node was last up to date may lack transactions

@@ -459,6 +459,22 @@ final class LogReaderTest {
     assertThat(losses()).hasSize(isKnown ? 0 : 1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, false", "4, true"})
+  void restoredLogIsPassedOverOnlyWhereItWasNotReadBefore(long read, boolean isPassedOver) {
+    link(HUB);
+    lastPage(0, read, List.of(), Optional.of(new PageDetails.FirstContact(0, 10, FOREVER)));
+    reader.onPeerDown(HUB, now, out);
+
+    link(HUB);
+    var first = Optional.of(new PageDetails.FirstContact(5, 5, Duration.ofHours(1)));
+    var details = new PageDetails(2, true, List.of(), Duration.ZERO, List.of(), List.of(), first);
+    send(HUB, read, List.of(), List.of(), 5, 5, details);
+    pass(40);
+
+    assertThat(state.times().completeSince().isPresent()).isEqualTo(isPassedOver);
+  }
+
   @Test
   void memberThatHasPassedOverNothingIsNoLossToANodeThatHasForgottenItsDates() {
     state.onStarted(savedAt(START.plus(Duration.ofDays(1))), now);
