@@ -52,10 +52,7 @@ final class BodyCodec {
   }
 
   static Frame.Push decode(Push message) throws MalformedMessageException {
-    if (message.getBodiesCount() > Frame.MAX_PUSHED) {
-      throw new MalformedMessageException(
-          "bodies: " + message.getBodiesCount() + " (expected: <= " + Frame.MAX_PUSHED + ")");
-    }
+    FieldRange.atMost("bodies", message.getBodiesCount(), Frame.MAX_PUSHED);
     List<Pushed> entries = new ArrayList<>(message.getBodiesCount());
     for (PushedBody body : message.getBodiesList()) {
       int hops = body.getHops() < 1 ? Pushed.OLD : Math.min(body.getHops(), Pushed.OLD);

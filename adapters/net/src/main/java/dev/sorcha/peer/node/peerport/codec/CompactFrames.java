@@ -146,10 +146,7 @@ public final class CompactFrames {
   }
 
   private static List<Incoming> split(Bodies message) throws MalformedMessageException {
-    if (message.getBodiesCount() > MAX_BODIES) {
-      throw new MalformedMessageException(
-          "bodies: " + message.getBodiesCount() + " (expected: <= " + MAX_BODIES + ")");
-    }
+    FieldRange.atMost("bodies", message.getBodiesCount(), MAX_BODIES);
     List<Incoming> frames = new ArrayList<>();
     for (Body body : message.getBodiesList()) {
       frames.add(new Incoming(BodyCodec.decode(body), true));
@@ -160,10 +157,7 @@ public final class CompactFrames {
   private Frame.Stored resolve(Frame.Stored stored, Stored wire) throws MalformedMessageException {
     int hashes = stored.ids().size();
     int count = hashes + wire.getNumbersCount();
-    if (count > Frame.MAX_ANNOUNCED) {
-      throw new MalformedMessageException(
-          "hashes and numbers: " + count + " (expected: <= " + Frame.MAX_ANNOUNCED + ")");
-    }
+    FieldRange.atMost("hashes and numbers", count, Frame.MAX_ANNOUNCED);
     List<TxId> ids = new ArrayList<>();
     List<Integer> held = new ArrayList<>();
     for (int i = 0; i < count; i++) {

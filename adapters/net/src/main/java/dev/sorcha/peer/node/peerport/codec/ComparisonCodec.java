@@ -1,7 +1,6 @@
 package dev.sorcha.peer.node.peerport.codec;
 
 import static dev.sorcha.peer.node.peerport.codec.HistoryCodec.sequence;
-import static dev.sorcha.peer.node.peerport.codec.StreamCodec.requireAtMost;
 
 import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Frame.History;
@@ -74,7 +73,7 @@ final class ComparisonCodec {
           message.getQuestion(),
           new Comparison.AskEnds(topicOrEmpty(message.getAfterTopic()), message.getDigest()));
     }
-    requireAtMost("unwanted", message.getUnwantedCount(), Comparison.MAX_RANGES);
+    FieldRange.atMost("unwanted", message.getUnwantedCount(), Comparison.MAX_RANGES);
     List<Comparison.Range> unwanted =
         message.getUnwantedList().stream()
             .map(it -> new Comparison.Range(it.getEpoch(), it.getFirst(), it.getLast()))
@@ -89,14 +88,14 @@ final class ComparisonCodec {
 
   static History decode(StreamsCompared message) throws MalformedMessageException {
     if (message.getIsOffer()) {
-      requireAtMost("sizes", message.getSizesCount(), Comparison.MAX_OFFERED);
+      FieldRange.atMost("sizes", message.getSizesCount(), Comparison.MAX_OFFERED);
       return new History.Compared(
           message.getQuestion(),
           new Comparison.Offer(
               LinkCodec.entries(message.getHashes(), message.getSizesList()),
               sequence("next_position", message.getNextPosition())));
     }
-    requireAtMost("ends", message.getEndsCount(), Comparison.MAX_STREAMS);
+    FieldRange.atMost("ends", message.getEndsCount(), Comparison.MAX_STREAMS);
     List<Comparison.End> ends = new ArrayList<>();
     for (StreamEnd end : message.getEndsList()) {
       ends.add(decode(end));

@@ -48,10 +48,7 @@ final class HintCodec {
     long room = History.Hints.MAX_BYTES;
     for (Announcement hint : LogCodec.limited("hashes", frame.all(), History.Hints.MAX)) {
       long max = Math.min(room, PriorityTopics.MAX_ENVELOPE_BYTES);
-      if (hint.sizeBytes() < 1 || hint.sizeBytes() > max) {
-        throw new MalformedMessageException(
-            "sizes: " + hint.sizeBytes() + " (expected: 1.." + max + ")");
-      }
+      FieldRange.within("sizes", hint.sizeBytes(), 1, max);
       room -= hint.sizeBytes();
     }
     return frame;

@@ -153,10 +153,7 @@ final class HistoryCodec {
   }
 
   private static History bodies(HistoryBodies message) throws MalformedMessageException {
-    if (message.getBodiesCount() > Frame.MAX_PUSHED) {
-      throw new MalformedMessageException(
-          "bodies: " + message.getBodiesCount() + " (expected: <= " + Frame.MAX_PUSHED + ")");
-    }
+    FieldRange.atMost("bodies", message.getBodiesCount(), Frame.MAX_PUSHED);
     List<Transaction> bodies = new ArrayList<>(message.getBodiesCount());
     for (ByteString body : message.getBodiesList()) {
       bodies.add(Transaction.owning(body.toByteArray()));

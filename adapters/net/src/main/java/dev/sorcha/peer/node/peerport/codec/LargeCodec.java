@@ -71,10 +71,7 @@ public final class LargeCodec {
   }
 
   private static Large askPieces(AskPieces message) throws MalformedMessageException {
-    if (message.getPlacesCount() > Large.MAX_CHUNKS) {
-      throw new MalformedMessageException(
-          "places: " + message.getPlacesCount() + " (expected: <= " + Large.MAX_CHUNKS + ")");
-    }
+    FieldRange.atMost("places", message.getPlacesCount(), Large.MAX_CHUNKS);
     for (int place : message.getPlacesList()) {
       requirePlace(place);
     }
@@ -98,9 +95,6 @@ public final class LargeCodec {
   }
 
   public static void requirePlace(int place) throws MalformedMessageException {
-    if (place < 0 || place >= Large.MAX_BODY_CHUNKS) {
-      throw new MalformedMessageException(
-          "place: " + place + " (expected: 0.." + (Large.MAX_BODY_CHUNKS - 1) + ")");
-    }
+    FieldRange.within("place", place, 0, Large.MAX_BODY_CHUNKS - 1);
   }
 }

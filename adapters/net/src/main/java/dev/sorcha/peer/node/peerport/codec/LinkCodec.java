@@ -448,10 +448,7 @@ public final class LinkCodec {
       case ASK_PEERS -> Optional.of(new Frame.AskPeers(message.getAskPeers().getMax()));
       case PEERS -> {
         Peers list = message.getPeers();
-        if (list.getPeersCount() > Frame.MAX_PEERS) {
-          throw new MalformedMessageException(
-              "peers: " + list.getPeersCount() + " (expected: <= " + Frame.MAX_PEERS + ")");
-        }
+        FieldRange.atMost("peers", list.getPeersCount(), Frame.MAX_PEERS);
         yield Optional.of(new Frame.Peers(peers(list), list.getTotal()));
       }
       case PING -> Optional.of(new Frame.Ping(message.getPing().getNumber()));
@@ -551,9 +548,7 @@ public final class LinkCodec {
 
   private static Frame askDialBack(AskDialBack message) throws MalformedMessageException {
     int port = message.getPort();
-    if (port < 1 || port > 65_535) {
-      throw new MalformedMessageException("port: " + port + " (expected: 1..65535)");
-    }
+    FieldRange.within("port", port, 1, 65_535);
     return new Frame.AskDialBack(port);
   }
 

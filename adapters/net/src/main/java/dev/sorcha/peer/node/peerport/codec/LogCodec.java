@@ -180,10 +180,7 @@ final class LogCodec {
   }
 
   static <T> List<T> limited(String field, List<T> list, int max) throws MalformedMessageException {
-    if (list.size() > max) {
-      throw new MalformedMessageException(
-          field + ": " + list.size() + " (expected: <= " + max + ")");
-    }
+    FieldRange.atMost(field, list.size(), max);
     return list;
   }
 
@@ -196,9 +193,13 @@ final class LogCodec {
   }
 
   static PeerId peer(ByteString bytes) throws MalformedMessageException {
+    return peer("peer ID", bytes);
+  }
+
+  static PeerId peer(String field, ByteString bytes) throws MalformedMessageException {
     if (bytes.size() != TxId.BYTES) {
       throw new MalformedMessageException(
-          "peer ID: " + bytes.size() + " bytes (expected: " + TxId.BYTES + ")");
+          field + ": " + bytes.size() + " bytes (expected: " + TxId.BYTES + ")");
     }
     return new PeerId(HexFormat.of().formatHex(bytes.toByteArray()));
   }

@@ -91,10 +91,7 @@ public final class MembersCodec {
 
   private static List<Removal> verified(List<String> signed, TrustRules rules)
       throws MalformedMessageException {
-    if (signed.size() > Frame.Members.MAX_REMOVALS) {
-      throw new MalformedMessageException(
-          "removals: " + signed.size() + " (expected: <= " + Frame.Members.MAX_REMOVALS + ")");
-    }
+    FieldRange.atMost("removals", signed.size(), Frame.Members.MAX_REMOVALS);
     List<Removal> verified = rules.acceptRemovals(signed);
     if (verified.size() < signed.size()) {
       throw new MalformedMessageException("removals without the signature of the authority");
@@ -160,10 +157,7 @@ public final class MembersCodec {
 
   private static List<Statement> statements(List<String> signed, TrustRules rules)
       throws MalformedMessageException {
-    if (signed.size() > StatementPage.MAX_STATEMENTS) {
-      throw new MalformedMessageException(
-          "statements: " + signed.size() + " (expected: <= " + StatementPage.MAX_STATEMENTS + ")");
-    }
+    FieldRange.atMost("statements", signed.size(), StatementPage.MAX_STATEMENTS);
     return signed.isEmpty()
         ? List.of()
         : rules

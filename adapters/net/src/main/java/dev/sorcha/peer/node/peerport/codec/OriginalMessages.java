@@ -263,9 +263,7 @@ public final class OriginalMessages {
 
   private static PeerInfo info(dev.sorcha.peer.wire.discovery.PeerInfo message, PeerId id)
       throws MalformedMessageException {
-    if (message.getPort() < 0 || message.getPort() > 65_535) {
-      throw new MalformedMessageException("port: " + message.getPort() + " (expected: 0..65535)");
-    }
+    FieldRange.within("port", message.getPort(), 0, 65_535);
     if (message.getAddress().length() > MAX_TEXT) {
       throw new MalformedMessageException(
           "address: " + message.getAddress().length() + " characters (expected: <= 255)");

@@ -2,7 +2,6 @@ package dev.sorcha.peer.node.peerport.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.boundary.Symbol;
@@ -53,8 +52,8 @@ final class ReconCodec {
           out.setReconFound(
               ReconFound.newBuilder()
                   .setRound(round)
-                  .setHashes(hashes(entries))
-                  .addAllSizes(sizes(entries))
+                  .setHashes(HistoryCodec.hashes(entries))
+                  .addAllSizes(HistoryCodec.sizes(entries))
                   .addAllWanted(wanted)
                   .setDecoded(decoded)
                   .setLast(last));
@@ -83,8 +82,8 @@ final class ReconCodec {
           out.setOrder(
               Order.newBuilder()
                   .setLife(life)
-                  .setHashes(hashes(entries))
-                  .addAllSizes(sizes(entries))
+                  .setHashes(HistoryCodec.hashes(entries))
+                  .addAllSizes(HistoryCodec.sizes(entries))
                   .setNext(next)
                   .setEnd(end));
     }
@@ -92,14 +91,6 @@ final class ReconCodec {
 
   private static long millis(Instant time) {
     return Math.max(0, time.toEpochMilli());
-  }
-
-  private static ByteString hashes(List<Announcement> entries) {
-    return LinkCodec.digests(entries.stream().map(Announcement::id).toList());
-  }
-
-  private static List<Long> sizes(List<Announcement> entries) {
-    return entries.stream().map(Announcement::sizeBytes).toList();
   }
 
   private static ByteString bytes(List<Symbol> symbols) {
@@ -122,7 +113,7 @@ final class ReconCodec {
       case RECON_OPEN -> Optional.of(open(message.getReconOpen()));
       case RECON_SYMBOLS -> {
         ReconSymbols symbols = message.getReconSymbols();
-        within("from", symbols.getFrom(), Integer.MAX_VALUE);
+        FieldRange.within("from", symbols.getFrom(), 0, Integer.MAX_VALUE);
         yield Optional.of(
             new Recon.Symbols(
                 symbols.getRound(),
@@ -131,13 +122,13 @@ final class ReconCodec {
       }
       case RECON_MORE -> {
         ReconMore more = message.getReconMore();
-        within("from", more.getFrom(), Recon.MAX_ROW);
-        within("count", more.getCount(), Recon.MAX_SYMBOLS);
+        FieldRange.within("from", more.getFrom(), 0, Recon.MAX_ROW);
+        FieldRange.within("count", more.getCount(), 0, Recon.MAX_SYMBOLS);
         yield Optional.of(new Recon.More(more.getRound(), more.getFrom(), more.getCount()));
       }
       case RECON_FOUND -> {
         ReconFound found = message.getReconFound();
-        within("wanted", found.getWantedCount(), Recon.MAX_WANTED);
+        FieldRange.within("wanted", found.getWantedCount(), 0, Recon.MAX_WANTED);
         yield Optional.of(
             new Recon.Found(
                 found.getRound(),
@@ -160,8 +151,8 @@ final class ReconCodec {
       }
       case RECON_MEMORY -> {
         ReconMemory memory = message.getReconMemory();
-        within("now", memory.getNow(), Long.MAX_VALUE);
-        within("since", memory.getSince(), memory.getNow());
+        FieldRange.within("now", memory.getNow(), 0, Long.MAX_VALUE);
+        FieldRange.within("since", memory.getSince(), 0, memory.getNow());
         yield Optional.of(
             new Recon.Memory(
                 Instant.ofEpochMilli(memory.getSince()),
@@ -171,18 +162,18 @@ final class ReconCodec {
       case RECON_EXPIRED -> Optional.of(expired(message.getReconExpired()));
       case RECON_SKIPPED -> {
         ReconSkipped skipped = message.getReconSkipped();
-        within("before", skipped.getBefore(), Long.MAX_VALUE);
+        FieldRange.within("before", skipped.getBefore(), 0, Long.MAX_VALUE);
         yield Optional.of(new Recon.Skipped(skipped.getLife(), skipped.getBefore()));
       }
       case ASK_ORDER -> {
         AskOrder ask = message.getAskOrder();
-        within("after", ask.getAfter(), Long.MAX_VALUE);
+        FieldRange.within("after", ask.getAfter(), 0, Long.MAX_VALUE);
         yield Optional.of(new Recon.AskOrder(ask.getLife(), ask.getAfter()));
       }
       case ORDER -> {
         Order order = message.getOrder();
-        within("next", order.getNext(), Long.MAX_VALUE);
-        within("end", order.getEnd(), Long.MAX_VALUE);
+        FieldRange.within("next", order.getNext(), 0, Long.MAX_VALUE);
+        FieldRange.within("end", order.getEnd(), 0, Long.MAX_VALUE);
         yield Optional.of(
             new Recon.Order(
                 order.getLife(),
@@ -195,8 +186,8 @@ final class ReconCodec {
   }
 
   private static Frame open(ReconOpen open) throws MalformedMessageException {
-    within("slice", open.getSlice(), Recon.WHOLE);
-    within("size", open.getSize(), Integer.MAX_VALUE);
+    FieldRange.within("slice", open.getSlice(), 0, Recon.WHOLE);
+    FieldRange.within("size", open.getSize(), 0, Integer.MAX_VALUE);
     if (open.getRound() == 0) {
       throw new MalformedMessageException("round: 0 (expected: any other)");
     }
@@ -222,7 +213,7 @@ final class ReconCodec {
     }
     List<Recon.Expired.Entry> entries = new ArrayList<>();
     for (int i = 0; i < ids.size(); i++) {
-      within("age", expired.getAges(i), Long.MAX_VALUE);
+      FieldRange.within("age", expired.getAges(i), 0, Long.MAX_VALUE);
       entries.add(new Recon.Expired.Entry(ids.get(i), Duration.ofMillis(expired.getAges(i))));
     }
     return new Recon.Expired(entries);
@@ -248,11 +239,5 @@ final class ReconCodec {
       case 2 -> Recon.Refusal.FAR;
       default -> Recon.Refusal.BUSY;
     };
-  }
-
-  private static void within(String name, long value, long max) throws MalformedMessageException {
-    if (value < 0 || value > max) {
-      throw new MalformedMessageException(name + ": " + value + " (expected: 0.." + max + ")");
-    }
   }
 }

@@ -36,10 +36,10 @@ final class StreamCodec {
   }
 
   static History decode(AskStreams message) throws MalformedMessageException {
-    requireAtMost("epochs", message.getEpochsCount(), StreamMark.MAX_PER_QUESTION);
+    FieldRange.atMost("epochs", message.getEpochsCount(), StreamMark.MAX_PER_QUESTION);
     List<StreamMark> marks = new ArrayList<>();
     for (StreamEpoch it : message.getEpochsList()) {
-      requireAtMost("bytes of a topic", it.getTopicBytes().size(), StreamMark.MAX_TOPIC_BYTES);
+      FieldRange.atMost("bytes of a topic", it.getTopicBytes().size(), StreamMark.MAX_TOPIC_BYTES);
       marks.add(
           new StreamMark(
               LogCodec.peer(it.getOrigin()),
@@ -53,17 +53,11 @@ final class StreamCodec {
   }
 
   static History decode(StreamsPassed message) throws MalformedMessageException {
-    requireAtMost("passed", message.getPassedCount(), StreamMark.MAX_PER_QUESTION);
+    FieldRange.atMost("passed", message.getPassedCount(), StreamMark.MAX_PER_QUESTION);
     List<Long> passed = new ArrayList<>();
     for (long number : message.getPassedList()) {
       passed.add(HistoryCodec.sequence("passed", number));
     }
     return new History.StreamsPassed(message.getQuestion(), passed);
-  }
-
-  static void requireAtMost(String field, int count, int max) throws MalformedMessageException {
-    if (count > max) {
-      throw new MalformedMessageException(field + ": " + count + " (expected: <= " + max + ")");
-    }
   }
 }

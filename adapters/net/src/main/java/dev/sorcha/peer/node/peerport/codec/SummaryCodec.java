@@ -17,7 +17,6 @@ import dev.sorcha.peer.wire.link.SummaryTraffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,7 +27,6 @@ import java.util.Optional;
  */
 final class SummaryCodec {
 
-  private static final int ID_BYTES = 32;
   private static final long MAX_AGE_MILLIS = Duration.ofDays(365).toMillis();
 
   /** The end of the year 9999, which is the latest date in a certificate. */
@@ -131,7 +129,7 @@ final class SummaryCodec {
       case SUMMARY_AGES -> ages(message.getSummaryAges());
       case GET_SUMMARIES -> {
         GetSummaries get = message.getGetSummaries();
-        requireAtMost("keys", get.getKeysCount(), Frame.Summary.MAX_ENTRIES);
+        FieldRange.atMost("keys", get.getKeysCount(), Frame.Summary.MAX_ENTRIES);
         yield new Frame.Summary.Get(get.getToken(), get.getKeysList());
       }
       case SUMMARIES -> entries(message.getSummaries());
@@ -141,7 +139,7 @@ final class SummaryCodec {
 
   private static Frame.Summary ages(SummaryAges message) throws MalformedMessageException {
     ByteString bytes = message.getSilences();
-    requireAtMost("silences", bytes.size(), Frame.Summary.MAX_MEMBERS);
+    FieldRange.atMost("silences", bytes.size(), Frame.Summary.MAX_MEMBERS);
     if (message.getKeysCount() != 0 && message.getKeysCount() != bytes.size()) {
       throw new MalformedMessageException(
           "keys: " + message.getKeysCount() + " (expected: 0 or " + bytes.size() + ")");
@@ -155,7 +153,7 @@ final class SummaryCodec {
   }
 
   private static Frame.Summary entries(Summaries message) throws MalformedMessageException {
-    requireAtMost("summaries", message.getSummariesCount(), Frame.Summary.MAX_ENTRIES);
+    FieldRange.atMost("summaries", message.getSummariesCount(), Frame.Summary.MAX_ENTRIES);
     List<SharedSummary.Aged> entries = new ArrayList<>();
     for (Summary summary : message.getSummariesList()) {
       entries.add(aged(summary));
@@ -164,11 +162,7 @@ final class SummaryCodec {
   }
 
   private static SharedSummary.Aged aged(Summary message) throws MalformedMessageException {
-    if (message.getPeerId().size() != ID_BYTES) {
-      throw new MalformedMessageException(
-          "peer_id: " + message.getPeerId().size() + " bytes (expected: " + ID_BYTES + ")");
-    }
-    PeerId id = new PeerId(HexFormat.of().formatHex(message.getPeerId().toByteArray()));
+    PeerId id = LogCodec.peer("peer_id", message.getPeerId());
     return new SharedSummary.Aged(
         new SharedSummary(
             id,
@@ -217,12 +211,5 @@ final class SummaryCodec {
         message.getReceivedBytes(),
         message.getOutboxBytes(),
         message.getOutboxWaitSeconds());
-  }
-
-  private static void requireAtMost(String field, int count, int max)
-      throws MalformedMessageException {
-    if (count > max) {
-      throw new MalformedMessageException(field + ": " + count + " (expected: <= " + max + ")");
-    }
   }
 }

@@ -15,9 +15,6 @@ import java.util.Optional;
 /** Converts the frames of traces to and from wire messages. */
 final class TraceCodec {
 
-  /** Bytes of a peer ID. */
-  private static final int ID_BYTES = 32;
-
   private TraceCodec() {}
 
   static void encode(Trace frame, LinkFrame.Builder out) {
@@ -62,13 +59,6 @@ final class TraceCodec {
   }
 
   private static Optional<PeerId> from(ByteString bytes) throws MalformedMessageException {
-    if (bytes.isEmpty()) {
-      return Optional.empty();
-    }
-    if (bytes.size() != ID_BYTES) {
-      throw new MalformedMessageException(
-          "from: " + bytes.size() + " bytes (expected: " + ID_BYTES + ")");
-    }
-    return Optional.of(new PeerId(HexFormat.of().formatHex(bytes.toByteArray())));
+    return bytes.isEmpty() ? Optional.empty() : Optional.of(LogCodec.peer("from", bytes));
   }
 }

@@ -13,14 +13,12 @@ import dev.sorcha.peer.wire.tunnel.TunnelFrame;
 import dev.sorcha.peer.wire.tunnel.TunnelOpen;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
 /** Converts the frames of tunnels, and the calls in them, to and from their messages. */
 public final class TunnelCodec {
 
-  private static final int ID_BYTES = 32;
   private static final List<Tunnel.Purpose> PURPOSES = List.of(Tunnel.Purpose.values());
   private static final List<Tunnel.Reason> REASONS = List.of(Tunnel.Reason.values());
   private static final List<CopyStates.State> STATES = List.of(CopyStates.State.values());
@@ -34,7 +32,7 @@ public final class TunnelCodec {
       case Tunnel.Open(_, var target, var purpose) ->
           out.setOpen(
               TunnelOpen.newBuilder()
-                  .setTarget(bytes(target))
+                  .setTarget(LogCodec.bytes(target))
                   .setPurpose(PURPOSES.indexOf(purpose)));
       case Tunnel.Accept _ -> out.setAccept(true);
       case Tunnel.Data data -> out.setData(ByteString.copyFrom(data.bytes()));
@@ -54,7 +52,7 @@ public final class TunnelCodec {
       throws MalformedMessageException {
     return switch (message.getKindCase()) {
       case OPEN -> {
-        PeerId target = peerId(message.getOpen().getTarget());
+        PeerId target = LogCodec.peer(message.getOpen().getTarget());
         yield at(PURPOSES, message.getOpen().getPurpose())
             .map(purpose -> new Tunnel.Open(id, target, purpose));
       }
@@ -79,7 +77,7 @@ public final class TunnelCodec {
 
   static LinkedMembers encode(Frame.Linked linked) {
     return LinkedMembers.newBuilder()
-        .addAllPeerIds(linked.members().stream().map(TunnelCodec::bytes).toList())
+        .addAllPeerIds(linked.members().stream().map(LogCodec::bytes).toList())
         .build();
   }
 
@@ -87,7 +85,7 @@ public final class TunnelCodec {
   static Frame.Linked decode(LinkedMembers message) throws MalformedMessageException {
     List<PeerId> members = new ArrayList<>();
     for (int i = 0; i < Math.min(message.getPeerIdsCount(), Frame.Linked.MAX_MEMBERS); i++) {
-      members.add(peerId(message.getPeerIds(i)));
+      members.add(LogCodec.peer(message.getPeerIds(i)));
     }
     return new Frame.Linked(members);
   }
@@ -127,17 +125,5 @@ public final class TunnelCodec {
     return number >= 0 && number < values.size()
         ? Optional.of(values.get(number))
         : Optional.empty();
-  }
-
-  private static ByteString bytes(PeerId id) {
-    return ByteString.copyFrom(HexFormat.of().parseHex(id.hex()));
-  }
-
-  private static PeerId peerId(ByteString bytes) throws MalformedMessageException {
-    if (bytes.size() != ID_BYTES) {
-      throw new MalformedMessageException(
-          "peer ID: " + bytes.size() + " bytes (expected: " + ID_BYTES + ")");
-    }
-    return new PeerId(HexFormat.of().formatHex(bytes.toByteArray()));
   }
 }

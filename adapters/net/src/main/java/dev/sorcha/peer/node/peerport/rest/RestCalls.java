@@ -29,6 +29,7 @@ import dev.sorcha.peer.node.peerport.Traffic;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.peerport.carrier.Connector;
 import dev.sorcha.peer.node.peerport.codec.ByteRange;
+import dev.sorcha.peer.node.peerport.codec.FieldRange;
 import dev.sorcha.peer.node.peerport.codec.LargeCodec;
 import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
 import dev.sorcha.peer.node.peerport.codec.MembersCodec;
@@ -486,20 +487,10 @@ public final class RestCalls {
   }
 
   private static List<Frame.Large.AskPieces> parts(News message) throws MalformedMessageException {
-    if (message.getPartsCount() > Frame.Large.MAX_CHUNKS) {
-      throw new MalformedMessageException(
-          "parts: " + message.getPartsCount() + " (expected: <= " + Frame.Large.MAX_CHUNKS + ")");
-    }
+    FieldRange.atMost("parts", message.getPartsCount(), Frame.Large.MAX_CHUNKS);
     List<Frame.Large.AskPieces> parts = new ArrayList<>();
     for (WantedParts wanted : message.getPartsList()) {
-      if (wanted.getPlacesCount() > Frame.Large.MAX_CHUNKS) {
-        throw new MalformedMessageException(
-            "places: "
-                + wanted.getPlacesCount()
-                + " (expected: <= "
-                + Frame.Large.MAX_CHUNKS
-                + ")");
-      }
+      FieldRange.atMost("places", wanted.getPlacesCount(), Frame.Large.MAX_CHUNKS);
       for (int place : wanted.getPlacesList()) {
         LargeCodec.requirePlace(place);
       }
