@@ -3,10 +3,9 @@ package dev.sorcha.peer.core.members;
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.boundary.StatementQuery;
+import dev.sorcha.peer.core.model.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -188,12 +187,7 @@ public final class StatementSet {
 
   /** The first 64 bits of the SHA-256. */
   private static long hash(String text) {
-    try {
-      return ByteBuffer.wrap(
-              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)))
-          .getLong();
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError(impossible);
-    }
+    return ByteBuffer.wrap(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)))
+        .getLong();
   }
 }

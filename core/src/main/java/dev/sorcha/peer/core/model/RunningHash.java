@@ -1,7 +1,6 @@
 package dev.sorcha.peer.core.model;
 
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** Computes the ID of a transaction whose bytes arrive in parts, in order. */
 public final class RunningHash {
@@ -9,12 +8,7 @@ public final class RunningHash {
   private final MessageDigest digest;
 
   public RunningHash() {
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      // Every Java platform must have SHA-256 (MessageDigest's class comment).
-      throw new AssertionError(impossible);
-    }
+    digest = Sha256.newDigest();
   }
 
   private RunningHash(MessageDigest digest) {

@@ -4,7 +4,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +29,9 @@ public record TxId(long a, long b, long c, long d) implements Comparable<TxId> {
 
   /** The ID of some bytes of an array. */
   public static TxId hash(byte[] array, int from, int size) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update(array, from, size);
-      return ofDigest(digest.digest());
-    } catch (NoSuchAlgorithmException impossible) {
-      // Every Java platform must have SHA-256 (MessageDigest's class comment).
-      throw new AssertionError(impossible);
-    }
+    MessageDigest digest = Sha256.newDigest();
+    digest.update(array, from, size);
+    return ofDigest(digest.digest());
   }
 
   /**

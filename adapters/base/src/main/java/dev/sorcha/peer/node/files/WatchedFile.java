@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.files;
 
+import dev.sorcha.peer.core.model.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
@@ -7,8 +8,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -101,10 +100,8 @@ public final class WatchedFile<T> {
       return new Version(attributes, "");
     }
     try (InputStream in = Files.newInputStream(path)) {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(in.readNBytes(MAX_HASHED_BYTES));
+      byte[] hash = Sha256.newDigest().digest(in.readNBytes(MAX_HASHED_BYTES));
       return new Version(attributes, HexFormat.of().formatHex(hash));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError(impossible);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.address;
 
+import dev.sorcha.peer.core.model.Sha256;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -7,7 +8,6 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -73,13 +73,9 @@ final class Pcp implements PortProtocol {
 
   /** Derives the nonce from a secret of this node, so that no other host can guess it. */
   static byte[] nonce(byte[] secret) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update("sorcha-peer pcp nonce".getBytes(StandardCharsets.US_ASCII));
-      return Arrays.copyOf(digest.digest(secret), NONCE_BYTES);
-    } catch (NoSuchAlgorithmException neverInAJdk) {
-      throw new AssertionError(neverInAJdk);
-    }
+    MessageDigest digest = Sha256.newDigest();
+    digest.update("sorcha-peer pcp nonce".getBytes(StandardCharsets.US_ASCII));
+    return Arrays.copyOf(digest.digest(secret), NONCE_BYTES);
   }
 
   @Override

@@ -1,8 +1,7 @@
 package dev.sorcha.peer.node.keys;
 
 import dev.sorcha.peer.core.model.PeerId;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.sorcha.peer.core.model.Sha256;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
@@ -22,11 +21,7 @@ public final class PeerIds {
 
   /** The ID of a key's holder. */
   public static PeerId of(PublicKey key) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-      return new PeerId(HexFormat.of().formatHex(digest));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError(impossible);
-    }
+    byte[] digest = Sha256.newDigest().digest(key.getEncoded());
+    return new PeerId(HexFormat.of().formatHex(digest));
   }
 }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.network;
 import dev.sorcha.peer.client.internal.EditedText;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -158,7 +158,7 @@ public record Invitation(
   }
 
   private static byte[] checksum(String network, byte[] content) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     digest.update(network.getBytes(StandardCharsets.UTF_8));
     digest.update(ByteBuffer.wrap(content));
     return Arrays.copyOf(digest.digest(), CHECKSUM_BYTES);
@@ -166,14 +166,7 @@ public record Invitation(
 
   /** Hides a secret: files hold its hash. */
   public static String hashOf(String secret) {
-    return HexFormat.of().formatHex(sha256().digest(secret.getBytes(StandardCharsets.US_ASCII)));
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError(impossible);
-    }
+    return HexFormat.of()
+        .formatHex(Sha256.newDigest().digest(secret.getBytes(StandardCharsets.US_ASCII)));
   }
 }

@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node.tracing;
 
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Sha256;
 import dev.sorcha.peer.core.model.TxId;
 import io.opentelemetry.sdk.trace.IdGenerator;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -34,21 +34,12 @@ final class DerivedIds implements IdGenerator {
 
   /** Returns the ID of a node's main span in the trace of a transaction, 16 hex digits. */
   static String mainSpan(TxId id, PeerId node) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     digest.update(PURPOSE);
     digest.update(id.toBytes());
     digest.update(HexFormat.of().parseHex(node.hex()));
     String span = HexFormat.of().formatHex(digest.digest(), 0, SPAN_DIGITS / 2);
     return span.equals(NO_SPAN) ? "0".repeat(SPAN_DIGITS - 1) + "1" : span;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      // Every Java platform must have SHA-256 (MessageDigest's class comment).
-      throw new AssertionError(impossible);
-    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.terminal;
 
+import dev.sorcha.peer.core.model.Sha256;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +12,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** Opens files named on the command line; {@code -} is standard input. */
 public final class InputFiles {
@@ -55,18 +54,9 @@ public final class InputFiles {
   public static TxId hash(InputStream bytes) throws IOException {
     try (bytes;
         DigestOutputStream out =
-            new DigestOutputStream(OutputStream.nullOutputStream(), sha256())) {
+            new DigestOutputStream(OutputStream.nullOutputStream(), Sha256.newDigest())) {
       bytes.transferTo(out);
       return TxId.ofDigest(out.getMessageDigest().digest());
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      // Every Java platform must have SHA-256 (MessageDigest's class comment).
-      throw new AssertionError(impossible);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.api.dashboard;
 
+import dev.sorcha.peer.core.model.Sha256;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
@@ -9,8 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -179,12 +178,10 @@ public final class DashboardFiles {
       try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
         gzip.write(bytes);
       }
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
+      byte[] digest = Sha256.newDigest().digest(bytes);
       return new Asset(bytes, compressed.toByteArray(), HexFormat.of().formatHex(digest, 0, 8));
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
     }
   }
 }

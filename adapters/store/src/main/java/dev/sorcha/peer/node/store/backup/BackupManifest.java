@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.store.backup;
 
+import dev.sorcha.peer.core.model.Sha256;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.FileNames;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -86,12 +86,7 @@ public record BackupManifest(long madeAtMillis, long transactions, long queued, 
     static Entry copy(
         String name, InputStream in, long limit, OutputStream out, LongConsumer onCopied)
         throws IOException {
-      MessageDigest hash;
-      try {
-        hash = MessageDigest.getInstance("SHA-256");
-      } catch (NoSuchAlgorithmException noJdk) {
-        throw new IllegalStateException(noJdk);
-      }
+      MessageDigest hash = Sha256.newDigest();
       byte[] buffer = new byte[1 << 16];
       long copied = 0;
       while (copied < limit) {

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.topics.envelope;
 
+import dev.sorcha.peer.core.model.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
@@ -42,12 +42,7 @@ public record MessageBatch(String application, String requestId, List<MessageCon
    * The first 64 bits of a SHA-256 of the messages, which tell a retry from another use of its key.
    */
   public long fingerprint() {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    MessageDigest digest = Sha256.newDigest();
     for (MessageContent message : messages) {
       digest.update(
           ByteBuffer.allocate(2 * Integer.BYTES)

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.api.service.reading;
 
 import dev.sorcha.peer.core.model.Chunk;
+import dev.sorcha.peer.core.model.Sha256;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.Backend;
 import dev.sorcha.peer.node.store.engine.RejectionStore;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 
 /** Reads the copies of rejected transactions, which stand in for those that the log has pruned. */
@@ -32,7 +32,7 @@ final class RejectedCopies {
             index ->
                 Backend.read(() -> store.chunk(id, index))
                     .orElseThrow(() -> ApiException.notFound(id)));
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     for (int index = 0; index < parts.count(); index++) {
       digest.update(parts.part().apply(index));
     }
@@ -41,13 +41,5 @@ final class RejectedCopies {
 
   Optional<Transaction> whole(TxId id) {
     return parts(id).map(parts -> Transaction.owning(parts.first(parts.sizeBytes())));
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
   }
 }
