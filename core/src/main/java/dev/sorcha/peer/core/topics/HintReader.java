@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LookupFor;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -97,8 +98,8 @@ public final class HintReader {
     /** Where this node's log ended at the request. */
     long askedAtEnd;
 
-    Instant hintedAt = Instant.MIN;
-    Instant progressAt = Instant.MIN;
+    OptionalInstant hintedAt = OptionalInstant.NONE;
+    OptionalInstant progressAt = OptionalInstant.NONE;
 
     Source(PeerId peer) {
       this.peer = peer;
@@ -165,8 +166,8 @@ public final class HintReader {
       return;
     }
     source.next = frame.next();
-    source.hintedAt = now;
-    source.progressAt = now;
+    source.hintedAt = OptionalInstant.of(now);
+    source.progressAt = OptionalInstant.of(now);
     frame.entries().forEach(it -> source.hints.put(it.id(), new Hint(it, false)));
     frame.forCustody().forEach(it -> source.hints.put(it.id(), new Hint(it, true)));
     source.hints.values().removeIf(it -> it.what.sizeBytes() > local.maxTransactionBytes());
@@ -210,7 +211,7 @@ public final class HintReader {
           .requested(id)
           .ifPresent(hint -> {
             hint.state = isTaken ? State.SAVING : State.DONE;
-            source.progressAt = now;
+            source.progressAt = OptionalInstant.of(now);
           });
     }
   }
@@ -231,7 +232,7 @@ public final class HintReader {
   }
 
   private void advance(Source source, Instant now, Effects out) {
-    if (source.progressAt.plus(LineActivity.LONG_PAUSE).isBefore(now)) {
+    if (source.progressAt.isBefore(now.minus(LineActivity.LONG_PAUSE))) {
       // A save has failed, or the peer does not answer.
       startOver(source);
     }
@@ -246,7 +247,7 @@ public final class HintReader {
       isComplete &= hint.state == State.DONE || hint.state == State.VERIFIED;
     }
     if (!wanted.isEmpty()) {
-      source.progressAt = now;
+      source.progressAt = OptionalInstant.of(now);
       out.sendWithPriority(source.peer, new Frame.Get(wanted));
     }
     List<Hint> unchecked = source.in(State.UNCHECKED);
@@ -278,7 +279,7 @@ public final class HintReader {
   private boolean mayRequest(Source source, Announcement what, Instant now) {
     TxId id = what.id();
     if (local.isSaving(id)
-        || (local.isRequested(source.peer, id) && source.hintedAt.plus(GRACE).isAfter(now))) {
+        || (local.isRequested(source.peer, id) && source.hintedAt.isAfter(now.minus(GRACE)))) {
       return false;
     }
     if (local.isLeaf(source.peer)) {

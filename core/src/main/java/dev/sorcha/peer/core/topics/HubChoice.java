@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.topics;
 
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -66,7 +67,7 @@ public final class HubChoice {
 
   private NodeCondition worstCondition = NodeCondition.CURRENT;
   private Duration pause = MIN_PAUSE;
-  private Instant probeAt = Instant.MAX;
+  private Optional<Instant> probeAt = Optional.empty();
   private Optional<PeerId> lastProbed = Optional.empty();
   private Optional<Instant> probeEndsAt = Optional.empty();
 
@@ -100,15 +101,15 @@ public final class HubChoice {
       return judge(lastProbed.orElseThrow(), linked, !now.isBefore(probeEndsAt.get()));
     }
     // A leaf that lacks a link dials anyway.
-    if (now.isBefore(probeAt) || spare.isEmpty() || hubs.size() < maxLinks) {
+    if (probeAt.map(now::isBefore).orElse(true) || spare.isEmpty() || hubs.size() < maxLinks) {
       return List.of();
     }
     int next =
         lastProbed.map(it -> spare.indexOf(it) + 1).orElseGet(() -> random.nextInt(spare.size()));
     lastProbed = Optional.of(spare.get(next % spare.size()));
     probeEndsAt = Optional.of(now.plus(PROBE_TIME));
-    pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
-    probeAt = afterPause(now);
+    pause = Times.shorter(pause.multipliedBy(2), MAX_PAUSE);
+    probeAt = Optional.of(afterPause(now));
     return List.of(new Probe(lastProbed.get()));
   }
 
@@ -127,11 +128,12 @@ public final class HubChoice {
   /** A new condition ends the back-off, because the earlier probes say nothing about it. */
   private void planProbe(NodeCondition condition, Instant now) {
     if (condition.isCurrent()) {
-      probeAt = Instant.MAX;
+      probeAt = Optional.empty();
       runningElsewhere = Optional.empty();
     } else if (!condition.equals(worstCondition)) {
       pause = MIN_PAUSE;
-      probeAt = Collections.min(List.of(probeAt, afterPause(now)));
+      Instant next = afterPause(now);
+      probeAt = Optional.of(Times.earlier(probeAt.orElse(next), next));
     }
     worstCondition = condition;
   }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Notices that a leaf has nothing to do. Its timers that repeat every second then wait for the next
@@ -26,7 +27,7 @@ public final class IdleMode {
   /** At most one of each kind, because each is set again only when it has run. */
   private final List<Timer> deferred = new ArrayList<>();
 
-  private Instant activeAt = Instant.MAX;
+  private Optional<Instant> activeAt = Optional.empty();
   private boolean isIdle;
 
   public IdleMode(boolean isLeaf) {
@@ -40,7 +41,7 @@ public final class IdleMode {
   /** Must follow every step. */
   public void onStepped(Input input, Instant now, Effects out) {
     if (isLeaf && !isRoutine(input)) {
-      activeAt = now;
+      activeAt = Optional.of(now);
       isIdle = false;
       deferred.forEach(timer -> out.schedule(Duration.ZERO, timer));
       deferred.clear();
@@ -51,7 +52,7 @@ public final class IdleMode {
 
   /** Returns the timers that run together with this check of the links. */
   public List<Timer> onLinksDue(Instant now) {
-    isIdle = activeAt.isBefore(now.minus(DELAY));
+    isIdle = activeAt.filter(now.minus(DELAY)::isAfter).isPresent();
     List<Timer> due = List.copyOf(deferred);
     deferred.clear();
     return due;

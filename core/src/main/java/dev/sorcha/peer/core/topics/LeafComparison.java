@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
@@ -64,8 +65,8 @@ final class LeafComparison {
   private String nextPageAfter = "";
   private List<Comparison.Target> targets = List.of();
   private Optional<Comparison.Lacks> lacks = Optional.empty();
-  private Instant arrivingUntil = Instant.MIN;
-  private Instant unchangedSince = Instant.MIN;
+  private OptionalInstant arrivingUntil = OptionalInstant.NONE;
+  private OptionalInstant unchangedSince = OptionalInstant.NONE;
   private boolean hasReadLogs;
   private final ArrayDeque<Comparison.AskOffer> unasked = new ArrayDeque<>();
 
@@ -135,13 +136,13 @@ final class LeafComparison {
     // What the leaf's outbox or a member is still delivering needs no offer.
     boolean isUnchanged = lacks.equals(Optional.of(found));
     if (step == Step.CHECK && lacks.filter(it -> !held(it).equals(held(found))).isPresent()) {
-      arrivingUntil = now.plus(MAX_BURST_PAUSE);
+      arrivingUntil = OptionalInstant.of(now.plus(MAX_BURST_PAUSE));
     }
-    unchangedSince = isUnchanged ? unchangedSince : now;
+    unchangedSince = isUnchanged ? unchangedSince : OptionalInstant.of(now);
     lacks = Optional.of(found);
     if (found.lacks().isEmpty() || step == Step.REPORT) {
       endPage();
-    } else if (isUnchanged && !now.isBefore(arrivingUntil) && !mayComeWithBacklog(now)) {
+    } else if (isUnchanged && !arrivingUntil.isAfter(now) && !mayComeWithBacklog(now)) {
       step = hasReadLogs ? Step.FETCH : Step.READ_LOGS;
       unasked.clear();
       found.lacks().stream()
@@ -158,7 +159,7 @@ final class LeafComparison {
   /** Hints bring the priority envelopes of an outbox early, so those that do not come are lost. */
   private boolean mayComeWithBacklog(Instant now) {
     return hub.awaitsBodiesOf(leaf, now)
-        && (!isPriorityPass || now.isBefore(unchangedSince.plus(MAX_BURST_PAUSE)));
+        && (!isPriorityPass || unchangedSince.isAfter(now.minus(MAX_BURST_PAUSE)));
   }
 
   private void endPage() {

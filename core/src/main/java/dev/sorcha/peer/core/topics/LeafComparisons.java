@@ -5,10 +5,12 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +59,7 @@ public final class LeafComparisons {
     Optional<LeafComparison> running = Optional.empty();
     boolean isDue = true;
     List<String> granted = List.of();
-    Instant notBefore = Instant.MIN;
+    OptionalInstant notBefore = OptionalInstant.NONE;
     Duration pause = MIN_PAUSE;
 
     /** The latest signed time of an envelope that has waited behind a hole. */
@@ -115,9 +117,7 @@ public final class LeafComparisons {
 
   private void compareAllAgain() {
     hasFailedToStore = false;
-    for (Leaf leaf : leaves.values()) {
-      leaf.compareAgain();
-    }
+    leaves.values().forEach(Leaf::compareAgain);
   }
 
   /** The hub asks about a hole. Repeating the question causes no further comparison. */
@@ -174,8 +174,8 @@ public final class LeafComparisons {
 
   private static void end(Leaf leaf, Duration pause, Instant now) {
     leaf.running = Optional.empty();
-    leaf.pause = pause.compareTo(MAX_PAUSE) < 0 ? pause : MAX_PAUSE;
-    leaf.notBefore = now.plus(leaf.pause);
+    leaf.pause = Times.shorter(pause, MAX_PAUSE);
+    leaf.notBefore = OptionalInstant.of(now.plus(leaf.pause));
   }
 
   /** Without a result, the task is repeated at the next tick. */

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.topics;
 
 import dev.sorcha.peer.core.boundary.NodeCondition;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -12,8 +13,8 @@ public final class OwnCondition {
 
   private boolean canStore = true;
   private boolean canIndex = true;
-  private Instant behindUntil = Instant.MIN;
-  private Instant cutOffUntil = Instant.MIN;
+  private OptionalInstant behindUntil = OptionalInstant.NONE;
+  private OptionalInstant cutOffUntil = OptionalInstant.NONE;
 
   public void onStorageChanged(boolean works) {
     canStore = works;
@@ -25,12 +26,12 @@ public final class OwnCondition {
 
   /** Notes how this node stands with the other full members at the moment. */
   public void observe(boolean isBehind, boolean isCutOff, Instant now) {
-    behindUntil = isBehind ? now.plus(SETTLING) : behindUntil;
-    cutOffUntil = isCutOff ? now.plus(SETTLING) : cutOffUntil;
+    behindUntil = isBehind ? OptionalInstant.of(now.plus(SETTLING)) : behindUntil;
+    cutOffUntil = isCutOff ? OptionalInstant.of(now.plus(SETTLING)) : cutOffUntil;
   }
 
   public NodeCondition at(Instant now) {
     return new NodeCondition(
-        !canStore, !canIndex, now.isBefore(behindUntil), now.isBefore(cutOffUntil));
+        !canStore, !canIndex, behindUntil.isAfter(now), cutOffUntil.isAfter(now));
   }
 }
