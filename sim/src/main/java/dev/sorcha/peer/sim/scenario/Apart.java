@@ -82,11 +82,7 @@ public record Apart(
     stage.figure("ms until all is everywhere", stage.msSince(healed));
     stage.figure("reconciliation on a link, most bytes", network.traffic().maxReconOnALink());
     stage.figure("reconciliation on a link, mean bytes", network.traffic().meanReconOnALink());
-    stage.figure("coverage", network.ledger().coverage());
-    if (!delivered) {
-      throw stage.broken(network.ledger().missing(10));
-    }
-    return stage.report();
+    return stage.conclude(delivered);
   }
 
   /** Honest nodes in one private network. */

@@ -112,11 +112,7 @@ public record Archives(
     stage.figure("old transactions at nodes that did not ask", leaked);
     stage.figure(
         "old transactions sent per node that lacked them", sentPerLacking(network, crashedAt));
-    stage.figure("coverage", network.ledger().coverage());
-    if (!delivered) {
-      throw stage.broken(network.ledger().missing(10));
-    }
-    return stage.report();
+    return stage.conclude(delivered);
   }
 
   /**

@@ -68,11 +68,7 @@ public record Behind(
         p99(network, others, JOINS_AT, JOINS_AT.plus(GOES_ON)));
     stage.figure("reconciliation on a link, most bytes", network.traffic().maxReconOnALink());
     stage.figure("reconciliation on a link, mean bytes", network.traffic().meanReconOnALink());
-    stage.figure("coverage", network.ledger().coverage());
-    if (!delivered) {
-      throw stage.broken(network.ledger().missing(10));
-    }
-    return stage.report();
+    return stage.conclude(delivered);
   }
 
   static double p99(Network network, List<SimNode> nodes, Duration from, Duration until) {

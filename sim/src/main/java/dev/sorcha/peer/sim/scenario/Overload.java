@@ -59,11 +59,7 @@ public record Overload(
     stage.figure("bodies per node", rounded((double) bodies / transactions / (nodes - 1)));
     long[] latencies = network.ledger().latenciesNanos();
     stage.figure("ms, p50", latencies.length == 0 ? 0 : latencies[latencies.length / 2] / 1e6);
-    stage.figure("coverage", network.ledger().coverage());
-    if (!delivered) {
-      throw stage.broken(network.ledger().missing(10));
-    }
-    return stage.report();
+    return stage.conclude(delivered);
   }
 
   private static double rounded(double figure) {

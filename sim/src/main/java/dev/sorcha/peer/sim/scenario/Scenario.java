@@ -7,6 +7,7 @@ import dev.sorcha.peer.sim.world.Addresses;
 import dev.sorcha.peer.sim.world.Cast;
 import dev.sorcha.peer.sim.world.Digest;
 import dev.sorcha.peer.sim.world.Participant;
+import dev.sorcha.peer.sim.world.Ranges;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,12 +48,12 @@ public record Scenario(
   public static final Duration SETTLING = Duration.ofSeconds(30);
 
   public Scenario {
-    within("nodes", nodes, 2, 65_000);
-    within("transactions", transactions, 1, 1_000_000);
-    within("size", sizeBytes, 8, 10 << 20);
-    within("crashes", crashes, 0, nodes);
-    within("silent", silent, 0, nodes - 1);
-    within("forgers", forgers, 0, nodes - 1 - silent);
+    Ranges.within("nodes", nodes, 2, 65_000);
+    Ranges.within("transactions", transactions, 1, 1_000_000);
+    Ranges.within("size", sizeBytes, 8, 10 << 20);
+    Ranges.within("crashes", crashes, 0, nodes);
+    Ranges.within("silent", silent, 0, nodes - 1);
+    Ranges.within("forgers", forgers, 0, nodes - 1 - silent);
     if (!(lossPercent >= 0 && lossPercent <= 50)) {
       throw new IllegalArgumentException("loss: " + lossPercent + " (expected: 0..50)");
     }
@@ -113,12 +114,5 @@ public record Scenario(
       command.append(" --settling ").append(settling);
     }
     return command.toString();
-  }
-
-  private static void within(String name, long value, long min, long max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          name + ": " + value + " (expected: " + min + ".." + max + ")");
-    }
   }
 }

@@ -219,6 +219,15 @@ final class Stage {
     return report();
   }
 
+  /** Reports the coverage, and fails unless every transaction was delivered in time. */
+  ScriptReport conclude(boolean delivered) {
+    figure("coverage", network.ledger().coverage());
+    if (!delivered) {
+      throw broken(network.ledger().missing(10));
+    }
+    return report();
+  }
+
   /** The failure of a broken promise. */
   SimulationFailure broken(String promise) {
     return network.trace().failure(promise, Optional.of(report()));

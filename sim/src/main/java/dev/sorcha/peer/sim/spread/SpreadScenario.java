@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.sim.world.Digest;
 import dev.sorcha.peer.sim.world.Geometry;
 import dev.sorcha.peer.sim.world.ProgressBar;
+import dev.sorcha.peer.sim.world.Ranges;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,10 +101,10 @@ public record SpreadScenario(
   private static final int PEERS = 50;
 
   public SpreadScenario {
-    within("nodes", nodes, kind == Kind.SIEGE ? 30 : 2, 200_000);
-    within("transactions", transactions, 1, 1_000_000);
-    within("warmup", warmup, 0, 1_000_000);
-    within("size", sizeBytes, 8, 1 << 20);
+    Ranges.within("nodes", nodes, kind == Kind.SIEGE ? 30 : 2, 200_000);
+    Ranges.within("transactions", transactions, 1, 1_000_000);
+    Ranges.within("warmup", warmup, 0, 1_000_000);
+    Ranges.within("size", sizeBytes, 8, 1 << 20);
   }
 
   /** Runs to the end. */
@@ -341,12 +342,5 @@ public record SpreadScenario(
     return megabits == 0
         ? command
         : command + String.format(Locale.ROOT, " --bandwidth %s", megabits);
-  }
-
-  private static void within(String name, long value, long min, long max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          name + ": " + value + " (expected: " + min + ".." + max + ")");
-    }
   }
 }
