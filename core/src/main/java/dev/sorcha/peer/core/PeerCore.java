@@ -450,7 +450,7 @@ public final class PeerCore {
         imports.onStaged(id, out);
       }
       case Input.ChunkLoaded loaded -> stored.onChunkLoaded(loaded, now, out);
-      case Input.ChunkLeft(var peer) -> large.onChunkLeft(peer, out);
+      case Input.ChunkLeft(var peer) -> large.server().onChunkLeft(peer, out);
       case Input.ContentsLoaded loaded -> stored.onContentsLoaded(loaded, now, out);
       case Input.OfHistory ofHistory -> catchUp.onInput(ofHistory, now, out);
       case Input.Served(var peer, var id) -> submissions.onFetchedByCall(peer, id, now, out);
@@ -511,7 +511,7 @@ public final class PeerCore {
       case Timer.BootstrapDue() -> dialling.onBootstrapDue(now, out);
       case Timer.DiscoveryDue() -> directory.onDiscoveryDue(membership.hubs(), now, out);
       case Timer.RoundExpired(var number) -> directory.onRoundExpired(number, now, out);
-      case Timer.NewsDue() -> directory.onNewsDue(now, out);
+      case Timer.NewsDue() -> directory.lists().onNewsDue(now, out);
       case Timer.RefreshDue() -> directory.checks().onRefreshDue(now, out);
       case Timer.FeelerDue() -> {
         directory.onFeelerDue(now, out);
@@ -542,7 +542,7 @@ public final class PeerCore {
           incoming.onPullExpired(peer, id, liveness, now, out);
       case Timer.PullsSwept() -> gossip.announcements().onSwept(now, out);
       case Timer.RefetchDue() -> incoming.onRefetchDue(now, out);
-      case Timer.TransfersDue() -> large.onDue(now, out);
+      case Timer.TransfersDue() -> large.transfers().onDue(now, out);
       case Timer.GossipDue() -> gossip.onGossipDue(now);
       case Timer.RoundDue() -> gossip.onRoundDue(now, out);
       case Timer.ReannounceDue() -> submissions.onDue(now, out);
@@ -783,7 +783,7 @@ public final class PeerCore {
     Duration wait = said.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : said;
     switch (request) {
       case Request.Get(var id) -> gossip.onPostponed(to, id, wait, now);
-      case Request.OfChunks chunks -> large.onPostponed(to, chunks, wait, now, out);
+      case Request.OfChunks chunks -> large.transfers().onPostponed(to, chunks, wait, now, out);
       case Request.Notify _, Request.Register _, Request.Poll _ -> {
         if (!links.onPostponed(to, request, wait, now, out)) {
           onCallFailed(to, request, busy(wait), now, out);

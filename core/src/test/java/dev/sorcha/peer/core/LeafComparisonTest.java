@@ -376,7 +376,10 @@ final class LeafComparisonTest {
 
   @Test
   void leafOfAnEarlierVersionIsNotComparedAndItsAnswerCountsAtOnce() {
-    link(2, _ -> Optional.empty(), new Frame.Hello(info(2), "0.3.0", false, true, true));
+    link(
+        2,
+        _ -> Optional.empty(),
+        new Frame.Hello(info(2), "0.3.0", false, true, true, false, false, false));
 
     pass(10);
 
@@ -407,7 +410,10 @@ final class LeafComparisonTest {
   }
 
   private void link(int number, Behaviour behaviour) {
-    link(number, behaviour, new Frame.Hello(info(number), "test", false, true, true, true, true));
+    link(
+        number,
+        behaviour,
+        new Frame.Hello(info(number), "test", false, true, true, true, true, false));
   }
 
   private void link(int number, Behaviour behaviour, Frame.Hello hello) {
@@ -424,7 +430,7 @@ final class LeafComparisonTest {
   private void linkMember() {
     hub.happens(new Input.Vouched(MEMBER, Roles.DEFAULT, YEAR));
     hub.dialledBy(1);
-    hub.sends(MEMBER, new Frame.Hello(info(1), "test", false, true, true));
+    hub.sends(MEMBER, new Frame.Hello(info(1), "test", false, true, true, false, false, false));
   }
 
   /** Asks about a hole of each origin. Every leaf says that it has passed number 9. */

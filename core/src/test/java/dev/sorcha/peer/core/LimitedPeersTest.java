@@ -147,7 +147,8 @@ final class LimitedPeersTest {
     reader.dialledBy(1);
     PeerInfo plain = info(1);
     var archive = plain.with(plain.capabilities().withArchive(true));
-    reader.sends(peer(1), new Frame.Hello(archive, "test", false, true));
+    reader.sends(
+        peer(1), new Frame.Hello(archive, "test", false, true, false, false, false, false));
     reader.happens(new Input.BatchEnded());
     Announcement listed = new Announcement(body(1).id(), 1_000_000);
     var details =

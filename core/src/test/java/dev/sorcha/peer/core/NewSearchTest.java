@@ -31,7 +31,7 @@ final class NewSearchTest {
   void storeKeepsIdsAsSoonAsALogShowsAShortfall() {
     node.happens(new Input.Vouched(MEMBER, Roles.DEFAULT, YEAR));
     node.dialledBy(1);
-    node.sends(MEMBER, new Frame.Hello(info(1), "test", false, true, true));
+    node.sends(MEMBER, new Frame.Hello(info(1), "test", false, true, true, false, false, false));
     node.passes(Duration.ofSeconds(1));
     node.fired(new Timer.HistoryDue());
     answerAsAnEmptyStore();

@@ -177,7 +177,14 @@ final class RandomWorld {
                           var compares,
                           _)
                   ? new Frame.Hello(
-                      claim(number), agent, alone, servesLog, answersStreams, waits, compares)
+                      claim(number),
+                      agent,
+                      alone,
+                      servesLog,
+                      answersStreams,
+                      waits,
+                      compares,
+                      false)
                   : frame;
           happens(new Input.FrameArrived(link, sent, true));
         });

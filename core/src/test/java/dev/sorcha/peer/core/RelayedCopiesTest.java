@@ -71,7 +71,7 @@ final class RelayedCopiesTest {
   private void submitAndWait(boolean strict) {
     node.happens(new Input.Submitted(ONE, "", true, new ReplyTo<>(1)));
     node.happens(
-        new Input.CopiesAsked(ONE.id(), 3, strict, Duration.ofSeconds(20), new ReplyTo<>(2)));
+        new Input.CopiesAsked(ONE.id(), 3, strict, Duration.ofSeconds(20), new ReplyTo<>(2), ""));
     node.happens(new Input.Accepted(ONE.id(), 1, true));
     endBatch();
     node.sends(HUB, new Frame.Stored(List.of(ONE.id())));

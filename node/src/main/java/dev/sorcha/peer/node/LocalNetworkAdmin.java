@@ -184,8 +184,12 @@ final class LocalNetworkAdmin implements NetworkAdmin {
     PeerId previous =
         attempt(member -> {
           PeerId authority = member.status().authority();
-          member.takeOver(
-              key.getBytes(StandardCharsets.UTF_8), passphrase.toCharArray(), orOwnAddresses(at));
+          member
+              .issuer()
+              .takeOver(
+                  key.getBytes(StandardCharsets.UTF_8),
+                  passphrase.toCharArray(),
+                  orOwnAddresses(at));
           return authority;
         });
     log("take-over", ("from " + nameOf(previous)).strip() + " " + previous, by);

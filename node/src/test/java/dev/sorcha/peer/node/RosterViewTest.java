@@ -41,7 +41,9 @@ final class RosterViewTest {
 
   private String invite(String digit, String name, int uses, int validSeconds) {
     String hash = digit.repeat(64);
-    state(new Claim.Invitation(hash, name, false, uses, NOW, NOW.plusSeconds(validSeconds), "ada"));
+    state(
+        new Claim.Invitation(
+            hash, name, false, uses, NOW, NOW.plusSeconds(validSeconds), "ada", Optional.empty()));
     return hash;
   }
 

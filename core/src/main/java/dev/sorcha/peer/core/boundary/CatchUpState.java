@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -98,13 +99,15 @@ public record CatchUpState(
    * @param asOf when the other log last ended at or before the position; none if it never did
    * @param isDirect whether this node has read the log itself, rather than adopted a cursor
    */
+  @RecordBuilder
   public record Cursor(
       LogPosition position,
       long joinPosition,
       long passedOver,
       long ownPosition,
       OptionalInstant asOf,
-      boolean isDirect) {
+      boolean isDirect)
+      implements CatchUpStateCursorBuilder.With {
 
     /** Returns a cursor that this node has not reached by reading the log. */
     public static Cursor indirect(LogPosition position, long passedOver, OptionalInstant asOf) {
@@ -113,12 +116,7 @@ public record CatchUpState(
 
     /** Returns this cursor with at least so much passed over, but nothing beyond its position. */
     public Cursor passingOver(long through) {
-      long last = Math.min(Math.max(passedOver, through), position.position());
-      return new Cursor(position, joinPosition, last, ownPosition, asOf, isDirect);
-    }
-
-    public Cursor withAsOf(OptionalInstant time) {
-      return new Cursor(position, joinPosition, passedOver, ownPosition, time, isDirect);
+      return withPassedOver(Math.min(Math.max(passedOver, through), position.position()));
     }
 
     /** Whether this cursor is further. After a rollback, an earlier run has higher positions. */

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public sealed interface Claim {
    * @param leaf present for a leaf: its rights when this was signed. A {@link Rights} claim
    *     overrides them
    */
+  @RecordBuilder
   record Admission(
       PeerId key,
       PeerId member,
@@ -46,35 +48,9 @@ public sealed interface Claim {
       Instant until,
       String request,
       Optional<LeafRights> leaf)
-      implements Claim {
+      implements Claim, ClaimAdmissionBuilder.With {
 
-    /** The admission of a member that is not a leaf. */
-    public Admission(
-        PeerId key,
-        PeerId member,
-        String name,
-        boolean readOnly,
-        Instant joined,
-        String invitedBy,
-        String invitation,
-        Optional<PeerId> replaces,
-        Instant until,
-        String request) {
-      this(
-          key,
-          member,
-          name,
-          readOnly,
-          joined,
-          invitedBy,
-          invitation,
-          replaces,
-          until,
-          request,
-          Optional.empty());
-    }
-
-    /** An admission without the ID of a request. */
+    /** The admission of a member that is not a leaf, without the ID of a request. */
     public Admission(
         PeerId key,
         PeerId member,
@@ -85,7 +61,18 @@ public sealed interface Claim {
         String invitation,
         Optional<PeerId> replaces,
         Instant until) {
-      this(key, member, name, readOnly, joined, invitedBy, invitation, replaces, until, "");
+      this(
+          key,
+          member,
+          name,
+          readOnly,
+          joined,
+          invitedBy,
+          invitation,
+          replaces,
+          until,
+          "",
+          Optional.empty());
     }
 
     @Override
@@ -95,56 +82,22 @@ public sealed interface Claim {
 
     /** The same admission for a leaf with these rights. */
     public Admission asLeaf(LeafRights rights) {
-      return new Admission(
-          key,
-          member,
-          name,
-          false,
-          joined,
-          invitedBy,
-          invitation,
-          replaces,
-          until,
-          request,
-          Optional.of(rights));
+      return withReadOnly(false).withLeaf(Optional.of(rights));
     }
 
     /** The same admission with a certificate that ends at another time. */
     public Admission renewed(Instant end) {
-      return new Admission(
-          key, member, name, readOnly, joined, invitedBy, invitation, replaces, end, request, leaf);
+      return withUntil(end);
     }
 
     /** The same admission as the successor of another key. */
     public Admission replacing(PeerId previous) {
-      return new Admission(
-          key,
-          member,
-          name,
-          readOnly,
-          joined,
-          invitedBy,
-          invitation,
-          Optional.of(previous),
-          until,
-          request,
-          leaf);
+      return withReplaces(Optional.of(previous));
     }
 
     /** The admission of the member's next key. */
     public Admission succeededBy(PeerId next) {
-      return new Admission(
-          next,
-          member,
-          name,
-          readOnly,
-          joined,
-          invitedBy,
-          invitation,
-          Optional.of(key),
-          until,
-          "",
-          leaf);
+      return withKey(next).replacing(key).withRequest("");
     }
   }
 
@@ -165,18 +118,6 @@ public sealed interface Claim {
       String by,
       Optional<LeafRights> leaf)
       implements Claim {
-
-    /** An invitation for members that are not leaves. */
-    public Invitation(
-        String secretHash,
-        String name,
-        boolean readOnly,
-        int uses,
-        Instant created,
-        Instant until,
-        String by) {
-      this(secretHash, name, readOnly, uses, created, until, by, Optional.empty());
-    }
 
     @Override
     public String subject() {

@@ -73,48 +73,10 @@ public sealed interface Frame {
       boolean comparesStreams,
       boolean sendsHints)
       implements Frame {
-    /** A hello from a node without priority topics. */
-    public Hello(
-        PeerInfo self,
-        String agent,
-        boolean alone,
-        boolean servesLog,
-        boolean answersStreams,
-        boolean waitsForBacklog,
-        boolean comparesStreams) {
-      this(self, agent, alone, servesLog, answersStreams, waitsForBacklog, comparesStreams, false);
-    }
 
-    /** A hello from a node that does not compare a leaf's streams. */
-    public Hello(
-        PeerInfo self,
-        String agent,
-        boolean alone,
-        boolean servesLog,
-        boolean answersStreams,
-        boolean waitsForBacklog) {
-      this(self, agent, alone, servesLog, answersStreams, waitsForBacklog, false);
-    }
-
-    /** A hello from a node of version 0.3.0. */
-    public Hello(
-        PeerInfo self, String agent, boolean alone, boolean servesLog, boolean answersStreams) {
-      this(self, agent, alone, servesLog, answersStreams, false);
-    }
-
-    /** A hello from a node that answers no questions about streams. */
-    public Hello(PeerInfo self, String agent, boolean alone, boolean servesLog) {
-      this(self, agent, alone, servesLog, false);
-    }
-
-    /** A hello from a node that serves no log. */
-    public Hello(PeerInfo self, String agent, boolean alone) {
-      this(self, agent, alone, false);
-    }
-
-    /** A hello from a node with other links. */
+    /** A hello from a node of version 0.1.0 that has other links. */
     public Hello(PeerInfo self, String agent) {
-      this(self, agent, false);
+      this(self, agent, false, false, false, false, false, false);
     }
   }
 

@@ -107,17 +107,6 @@ public sealed interface Input {
     public SubmittedBatch {
       transactions = List.copyOf(transactions);
     }
-
-    /** A batch whose wait for copies is not strict. */
-    public SubmittedBatch(
-        List<Transaction> transactions,
-        String application,
-        int copies,
-        Duration copyTimeout,
-        boolean waitsForRoom,
-        ReplyTo<Report.Batch> replyTo) {
-      this(transactions, application, copies, false, copyTimeout, waitsForRoom, replyTo);
-    }
   }
 
   /**
@@ -147,15 +136,9 @@ public sealed interface Input {
       String application)
       implements Question {
 
-    /** A wait of an application without a name. */
-    public CopiesAsked(
-        TxId id, int copies, boolean strict, Duration atMost, ReplyTo<Report.Copies> replyTo) {
-      this(id, copies, strict, atMost, replyTo, "");
-    }
-
-    /** A wait that is not strict. */
+    /** A wait that is not strict, of an application without a name. */
     public CopiesAsked(TxId id, int copies, Duration atMost, ReplyTo<Report.Copies> replyTo) {
-      this(id, copies, false, atMost, replyTo);
+      this(id, copies, false, atMost, replyTo, "");
     }
   }
 

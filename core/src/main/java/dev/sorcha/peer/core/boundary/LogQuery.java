@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.boundary;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param sentAt the reader's clock, which shows the server that its own has jumped ahead
  * @param leaf present if the reader is a leaf of version 0.4.0 or later
  */
+@RecordBuilder
 public record LogQuery(
     long run,
     int pages,
@@ -32,23 +34,13 @@ public record LogQuery(
     boolean isCursorRecent,
     Duration joinedAge,
     Instant sentAt,
-    Optional<LeafQuery> leaf) {
+    Optional<LeafQuery> leaf)
+    implements LogQueryBuilder.With {
 
   public static final int MAX_PAGES = 12;
 
   /** Returns the same query for a position of a run, and a number of pages. */
   public LogQuery of(long otherRun, int otherPages) {
-    return new LogQuery(
-        otherRun,
-        otherPages,
-        agreedRound,
-        wantsHistory,
-        wantsCursors,
-        maxAge,
-        startAge,
-        isCursorRecent,
-        joinedAge,
-        sentAt,
-        leaf);
+    return withRun(otherRun).withPages(otherPages);
   }
 }

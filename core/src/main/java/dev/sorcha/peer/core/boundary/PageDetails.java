@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param firstContact present if the server does not know the reader's position
  * @param scope present if the page answers a {@link LeafQuery}
  */
+@RecordBuilder
 public record PageDetails(
     long run,
     boolean isLast,
@@ -26,7 +28,8 @@ public record PageDetails(
     List<Omission> omitted,
     List<Loss> losses,
     Optional<FirstContact> firstContact,
-    Optional<LeafScope> scope) {
+    Optional<LeafScope> scope)
+    implements PageDetailsBuilder.With {
 
   public static final int MAX_OMISSIONS = 16;
 

@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.TxId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -69,20 +70,6 @@ public record StoredState(
     }
   }
 
-  /** A state without a backlog. */
-  public StoredState(
-      List<OutboxRow> outbox,
-      List<DeadLetter> dead,
-      List<Announcement> held,
-      List<BootstrapNode> pins,
-      List<StoredPeer> peers,
-      Optional<Long> tableKey,
-      List<Reputation> reputations,
-      List<TxId> rejected,
-      History history) {
-    this(outbox, dead, held, pins, peers, tableKey, reputations, rejected, history, List.of());
-  }
-
   /** The same state with a backlog. */
   public StoredState withBacklog(List<BacklogGroup> groups) {
     return new StoredState(
@@ -99,7 +86,7 @@ public record StoredState(
       Optional<Long> tableKey,
       List<Reputation> reputations,
       List<TxId> rejected) {
-    this(outbox, dead, held, pins, peers, tableKey, reputations, rejected, History.NONE);
+    this(outbox, dead, held, pins, peers, tableKey, reputations, rejected, History.NONE, List.of());
   }
 
   /** The same state with what concerns the transfer of history. */
@@ -157,6 +144,7 @@ public record StoredState(
    * @param retried how often an operator has retried it as a dead letter
    * @param holders peers with acknowledged copies
    */
+  @RecordBuilder
   public record OutboxRow(
       TxId id,
       int sizeBytes,
@@ -168,7 +156,8 @@ public record StoredState(
       String lastReason,
       int retried,
       List<Holder> holders,
-      OutboxAccount account) {
+      OutboxAccount account)
+      implements StoredStateOutboxRowBuilder.With {
 
     public OutboxRow {
       holders = List.copyOf(holders);
@@ -216,18 +205,7 @@ public record StoredState(
     }
 
     public OutboxRow chargedTo(OutboxAccount owner) {
-      return new OutboxRow(
-          id,
-          sizeBytes,
-          sequence,
-          acceptedAt,
-          attempts,
-          firstAttempt,
-          nextAttempt,
-          lastReason,
-          retried,
-          holders,
-          owner);
+      return withAccount(owner);
     }
   }
 }

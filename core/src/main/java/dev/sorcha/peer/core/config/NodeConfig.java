@@ -67,39 +67,6 @@ public record NodeConfig(
     history = history.withServes(history.serves() && roles.distributes());
   }
 
-  /** The configuration of a node that listens on the port that it advertises. */
-  public NodeConfig(
-      PeerInfo self,
-      Roles roles,
-      MembershipConfig membership,
-      LinkConfig link,
-      GossipConfig gossip,
-      OutboxConfig outbox,
-      ReconcileConfig reconcile,
-      GuardConfig guard,
-      LimitsConfig limits,
-      AddressConfig address,
-      TraceConfig trace,
-      HistoryConfig history,
-      boolean pinsKeys) {
-    this(
-        self,
-        roles,
-        membership,
-        link,
-        gossip,
-        outbox,
-        reconcile,
-        guard,
-        limits,
-        address,
-        trace,
-        history,
-        pinsKeys,
-        self.port(),
-        PriorityTopics.NONE);
-  }
-
   /** The default configuration of every state machine. */
   public static NodeConfig defaults(PeerInfo self) {
     return new NodeConfig(
@@ -115,7 +82,9 @@ public record NodeConfig(
         AddressConfig.DEFAULT,
         TraceConfig.DEFAULT,
         HistoryConfig.DEFAULT,
-        true);
+        /* pinsKeys= */ true,
+        self.port(),
+        PriorityTopics.NONE);
   }
 
   /** Whether this node has priority topics, and may send their envelopes. */

@@ -187,7 +187,7 @@ public final class Broadcast {
   }
 
   /** These peers must flush an own submission at once. Its first push or announcement says so. */
-  void onAwaited(TxId id, List<PeerId> peers) {
+  public void onAwaited(TxId id, List<PeerId> peers) {
     if (offers.isReading(id)) {
       awaited.put(id, peers);
     } else {

@@ -308,13 +308,6 @@ public final class Gossip {
   }
 
   /**
-   * These peers must flush an own submission at once. Its first announcement in this batch says so.
-   */
-  public void onAwaited(TxId id, List<PeerId> peers) {
-    broadcast.onAwaited(id, peers);
-  }
-
-  /**
    * An outbox entry is about to be announced. A request for it goes to the store, even if its ID
    * has become too old or its bytes were missing before.
    *

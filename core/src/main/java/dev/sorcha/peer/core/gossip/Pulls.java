@@ -253,15 +253,12 @@ public final class Pulls {
     announcements++;
     // The peer may have been asked and then displaced by another announcer: it is not asked again.
     if (!entry.arrived && entry.requested.isEmpty() && !entry.asked.containsKey(peer)) {
-      if (!askFrom.isAfter(now)) {
+      if (!askFrom.isAfter(now) || (entry.queued && !entry.rests)) {
         side.waiting.add(entry.id);
         worthALook = true;
-      } else if (!entry.rests && !entry.queued) {
+      } else if (!entry.rests) {
         entry.rests = true;
         resting.add(new Rest(entry, askFrom));
-      } else if (!entry.rests) {
-        side.waiting.add(entry.id);
-        worthALook = true;
       }
     }
     return Taken.WANTED;

@@ -75,6 +75,7 @@ public final class Backlogs {
     return state;
   }
 
+  /** A hint has brought a transaction that a log may list after a backlog of any length. */
   public void onFetchedAhead(Instant now) {
     fetchedAheadAt = OptionalInstant.of(now);
   }

@@ -335,16 +335,7 @@ public final class Cursors {
   }
 
   void onRemoved(PeerId member) {
-    own.computeIfPresent(
-        member,
-        (_, it) ->
-            new Cursor(
-                it.position(),
-                it.joinPosition(),
-                it.passedOver(),
-                it.ownPosition(),
-                it.asOf(),
-                false));
+    own.computeIfPresent(member, (_, it) -> it.withIsDirect(false));
   }
 
   /** This node fetches records late, up to a position of a member's log. */

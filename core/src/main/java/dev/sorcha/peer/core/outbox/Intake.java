@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A batch from a stream waits while the outbox has a backlog and peers are emptying it. The
  * stream then stops reading, which slows its client down to the pace of the network.
  */
-final class Intake {
+public final class Intake {
 
   /** The outbox counts as emptying for this long after an acknowledgement: two regular flushes. */
   private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
@@ -132,7 +132,11 @@ final class Intake {
     this.drain = drain;
   }
 
-  void onSubmitted(Input.Submitted it, Instant now, Effects out) {
+  /**
+   * Takes a submission. One that was accepted before also goes to the store, which knows its first
+   * sequence.
+   */
+  public void onSubmitted(Input.Submitted it, Instant now, Effects out) {
     OutboxAccount account = OutboxAccount.of(it.application()).withPriority(it.hasPriority());
     Saving submission =
         new Saving(
@@ -145,7 +149,8 @@ final class Intake {
         out);
   }
 
-  void onSubmitted(Input.SubmittedStaged it, Instant now, Effects out) {
+  /** Takes a submission of a large transaction, whose bytes are staged on disk. */
+  public void onSubmitted(Input.SubmittedStaged it, Instant now, Effects out) {
     OutboxAccount account = OutboxAccount.of(it.application());
     admit(
         new Saving(
@@ -165,7 +170,12 @@ final class Intake {
     return (outcome, _, _, out) -> out.tell(replyTo, outcome);
   }
 
-  void onSubmitted(
+  /**
+   * Takes a batch of submissions.
+   *
+   * @param check finds the reason, if any, for which this node takes no such transaction
+   */
+  public void onSubmitted(
       Input.SubmittedBatch request,
       Function<Transaction, Optional<Report.Refused>> check,
       Instant now,
@@ -291,7 +301,13 @@ final class Intake {
     out.save(accept);
   }
 
-  Optional<Transaction> onAppended(TxId id, Instant now, Effects out) {
+  /**
+   * The fsync of a new submission has begun, so it may be offered. It is neither confirmed nor
+   * released before {@link Outbox#onAccepted}.
+   *
+   * @return its body, if it has entered the outbox
+   */
+  public Optional<Transaction> onAppended(TxId id, Instant now, Effects out) {
     Saving saved = saving.get(id);
     if (saved == null
         || saved.body == null
@@ -352,7 +368,12 @@ final class Intake {
             saved.entry != null));
   }
 
-  boolean onNotSaved(TxId id, Report.Refusal code, String detail, Instant now, Effects out) {
+  /**
+   * The store failed to save a submission, or refused it.
+   *
+   * @return whether it had entered the outbox by {@link #onAppended}
+   */
+  public boolean onNotSaved(TxId id, Report.Refusal code, String detail, Instant now, Effects out) {
     Saving saved = finishSaving(id);
     if (saved == null) {
       return false;

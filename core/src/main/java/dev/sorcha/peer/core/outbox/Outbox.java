@@ -24,7 +24,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -44,8 +43,8 @@ import java.util.random.RandomGenerator;
  * <p>Only the disk limits its length. {@link Paging} keeps a window of the entries in memory, and
  * the rest in the {@link OutboxBacklog}.
  *
- * <p>This class handles operators, and passes submissions to {@link Intake}. Events from peers go
- * to {@link #custody}.
+ * <p>This class handles operators. Submissions go to {@link #intake}, and events from peers to
+ * {@link #custody}.
  */
 public final class Outbox {
 
@@ -116,6 +115,11 @@ public final class Outbox {
     this.overflow = new SoleHubOverflow(room, entries, queue, paging);
   }
 
+  /** Returns the part that takes submissions until they are on disk. */
+  public Intake intake() {
+    return intake;
+  }
+
   /** Returns the part that tracks each entry until peers have taken custody. */
   public CustodyQueue custody() {
     return queue;
@@ -177,42 +181,6 @@ public final class Outbox {
   // Submissions.
 
   /**
-   * Takes a submission. One that was accepted before also goes to the store, which knows its first
-   * sequence.
-   */
-  public void onSubmitted(Input.Submitted submitted, Instant now, Effects out) {
-    intake.onSubmitted(submitted, now, out);
-  }
-
-  /** Takes a submission of a large transaction, whose bytes are staged on disk. */
-  public void onSubmitted(Input.SubmittedStaged staged, Instant now, Effects out) {
-    intake.onSubmitted(staged, now, out);
-  }
-
-  /**
-   * Takes a batch of submissions.
-   *
-   * @param check finds the reason, if any, for which this node takes no such transaction
-   */
-  public void onSubmitted(
-      Input.SubmittedBatch batch,
-      Function<Transaction, Optional<Report.Refused>> check,
-      Instant now,
-      Effects out) {
-    intake.onSubmitted(batch, check, now, out);
-  }
-
-  /**
-   * The fsync of a new submission has begun, so it may be offered. It is neither confirmed nor
-   * released before {@link #onAccepted}.
-   *
-   * @return its body, if it has entered the outbox
-   */
-  public Optional<Transaction> onAppended(TxId id, Instant now, Effects out) {
-    return intake.onAppended(id, now, out);
-  }
-
-  /**
    * The fsync of a submission returned. Known bytes enter the outbox like new ones, because earlier
    * copies elsewhere may be gone. A dead letter that was submitted again returns to the outbox.
    *
@@ -220,15 +188,6 @@ public final class Outbox {
    */
   public Optional<Own> onAccepted(Input.Accepted accepted, Instant now, Effects out) {
     return intake.onAccepted(accepted, letter -> revive(List.of(letter), now, out), now, out);
-  }
-
-  /**
-   * The store failed to save a submission, or refused it.
-   *
-   * @return whether it had entered the outbox by {@link #onAppended}
-   */
-  public boolean onNotSaved(TxId id, Report.Refusal code, String detail, Instant now, Effects out) {
-    return intake.onNotSaved(id, code, detail, now, out);
   }
 
   /** An application waits for the copies of a submission. */

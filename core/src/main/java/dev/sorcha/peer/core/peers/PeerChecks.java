@@ -233,11 +233,10 @@ public final class PeerChecks {
     startChecks(now, out);
   }
 
-  /** Checks a peer as soon as there is a free slot. Returns false if too many peers wait. */
-  boolean checkSoon(PeerId peer, Instant now, Effects out) {
-    boolean taken = checks.soon(peer);
+  /** Checks a peer as soon as there is a free slot. Nothing happens if too many peers wait. */
+  void checkSoon(PeerId peer, Instant now, Effects out) {
+    checks.soon(peer);
     startChecks(now, out);
-    return taken;
   }
 
   /**

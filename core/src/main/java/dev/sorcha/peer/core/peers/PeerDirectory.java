@@ -476,11 +476,6 @@ public final class PeerDirectory {
     discovery.onNoAnswer(from, now, out);
   }
 
-  /** Sends the collected news. */
-  public void onNewsDue(Instant now, Effects out) {
-    lists.onNewsDue(now, out);
-  }
-
   // Health.
 
   /** Updates the network state and publishes changes. */

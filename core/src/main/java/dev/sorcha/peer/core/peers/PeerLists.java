@@ -78,7 +78,7 @@ public final class PeerLists {
   }
 
   /** Sends the collected news to the peers that have asked for a list. */
-  void onNewsDue(Instant now, Effects out) {
+  public void onNewsDue(Instant now, Effects out) {
     news.onDue(peer -> isBanned.test(peer, now), out);
   }
 

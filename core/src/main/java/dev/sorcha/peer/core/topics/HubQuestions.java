@@ -28,12 +28,8 @@ public final class HubQuestions {
     handOver(out);
   }
 
-  /** Repeats the questions for which the index was not ready. */
-  public void onTick(Effects out) {
-    handOver(out);
-  }
-
-  private void handOver(Effects out) {
+  /** Also runs once a second, to repeat the questions for which the index was not ready. */
+  public void handOver(Effects out) {
     unanswered.forEach((hub, frame) -> {
       if (atIndex.putIfAbsent(hub, frame) == null) {
         out.history(new Effect.CompareStreams(self, hub, frame.question()));

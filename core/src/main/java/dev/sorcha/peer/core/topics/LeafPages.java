@@ -11,7 +11,6 @@ import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
-import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.history.Ages;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.history.HistoryState;
@@ -227,24 +226,13 @@ public final class LeafPages {
     // A reader fetches a recent long body through gossip, which would send it to all leaves at
     // once.
     boolean isOld = entries.stream().anyMatch(ReadPage::isLong);
-    PageDetails read = page.details();
-    var details =
-        new PageDetails(
-            read.run(),
-            read.isLast(),
-            read.pruned(),
-            read.oldAge(),
-            read.omitted(),
-            losses,
-            read.firstContact(),
-            scope);
     return new Frame.History.Page(
         after,
         isOld ? entries : List.of(),
         isOld ? List.of() : entries,
         page.next(),
         page.next() + page.remaining(),
-        Optional.of(details));
+        Optional.of(page.details().withLosses(losses).withScope(scope)));
   }
 
   /** The index has something for a leaf that had read it to its end. */

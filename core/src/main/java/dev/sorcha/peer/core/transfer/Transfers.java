@@ -517,9 +517,4 @@ public final class Transfers {
   public Usage usage() {
     return new Usage(Usage.Resource.LARGE_TRANSACTIONS, transfers.size(), config.known());
   }
-
-  /** Number of transfers under way or waiting. */
-  public int size() {
-    return transfers.size();
-  }
 }

@@ -52,7 +52,7 @@ final class OffersTest {
     up(A, WINDOW);
     Transaction first = disk.getFirst();
     assertThat(gossip.broadcast().takesOffer(has(first), disk.size(), now)).isTrue();
-    gossip.onAwaited(first.id(), List.of(A));
+    gossip.broadcast().onAwaited(first.id(), List.of(A));
     gossip.onBatchEnded(now, effects());
 
     Effects out = effects();

@@ -124,7 +124,8 @@ final class RosterTest {
   private static Statement invitation(long version) {
     return statement(
         version,
-        new Claim.Invitation("secret", "lab", false, 2, START, START.plusSeconds(60), "admin"));
+        new Claim.Invitation(
+            "secret", "lab", false, 2, START, START.plusSeconds(60), "admin", Optional.empty()));
   }
 
   private static boolean isOpen(Roster roster) {

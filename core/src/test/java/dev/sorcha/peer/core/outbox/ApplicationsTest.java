@@ -57,11 +57,14 @@ final class ApplicationsTest {
     bytes[1] = (byte) (numbers >> 8);
     Transaction transaction = Transaction.of(bytes);
     bench.act(out ->
-        bench.outbox.onSubmitted(
-            new Input.Submitted(
-                transaction, application, false, true, new ReplyTo<>(numbers), hasPriority),
-            bench.now,
-            out));
+        bench
+            .outbox
+            .intake()
+            .onSubmitted(
+                new Input.Submitted(
+                    transaction, application, false, true, new ReplyTo<>(numbers), hasPriority),
+                bench.now,
+                out));
     List<Effect> written = bench.written();
     if (only(Effect.Save.class, written).stream()
         .noneMatch(it -> it.change() instanceof Change.Accept)) {

@@ -34,12 +34,13 @@ final class BatchTest {
   private void submit(int copies, boolean waitsForRoom, Transaction... transactions) {
     var batch =
         new Input.SubmittedBatch(
-            List.of(transactions), "app", copies, TIMEOUT, waitsForRoom, new ReplyTo<>(7));
-    bench.act(out -> bench.outbox.onSubmitted(batch, _ -> Optional.empty(), bench.now, out));
+            List.of(transactions), "app", copies, false, TIMEOUT, waitsForRoom, new ReplyTo<>(7));
+    bench.act(
+        out -> bench.outbox.intake().onSubmitted(batch, _ -> Optional.empty(), bench.now, out));
   }
 
   private void append(Transaction transaction) {
-    bench.act(out -> bench.outbox.onAppended(transaction.id(), bench.now, out));
+    bench.act(out -> bench.outbox.intake().onAppended(transaction.id(), bench.now, out));
   }
 
   private void commit(Transaction... transactions) {
@@ -194,8 +195,10 @@ final class BatchTest {
     Transaction other = Transaction.of(new byte[] {4});
     submit(0, true, two, three);
     var batch =
-        new Input.SubmittedBatch(List.of(other), "other", 0, TIMEOUT, true, new ReplyTo<>(8));
-    bench.act(out -> bench.outbox.onSubmitted(batch, _ -> Optional.empty(), bench.now, out));
+        new Input.SubmittedBatch(
+            List.of(other), "other", 0, false, TIMEOUT, true, new ReplyTo<>(8));
+    bench.act(
+        out -> bench.outbox.intake().onSubmitted(batch, _ -> Optional.empty(), bench.now, out));
     bench.stored(A, one);
     commit(two);
 
@@ -266,8 +269,11 @@ final class BatchTest {
     append(one);
 
     for (Transaction it : List.of(one, two)) {
-      bench.act(
-          out -> bench.outbox.onNotSaved(it.id(), Report.Refusal.DISK_LOW, "low", bench.now, out));
+      bench.act(out ->
+          bench
+              .outbox
+              .intake()
+              .onNotSaved(it.id(), Report.Refusal.DISK_LOW, "low", bench.now, out));
     }
 
     assertThat(outcomes(answer())).containsExactly("STORAGE_ERROR", "DISK_LOW");

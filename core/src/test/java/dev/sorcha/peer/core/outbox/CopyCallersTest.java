@@ -102,7 +102,10 @@ final class CopyCallersTest {
   void waitMayBeginBeforeTheFsync() {
     bench.up(A);
     bench.act(out ->
-        bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+        bench
+            .outbox
+            .intake()
+            .onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
     asks(2);
     bench.act(out -> bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out));
     assertThat(told()).isEmpty();
@@ -136,10 +139,16 @@ final class CopyCallersTest {
   @Test
   void refusedSubmissionEndsTheWait() {
     bench.act(out ->
-        bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+        bench
+            .outbox
+            .intake()
+            .onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
     asks(3);
     bench.act(out ->
-        bench.outbox.onNotSaved(t.id(), Report.Refusal.STORAGE_ERROR, "disk full", bench.now, out));
+        bench
+            .outbox
+            .intake()
+            .onNotSaved(t.id(), Report.Refusal.STORAGE_ERROR, "disk full", bench.now, out));
     assertThat(told()).containsExactly(copies(false));
   }
 
@@ -165,8 +174,10 @@ final class CopyCallersTest {
       bench.up(peer(i), i == 20 ? "far" : "near");
     }
     bench.act(out ->
-        bench.outbox.onSubmitted(
-            new Input.Submitted(t, "", true, OutboxBench.CALLER), bench.now, out));
+        bench
+            .outbox
+            .intake()
+            .onSubmitted(new Input.Submitted(t, "", true, OutboxBench.CALLER), bench.now, out));
     Effects out = effects();
     bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out);
     List<Outbox.Offer> offers = bench.outbox.custody().offers(bench.now, (_, _) -> true);
@@ -176,7 +187,10 @@ final class CopyCallersTest {
 
   private void submitsKnownBytes() {
     bench.act(out ->
-        bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+        bench
+            .outbox
+            .intake()
+            .onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
   }
 
   private void savesKnownBytes(boolean queued) {

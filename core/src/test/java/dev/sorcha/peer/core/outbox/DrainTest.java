@@ -106,7 +106,10 @@ final class DrainTest {
   @Test
   void waitsForSubmissionsBeingSaved() {
     bench.act(out ->
-        bench.outbox.onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
+        bench
+            .outbox
+            .intake()
+            .onSubmitted(new Input.Submitted(t, OutboxBench.CALLER), bench.now, out));
     drains(MINUTE);
     assertThat(answers()).isEmpty();
     bench.act(out -> bench.outbox.onAccepted(new Input.Accepted(t.id(), 1, true), bench.now, out));

@@ -183,14 +183,14 @@ final class OutboxBench implements PeerSnapshot {
 
   /** Submits a transaction and saves it. */
   void accepts(Transaction transaction) {
-    act(out -> outbox.onSubmitted(new Input.Submitted(transaction, CALLER), now, out));
+    act(out -> outbox.intake().onSubmitted(new Input.Submitted(transaction, CALLER), now, out));
     act(out -> outbox.onAccepted(new Input.Accepted(transaction.id(), ++sequence, true), now, out));
   }
 
   Report submits(Transaction transaction) {
     List<Effect> before = List.copyOf(written);
     written.clear();
-    act(out -> outbox.onSubmitted(new Input.Submitted(transaction, CALLER), now, out));
+    act(out -> outbox.intake().onSubmitted(new Input.Submitted(transaction, CALLER), now, out));
     Report report =
         only(Effect.Tell.class, written).stream()
             .map(Effect.Tell::report)

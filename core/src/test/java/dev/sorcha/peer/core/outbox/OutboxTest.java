@@ -50,7 +50,7 @@ final class OutboxTest {
   }
 
   private void submits(Transaction transaction, ReplyTo<Report.OfSubmission> replyTo) {
-    outbox.onSubmitted(new Input.Submitted(transaction, replyTo), START, out);
+    outbox.intake().onSubmitted(new Input.Submitted(transaction, replyTo), START, out);
   }
 
   private void saved(Transaction transaction, long sequence, boolean fresh) {
@@ -110,7 +110,7 @@ final class OutboxTest {
     submits(t, FIRST);
     submits(t, SECOND);
     written();
-    outbox.onNotSaved(t.id(), Report.Refusal.STORAGE_ERROR, "disk full", START, out);
+    outbox.intake().onNotSaved(t.id(), Report.Refusal.STORAGE_ERROR, "disk full", START, out);
     List<Effect> written = written();
     assertThat(refusal(FIRST, written)).isEqualTo(Report.Refusal.STORAGE_ERROR);
     assertThat(refusal(SECOND, written)).isEqualTo(Report.Refusal.STORAGE_ERROR);
@@ -190,8 +190,10 @@ final class OutboxTest {
   void reportsStoreRefusalAsFullQueue() {
     submits(t, FIRST);
     written();
-    outbox.onNotSaved(
-        t.id(), Report.Refusal.QUEUE_FULL, "16384 changes wait for the disk", START, out);
+    outbox
+        .intake()
+        .onNotSaved(
+            t.id(), Report.Refusal.QUEUE_FULL, "16384 changes wait for the disk", START, out);
     assertThat(refusal(FIRST, written())).isEqualTo(Report.Refusal.QUEUE_FULL);
     submits(t, SECOND);
     assertThat(only(Effect.Save.class, written())).hasSize(1);

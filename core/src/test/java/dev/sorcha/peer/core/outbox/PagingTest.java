@@ -154,7 +154,7 @@ final class PagingTest {
 
   private void submitAs(String application, Transaction body) {
     var submitted = new Input.Submitted(body, application, false, OutboxBench.CALLER);
-    bench.act(out -> bench.outbox.onSubmitted(submitted, bench.now, out));
+    bench.act(out -> bench.outbox.intake().onSubmitted(submitted, bench.now, out));
   }
 
   @Test

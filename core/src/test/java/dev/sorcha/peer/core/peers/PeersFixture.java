@@ -269,7 +269,7 @@ final class PeersFixture {
       case Timer.RefreshDue() -> directory.checks().onRefreshDue(now, out);
       case Timer.FeelerDue() -> directory.onFeelerDue(now, out);
       case Timer.DepartedDue() -> directory.checks().onDepartedDue(now, out);
-      case Timer.NewsDue() -> directory.onNewsDue(now, out);
+      case Timer.NewsDue() -> directory.lists().onNewsDue(now, out);
       case Timer.PeersSaveDue() -> directory.save(List.of(), out);
       case Timer.BootstrapDue() -> directory.onBootstrapDue(any -> false, now, out);
       default -> {}

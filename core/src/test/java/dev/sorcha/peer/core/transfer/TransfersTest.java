@@ -328,7 +328,7 @@ final class TransfersTest {
     assertThat(announced(A, body)).isFalse();
     assertThat(announced(B, body)).isTrue();
     then(out -> transfers.onPeerDown(A, out));
-    assertThat(transfers.size()).isEqualTo(1);
+    assertThat(transfers.usage().used()).isEqualTo(1);
   }
 
   @Test
@@ -416,7 +416,7 @@ final class TransfersTest {
     sends(A, 0, Pieces.of(body, 0));
     now = now.plus(TransferConfig.DEFAULT.resumeTimeout());
     passes(Duration.ofSeconds(2));
-    assertThat(transfers.size()).isZero();
+    assertThat(transfers.usage().used()).isZero();
     assertThat(only(Effect.Save.class, written))
         .contains(new Effect.Save(new Change.Large.Unstage(body.id())));
   }
@@ -428,7 +428,7 @@ final class TransfersTest {
     then(out ->
         assertThat(transfers.onAccepted(body.id(), out).orElseThrow().informed())
             .containsExactly(A));
-    assertThat(transfers.size()).isZero();
+    assertThat(transfers.usage().used()).isZero();
   }
 
   private void begins(PeerId from) {

@@ -17,6 +17,7 @@ import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.node.config.NodeSettings;
@@ -313,7 +314,7 @@ public final class Engine {
   /** Derives the store's limits from the settings. */
   public static StoreConfig storeConfig(NodeSettings settings) {
     RetentionSettings retention = settings.retention();
-    Duration ownAge = longer(retention.ownAge(), settings.cacheTtl());
+    Duration ownAge = Times.longer(retention.ownAge(), settings.cacheTtl());
     StoreConfig limited =
         StoreConfig.DEFAULT.with(it ->
             it.peers(
@@ -355,10 +356,6 @@ public final class Engine {
 
   /** Returns the age up to which an archive node offers transactions like all other nodes. */
   private Duration recent() {
-    return longer(settings.retention().ownAge(), settings.cacheTtl());
-  }
-
-  private static Duration longer(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? other : one;
+    return Times.longer(settings.retention().ownAge(), settings.cacheTtl());
   }
 }

@@ -437,33 +437,17 @@ final class SimStore {
 
   private static StoredState.OutboxRow tried(
       StoredState.OutboxRow row, Change.Attempted attempted) {
-    return new StoredState.OutboxRow(
-        row.id(),
-        row.sizeBytes(),
-        row.sequence(),
-        row.acceptedAt(),
-        attempted.attempts(),
-        Optional.of(attempted.first()),
-        Optional.of(attempted.next()),
-        attempted.reason(),
-        row.retried(),
-        row.holders());
+    return row.with(it ->
+        it.attempts(attempted.attempts())
+            .firstAttempt(Optional.of(attempted.first()))
+            .nextAttempt(Optional.of(attempted.next()))
+            .lastReason(attempted.reason()));
   }
 
   private static StoredState.OutboxRow held(StoredState.OutboxRow row, List<Holder> more) {
     List<Holder> holders = new ArrayList<>(row.holders());
     holders.addAll(more);
-    return new StoredState.OutboxRow(
-        row.id(),
-        row.sizeBytes(),
-        row.sequence(),
-        row.acceptedAt(),
-        row.attempts(),
-        row.firstAttempt(),
-        row.nextAttempt(),
-        row.lastReason(),
-        row.retried(),
-        holders);
+    return row.withHolders(holders);
   }
 
   /** Rows of a full table and of all departed peers. */

@@ -101,6 +101,7 @@ final class CustodyWaitTest {
             List.of(transaction),
             "",
             copies,
+            false,
             Duration.ofSeconds(10),
             false,
             network.replies().ask(origin)));

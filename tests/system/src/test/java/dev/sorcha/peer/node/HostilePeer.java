@@ -218,7 +218,9 @@ final class HostilePeer implements AutoCloseable {
     switch (input) {
       case Input.LinkUp(var link, var peer, var host, var direction, var at, _) -> {
         // Nothing may precede the hello.
-        send(link, new Frame.Hello(script.claims(id), "hostile", true));
+        send(
+            link,
+            new Frame.Hello(script.claims(id), "hostile", true, false, false, false, false, false));
         send(link, new Frame.Credit(true, Frame.MAX_CREDIT));
         links.put(link, at);
         nodes.add(peer);

@@ -31,7 +31,8 @@ final class MemberList {
     for (int i = 1; i < members; i++) {
       PeerId id = id(i);
       String name = "site-" + i;
-      claims.add(new Claim.Invitation(id.hex(), name, false, 1, now, now, "test"));
+      claims.add(
+          new Claim.Invitation(id.hex(), name, false, 1, now, now, "test", Optional.empty()));
       claims.add(
           new Claim.Admission(
               id, id, name, false, now, "test", id.hex(), Optional.empty(), now.plus(LIFETIME)));

@@ -287,7 +287,8 @@ public final class ApiTestNode implements AutoCloseable {
             Optional.empty(),
             List.of(),
             List.of(),
-            StoredState.History.NONE));
+            StoredState.History.NONE,
+            List.of()));
   }
 
   /** Sets the known peers. */

@@ -133,7 +133,7 @@ public final class ScriptedCore implements AutoCloseable {
         copies.add(
             mailbox.ask(to ->
                 new Input.CopiesAsked(
-                    it.id(), batch.copies(), batch.strict(), batch.copyTimeout(), to)));
+                    it.id(), batch.copies(), batch.strict(), batch.copyTimeout(), to, "")));
       }
     }
     var _ =

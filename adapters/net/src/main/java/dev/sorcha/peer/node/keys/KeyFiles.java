@@ -123,13 +123,14 @@ public final class KeyFiles {
       chain.add(last);
       next =
           all.stream()
-              .filter(one -> !chain.contains(one) && !signed(one, one) && signed(one, last))
+              .filter(one -> !chain.contains(one) && !hasSigned(one, one) && hasSigned(one, last))
               .findFirst();
     }
     return chain;
   }
 
-  private static boolean signed(X509Certificate issuer, X509Certificate certificate) {
+  /** Returns whether a certificate names an issuer, and the key of that issuer has signed it. */
+  public static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
     if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
       return false;
     }

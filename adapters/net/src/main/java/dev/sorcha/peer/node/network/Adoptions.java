@@ -4,10 +4,10 @@ import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Member;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.authority.Authority;
 import dev.sorcha.peer.node.network.authority.MemberIds;
-import dev.sorcha.peer.node.network.authority.RootCertificates;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -60,12 +60,12 @@ final class Adoptions {
   /** Whether the key of a certificate is or was a member's. */
   boolean isKnown(X509Certificate certificate) {
     return state.roster().admissionOf(PeerIds.of(certificate)).isPresent()
-        || RootCertificates.hasSigned(state.root(), certificate);
+        || KeyFiles.hasSigned(state.root(), certificate);
   }
 
   /** The admission that a certificate implies; empty unless it is one of this network. */
   Optional<Claim.Admission> impliedBy(X509Certificate certificate) {
-    if (!RootCertificates.hasSigned(state.root(), certificate)) {
+    if (!KeyFiles.hasSigned(state.root(), certificate)) {
       return Optional.empty();
     }
     Member member;

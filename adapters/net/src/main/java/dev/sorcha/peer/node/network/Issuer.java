@@ -149,7 +149,15 @@ public final class Issuer {
     }
   }
 
-  synchronized void takeOver(byte[] keyFile, char[] passphrase, List<PeerAddress> addresses)
+  /**
+   * Makes this node the authority. A key that is not the network's changes nothing.
+   *
+   * @param keyFile the content of {@code ca.key}, which is stored as it is; empty if that file is
+   *     in place
+   * @param passphrase decrypts the key until the node stops; empty to use the node's own
+   * @param addresses where members can reach this node
+   */
+  public synchronized void takeOver(byte[] keyFile, char[] passphrase, List<PeerAddress> addresses)
       throws IOException, RefusedException {
     requireNotRemoved();
     if (state.isLeaf()) {
@@ -375,7 +383,8 @@ public final class Issuer {
             hash,
             known.flatMap(Claim.Admission::replaces),
             signer.now(),
-            requestId);
+            requestId,
+            Optional.empty());
     Optional<LeafRights> leaf = invitation.terms().leaf();
     if (leaf.isPresent()) {
       admission = admission.asLeaf(LeafRules.forName(leaf.get(), admission.name()));

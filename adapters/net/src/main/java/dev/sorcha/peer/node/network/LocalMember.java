@@ -187,19 +187,6 @@ public final class LocalMember {
     }
   }
 
-  /**
-   * Makes this node the authority. A key that is not the network's changes nothing.
-   *
-   * @param keyFile the content of {@code ca.key}, which is stored as it is; empty if that file is
-   *     in place
-   * @param passphrase decrypts the key until the node stops; empty to use the node's own
-   * @param addresses where members can reach this node
-   */
-  public void takeOver(byte[] keyFile, char[] passphrase, List<PeerAddress> addresses)
-      throws IOException, RefusedException {
-    issuer.takeOver(keyFile, passphrase, addresses);
-  }
-
   /** Tells a member, whose certificate may have expired, which node is the authority. */
   public AuthorityLocation locate(X509Certificate shown) throws RefusedException {
     Roster roster = state.roster();

@@ -79,7 +79,8 @@ final class Register {
               1,
               one.created(),
               one.until(),
-              one.by()));
+              one.by(),
+              Optional.empty()));
     }
     for (Entry entry : content.members()) {
       PeerId key = new PeerId(entry.id());

@@ -3,12 +3,12 @@ package dev.sorcha.peer.node.network;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.Issuer.Issued;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.authority.Authority;
 import dev.sorcha.peer.node.network.authority.MemberCertificate;
-import dev.sorcha.peer.node.network.authority.RootCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -76,8 +76,7 @@ final class Renewer {
     // An earlier release may have stored a certificate from a wrong key, or a key change was cut
     // off.
     this.urgent =
-        !RootCertificates.hasSigned(state.root(), state.certificate())
-            || NextKey.isDrafted(dataDir);
+        !KeyFiles.hasSigned(state.root(), state.certificate()) || NextKey.isDrafted(dataDir);
   }
 
   /** Why the last renewal failed, or empty. */
@@ -281,7 +280,7 @@ final class Renewer {
   private Issued verified(Issued issued, PublicKey key) throws IOException {
     X509Certificate certificate = issued.certificate();
     String network = state.about().name();
-    if (!RootCertificates.hasSigned(state.root(), certificate)) {
+    if (!KeyFiles.hasSigned(state.root(), certificate)) {
       throw new IOException(
           "the new certificate is not signed with the key of network '%s': give the authority the right ca.key"
               .formatted(network));

@@ -75,6 +75,7 @@ record ReplacementRules(Roster roster) {
         terms.secretHash(),
         realKeys(member).max(Comparator.comparingInt(roster::generationOf)),
         now,
-        requestId);
+        requestId,
+        Optional.empty());
   }
 }

@@ -93,7 +93,7 @@ final class TakeOverTest {
     Node lab = first.admit("lab");
     assertThatThrownBy(() -> lab.takeOver(key())).hasMessageContaining("SORCHA_PEER_CA_PASSPHRASE");
 
-    lab.member.takeOver(key(), "secret".toCharArray(), List.of(lab.address));
+    lab.member.issuer().takeOver(key(), "secret".toCharArray(), List.of(lab.address));
 
     lab.admit("new");
     assertThat(lab.file("ca.key")).hasBinaryContent(key());

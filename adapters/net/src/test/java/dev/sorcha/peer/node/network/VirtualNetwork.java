@@ -224,7 +224,7 @@ final class VirtualNetwork {
     }
 
     void takeOver(byte[] keyFile) throws IOException, RefusedException {
-      member.takeOver(keyFile, NO_PASSPHRASE, List.of(address));
+      member.issuer().takeOver(keyFile, NO_PASSPHRASE, List.of(address));
     }
 
     /** Whether this node's rules of trust let the holder of a certificate connect. */

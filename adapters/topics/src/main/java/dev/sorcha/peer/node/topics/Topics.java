@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.MessageCounts;
@@ -19,7 +20,6 @@ import dev.sorcha.peer.node.topics.context.MessageCounter;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
-import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import dev.sorcha.peer.node.topics.index.EnvelopeCount;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.IndexFile;
@@ -125,7 +125,7 @@ public final class Topics implements AutoCloseable {
    */
   public CompletableFuture<PublishResult> publish(
       String topic, MessageBatch batch, boolean isUrgent, RequestChain chain) {
-    return publisher.publish(TopicLimits.requireTopic(topic), batch, isUrgent, chain);
+    return publisher.publish(TopicPatterns.requireTopic(topic), batch, isUrgent, chain);
   }
 
   /**
@@ -135,7 +135,7 @@ public final class Topics implements AutoCloseable {
    */
   public List<CompletableFuture<PublishResult>> publishAll(
       String topic, List<MessageBatch> batches, boolean isUrgent) {
-    return publisher.publishAll(TopicLimits.requireTopic(topic), batches, isUrgent);
+    return publisher.publishAll(TopicPatterns.requireTopic(topic), batches, isUrgent);
   }
 
   /**

@@ -40,7 +40,7 @@ final class TokenListCommand extends Subcommand {
                           "tokens/v1",
                           "tokens",
                           tokens.stream()
-                              .map(grant -> new Row(grant.name(), rights(grant)))
+                              .map(grant -> new Row(grant.name(), grant.words()))
                               .toList())));
       case TABLE -> {
         if (tokens.isEmpty()) {
@@ -49,15 +49,11 @@ final class TokenListCommand extends Subcommand {
           Formats.table(
                   List.of("NAME", "RIGHTS"),
                   tokens,
-                  grant -> List.of(grant.name(), String.join(",", rights(grant))))
+                  grant -> List.of(grant.name(), String.join(",", grant.words())))
               .forEach(console()::print);
         }
       }
     }
     return ExitCode.OK;
-  }
-
-  private static List<String> rights(Grant grant) {
-    return grant.words();
   }
 }

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.cli.topics;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
@@ -162,7 +163,7 @@ public final class PublishCommand extends NodeCommand {
     checkInput();
     Map<String, String> parsedHeaders;
     try {
-      TopicLimits.requireTopic(topic);
+      TopicPatterns.requireTopic(topic);
       checkKey();
       parsedHeaders = parseHeaders();
     } catch (IllegalArgumentException invalid) {

@@ -267,11 +267,6 @@ public final class LogReader implements NeighbourLogs {
         .map(it -> it.position(now));
   }
 
-  /** A hint has brought a transaction that a log may list after a backlog of any length. */
-  public void onFetchedAhead(Instant now) {
-    state.backlogs().onFetchedAhead(now);
-  }
-
   @Override
   public boolean leavesClaimsToRead(PeerId peer, Instant now) {
     return state.memory().beginsWithBacklog()
@@ -365,7 +360,7 @@ public final class LogReader implements NeighbourLogs {
   public void onPageChecked(Input.MissingFound found, long through, Instant now, Effects out) {
     Optional<LogRead> read = readOf(found.peer());
     if (read.isPresent() && found.hasFailed()) {
-      LogSource source = Objects.requireNonNull(sources.get(found.peer()));
+      LogSource source = source(found.peer());
       source.onSaveFailed(now);
       end(source, "the store cannot be read", now, out);
     } else {

@@ -9,7 +9,6 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.NodeEvent;
-import dev.sorcha.peer.core.boundary.PieceFor;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
@@ -22,7 +21,6 @@ import dev.sorcha.peer.core.gossip.LargeAnnouncement;
 import dev.sorcha.peer.core.history.serving.LogServer;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.Chunk;
-import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.TxId;
@@ -38,10 +36,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
  * Handles bodies above {@link Frame#MAX_WHOLE}. They are announced like all others, but fetched and
@@ -101,6 +96,10 @@ public final class LargeBodies {
     };
   }
 
+  public Transfers transfers() {
+    return transfers;
+  }
+
   public ChunkServer server() {
     return server;
   }
@@ -118,10 +117,6 @@ public final class LargeBodies {
   public void onTransportChanged(PeerId peer, Effects out) {
     transfers.onTransportChanged(peer);
     server.onPeerDown(peer, out);
-  }
-
-  public void onDuplicateGone(PeerId peer, Effects out) {
-    transfers.onDuplicateGone(peer, out);
   }
 
   public void onBatchEnded(Instant now, Effects out) {
@@ -159,10 +154,6 @@ public final class LargeBodies {
     return true;
   }
 
-  public void onDue(Instant now, Effects out) {
-    transfers.onDue(now, out);
-  }
-
   /** Returns provable faults of peers. */
   public List<Transfers.Fault> onFrame(
       PeerId from, Frame.Large frame, LogServer log, Instant now, Effects out) {
@@ -188,17 +179,6 @@ public final class LargeBodies {
         || gossip.holdings().mayHaveOnDisk(id);
   }
 
-  /** Returns provable faults of peers. */
-  public List<Transfers.Fault> onPart(
-      PeerId from,
-      Request.OfChunks request,
-      int chunkIndex,
-      Chunk chunk,
-      Instant now,
-      Effects out) {
-    return transfers.onPart(from, request, chunkIndex, chunk, now, out);
-  }
-
   public void onCallFailed(
       PeerId from, Request.OfChunks request, Failure failure, Instant now, Effects out) {
     if (request instanceof Request.GetPart && failure.kind() == Failure.Kind.UNIMPLEMENTED) {
@@ -212,21 +192,6 @@ public final class LargeBodies {
   public void onNoPart(PeerId from, Request.OfChunks request, Instant now, Effects out) {
     transfers.onCallFailed(from, request, "not there", now, out);
     gossip.refetches().onRefused(from, request.id());
-  }
-
-  public void onPostponed(
-      PeerId from, Request.OfChunks request, Duration wait, Instant now, Effects out) {
-    transfers.onPostponed(from, request, wait, now, out);
-  }
-
-  /** Visits the peers from which a body is being fetched. */
-  public void forEachSource(TxId id, BiConsumer<PeerId, Announcement> action) {
-    transfers.forEachSource(id, action);
-  }
-
-  /** Whether this node waits for chunks of the body from this peer. */
-  public boolean isAsked(PeerId peer, TxId id) {
-    return transfers.isAsked(peer, id);
   }
 
   public void onAsked(
@@ -248,24 +213,12 @@ public final class LargeBodies {
         from, ask.id(), ask.chunkIndexes(), gossip.holdings().serves(ask.id()), out);
   }
 
-  public void onContentsLoaded(TxId id, Optional<Manifest> manifest, PieceFor reader, Effects out) {
-    server.onContentsLoaded(id, manifest, reader, out);
-  }
-
   /** Returns whether this was the last chunk of its body. */
   public boolean onChunkLoaded(Input.ChunkLoaded loaded, Effects out) {
     server.onChunkLoaded(
         loaded.id(), loaded.chunkIndex(), loaded.sizeBytes(), loaded.chunk(), loaded.reader(), out);
     return loaded.chunk().isPresent()
         && loaded.chunkIndex() + 1 == Chunk.countOf(loaded.sizeBytes());
-  }
-
-  public void onLinkGone(PeerId peer, Effects out) {
-    server.onLinkGone(peer, out);
-  }
-
-  public void onChunkLeft(PeerId peer, Effects out) {
-    server.onChunkLeft(peer, out);
   }
 
   public void onStaged(
@@ -323,31 +276,5 @@ public final class LargeBodies {
 
   void onImportEnded(TxId id) {
     imported.remove(id);
-  }
-
-  public Optional<Report.Arriving> arriving(TxId id) {
-    return transfers.arriving(id);
-  }
-
-  /** Whether a peer is asked for the body, or will be after a pause. */
-  public boolean hasSource(TxId id) {
-    return transfers.hasSource(id);
-  }
-
-  public boolean isExpected(PeerId from, TxId id) {
-    return transfers.isExpected(from, id);
-  }
-
-  /** See {@link Transfers#isArrivingFrom}. */
-  public boolean isArrivingFrom(Predicate<PeerId> which, Instant before) {
-    return transfers.isArrivingFrom(which, before);
-  }
-
-  public boolean isAnyArriving() {
-    return transfers.isAnyArriving();
-  }
-
-  public Map<PeerId, Long> sentOf(TxId id) {
-    return server.sentOf(id);
   }
 }

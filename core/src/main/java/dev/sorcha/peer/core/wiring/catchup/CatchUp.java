@@ -347,7 +347,8 @@ public final class CatchUp {
    * answer settles a hole while a member is still sending a large body that it had announced.
    */
   public void onInquiryAsked(Input.InquiryAsked asked, Instant now, Effects out) {
-    recovery.onInquiryAsked(asked, () -> large.isArrivingFrom(this::isFullMember, now), now, out);
+    recovery.onInquiryAsked(
+        asked, () -> large.transfers().isArrivingFrom(this::isFullMember, now), now, out);
   }
 
   private boolean isFullMember(PeerId peer) {
@@ -378,7 +379,7 @@ public final class CatchUp {
     Instant before = now.minus(TICK);
     return reader.progress().hasBacklog()
         || reader.isSuspended()
-        || large.isAnyArriving()
+        || large.transfers().isAnyArriving()
         || reader.isFetchingFromMember(before)
         || gossip.pulls().isFetchingFrom(this::isFullMember, before);
   }

@@ -111,7 +111,7 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   }
 
   void onTick(Instant now, Effects out) {
-    questions.onTick(out);
+    questions.handOver(out);
     comparisons.onTick(now, out);
     if (inquiries.mayAskMembers()) {
       comparisons

@@ -163,13 +163,13 @@ final class LogReading implements LogReader.Local {
     return gossip.holdings().isSaving(what.id())
         || gossip.pulls().isPendingAtNonLeaf(what.id())
         || isHinted.test(what.id())
-        || (what.sizeBytes() > Frame.MAX_WHOLE && large.isExpected(from, what.id()));
+        || (what.sizeBytes() > Frame.MAX_WHOLE && large.transfers().isExpected(from, what.id()));
   }
 
   @Override
   public long arrivedBytes(Announcement what) {
     return what.sizeBytes() > Frame.MAX_WHOLE
-        ? large.arriving(what.id()).map(Report.Arriving::bytes).orElse(0L)
+        ? large.transfers().arriving(what.id()).map(Report.Arriving::bytes).orElse(0L)
         : 0;
   }
 

@@ -75,7 +75,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
     // does.
     if (config.membership().isLeaf()
         || (!hints.forCustody().isEmpty() && members.isPresent(from) && !members.isLeaf(from))) {
-      logs.onFetchedAhead(now);
+      state.backlogs().onFetchedAhead(now);
     }
     reader.onHints(from, hints, now);
   }

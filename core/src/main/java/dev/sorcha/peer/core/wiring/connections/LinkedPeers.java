@@ -128,13 +128,13 @@ public final class LinkedPeers {
     boolean wasUsable = links.streams().speaksOurs(link);
     LinkOutcome outcome = links.onLinkDown(link, now, out);
     // Whatever this releases must go to a link that remains.
-    peer.ifPresent(id -> lifecycle.onLinkGone(id, out));
+    peer.ifPresent(id -> lifecycle.transactions().onLinkGone(id, out));
     if (outcome == LinkOutcome.DOWN) {
       peer.ifPresent(id -> lifecycle.onDown(id, reason, now, out));
     } else if (outcome == LinkOutcome.RENEWED) {
       peer.ifPresent(id -> lifecycle.onRenewed(id, now, out));
     } else if (wasUsable) {
-      peer.ifPresent(id -> lifecycle.onDuplicateGone(id, out));
+      peer.ifPresent(id -> lifecycle.transactions().onDuplicateGone(id, out));
     }
     peer.ifPresent(dialling::rememberTransport);
     dialling.reconsider();
@@ -282,7 +282,7 @@ public final class LinkedPeers {
     switch (outcome) {
       case UNCHANGED -> {}
       case UP -> lifecycle.onUp(peer.get(), now, out);
-      case REROUTED -> lifecycle.onRerouted(peer.get(), true, out);
+      case REROUTED -> lifecycle.transactions().onRerouted(peer.get(), true, out);
       case RENEWED -> lifecycle.onRenewed(peer.get(), now, out);
       case DOWN -> lifecycle.onDown(peer.get(), "link closed", now, out);
       case FULL -> {

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.core.wiring.connections;
 
-import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Caller;
 import dev.sorcha.peer.core.boundary.CloseReason;
 import dev.sorcha.peer.core.boundary.Effects;
@@ -57,6 +56,10 @@ public final class PeerLifecycle implements MembershipControl.Connections {
     this.dialling = dialling;
   }
 
+  TransactionPeers transactions() {
+    return transactions;
+  }
+
   void onUp(PeerId peer, Instant now, Effects out) {
     // Polling peers accept lists of announcements, too.
     transactions.onUp(peer, !(links.route(peer) instanceof Router.Route.Unary));
@@ -82,30 +85,10 @@ public final class PeerLifecycle implements MembershipControl.Connections {
     }
   }
 
-  /** A reachable peer has changed its transport. */
-  void onRerouted(PeerId peer, boolean streams, Effects out) {
-    transactions.onRerouted(peer, streams, out);
-  }
-
   /** A peer reconnected before the loss of its old link was noticed. */
   void onRenewed(PeerId peer, Instant now, Effects out) {
     transactions.onRenewed(peer, now, out);
     onOurs(peer, now, out);
-  }
-
-  /** One of the links to a peer ended. */
-  void onLinkGone(PeerId peer, Effects out) {
-    transactions.onLinkGone(peer, out);
-  }
-
-  /** One of two links to a peer has closed, and may have had responses on their way. */
-  void onDuplicateGone(PeerId peer, Effects out) {
-    transactions.onDuplicateGone(peer, out);
-  }
-
-  /** Recent transactions to announce to a peer that has just become reachable. */
-  List<Announcement> recent() {
-    return transactions.recent();
   }
 
   void onDown(PeerId peer, String reason, Instant now, Effects out) {

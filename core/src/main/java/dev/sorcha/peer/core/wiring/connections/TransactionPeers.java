@@ -67,6 +67,7 @@ public final class TransactionPeers {
     catchUp.onOurs(peer, now, out);
   }
 
+  /** A reachable peer has changed its transport. */
   void onRerouted(PeerId peer, boolean streams, Effects out) {
     updateRefetches(peer);
     gossip.onTransportChanged(peer, streams);
@@ -82,13 +83,15 @@ public final class TransactionPeers {
     onUp(peer, true);
   }
 
+  /** One of the links to a peer ended. */
   void onLinkGone(PeerId peer, Effects out) {
-    large.onLinkGone(peer, out);
+    large.server().onLinkGone(peer, out);
     catchUp.onLinkGone(peer, out);
   }
 
+  /** One of two links to a peer has closed, and may have had responses on their way. */
   void onDuplicateGone(PeerId peer, Effects out) {
-    large.onDuplicateGone(peer, out);
+    large.transfers().onDuplicateGone(peer, out);
   }
 
   void onDown(PeerId peer, Instant now, Effects out) {

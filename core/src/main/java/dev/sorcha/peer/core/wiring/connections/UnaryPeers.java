@@ -93,7 +93,7 @@ public final class UnaryPeers {
     if (outcome == LinkOutcome.UP) {
       lifecycle.onUp(peer, now, out);
     } else if (outcome == LinkOutcome.REROUTED) {
-      lifecycle.onRerouted(peer, false, out);
+      lifecycle.transactions().onRerouted(peer, false, out);
     } else if (links.route(peer) instanceof Router.Route.None) {
       // All slots for unary peers are taken.
       directory.onTurnedAway(peer, now, out);
@@ -147,7 +147,7 @@ public final class UnaryPeers {
       lifecycle.onUp(from.id(), now, out);
     } else if (outcome != LinkOutcome.FULL && poll.after() == 0) {
       // The peer may have lost a stream a moment ago, and with it requests for bodies.
-      links.pollQueues().tell(from.id(), lifecycle.recent(), out);
+      links.pollQueues().tell(from.id(), lifecycle.transactions().recent(), out);
     }
   }
 

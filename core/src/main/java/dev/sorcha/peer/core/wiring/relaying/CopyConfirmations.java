@@ -102,7 +102,7 @@ public final class CopyConfirmations {
       return CopyStates.State.STORED;
     }
     return !gossip.acks().mayConfirm(id)
-            || large.arriving(id).isPresent()
+            || large.transfers().arriving(id).isPresent()
             || reader.progress().hasBacklog()
         ? CopyStates.State.ARRIVING
         : CopyStates.State.MISSING;

@@ -240,7 +240,7 @@ public final class IncomingTransactions {
 
           @Override
           public boolean isFetching(TxId id) {
-            return gossip.isFetching(id) || large.hasSource(id);
+            return gossip.isFetching(id) || large.transfers().hasSource(id);
           }
 
           @Override
@@ -290,7 +290,7 @@ public final class IncomingTransactions {
       Chunk chunk,
       Instant now,
       Effects out) {
-    blame(large.onPart(from, request, chunkIndex, chunk, now, out), now, out);
+    blame(large.transfers().onPart(from, request, chunkIndex, chunk, now, out), now, out);
   }
 
   public void onHistory(PeerId from, Frame.History frame, Instant now, Effects out) {

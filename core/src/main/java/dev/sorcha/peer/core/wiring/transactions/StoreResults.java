@@ -118,7 +118,7 @@ public final class StoreResults {
       case Change.Large.Accept(var id, var size, var stage, _) ->
           submissions.onNotSaved(id, code, detail, now, out);
       case Change.Large.Stage stage -> {
-        large.forEachSource(stage.id(), unsaved::onNotSaved);
+        large.transfers().forEachSource(stage.id(), unsaved::onNotSaved);
         large.onSaveFailed(stage.id(), detail, out);
         catchUp.reader().onSaveFailed(stage.id(), detail, now, out);
       }
@@ -177,7 +177,7 @@ public final class StoreResults {
   }
 
   public void onContentsLoaded(Input.ContentsLoaded loaded, Instant now, Effects out) {
-    large.onContentsLoaded(loaded.id(), loaded.manifest(), loaded.reader(), out);
+    large.server().onContentsLoaded(loaded.id(), loaded.manifest(), loaded.reader(), out);
     if (loaded.manifest().isEmpty()) {
       catchUp.reconcile().onPruned(loaded.id());
       outbox.custody().onDamaged(loaded.id(), now, out);

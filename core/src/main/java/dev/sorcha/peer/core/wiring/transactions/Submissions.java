@@ -73,18 +73,18 @@ public final class Submissions {
     refusal(transaction.id(), transaction.size(), submitted.afterFsync(), now)
         .ifPresentOrElse(
             refused -> out.tell(submitted.replyTo(), refused),
-            () -> outbox.onSubmitted(submitted, now, out));
+            () -> outbox.intake().onSubmitted(submitted, now, out));
   }
 
   public void onSubmitted(Input.SubmittedStaged staged, Instant now, Effects out) {
     refusal(staged.id(), staged.sizeBytes(), false, now)
         .ifPresentOrElse(
             refused -> out.tell(staged.replyTo(), refused),
-            () -> outbox.onSubmitted(staged, now, out));
+            () -> outbox.intake().onSubmitted(staged, now, out));
   }
 
   public void onSubmitted(Input.SubmittedBatch batch, Instant now, Effects out) {
-    outbox.onSubmitted(batch, it -> refusal(it.id(), it.size(), false, now), now, out);
+    outbox.intake().onSubmitted(batch, it -> refusal(it.id(), it.size(), false, now), now, out);
   }
 
   /** Returns why this node cannot take a submission, however much room it has. */
@@ -123,13 +123,13 @@ public final class Submissions {
     }
     for (TxId id : ids) {
       if (!gossip.holdings().has(id)) {
-        outbox.onAppended(id, now, out).ifPresent(gossip.holdings()::onOwnAppended);
+        outbox.intake().onAppended(id, now, out).ifPresent(gossip.holdings()::onOwnAppended);
       }
     }
   }
 
   void onNotSaved(TxId id, Report.Refusal code, String detail, Instant now, Effects out) {
-    if (outbox.onNotSaved(id, code, detail, now, out)) {
+    if (outbox.intake().onNotSaved(id, code, detail, now, out)) {
       gossip.onSaveFailed(id, detail, out);
     }
   }
@@ -165,7 +165,9 @@ public final class Submissions {
   }
 
   private Report.TransactionStatus statusOf(TxId id, boolean held) {
-    return outbox.statusOf(id, held).with(large.arriving(id), large.sentOf(id));
+    return outbox
+        .statusOf(id, held)
+        .with(large.transfers().arriving(id), large.server().sentOf(id));
   }
 
   /** A subscriber may have rejected an entry while it was on disk. It is spread regardless. */
@@ -204,7 +206,7 @@ public final class Submissions {
       gossip.onPending(offer.what(), offer.wasDamaged());
       if (offer.first()) {
         List<PeerId> holders = outbox.custody().holders(offer.what().id());
-        gossip.onAwaited(offer.what().id(), offer.urged());
+        gossip.broadcast().onAwaited(offer.what().id(), offer.urged());
         gossip.broadcast().onOffered(offer.what(), holders, now, out);
         // Holders need no body, but their acks may count towards custody.
         tellAll(offer.what(), holders);

@@ -49,7 +49,8 @@ public final class UnaryTransactions {
   public Optional<Duration> mustWait(PeerId from, Request request, Instant now, Effects out) {
     boolean isAnswer =
         (request instanceof Request.Post post && requests.isAnswer(from, post.id()))
-            || (request instanceof Request.PostPart part && large.isAsked(from, part.id()));
+            || (request instanceof Request.PostPart part
+                && large.transfers().isAsked(from, part.id()));
     boolean isCounted = request instanceof Request.Stream stream && stream.isForGet();
     return isAnswer || isCounted ? Optional.empty() : senders.takeCall(from, request, now, out);
   }

@@ -221,7 +221,7 @@ public final class Joining {
   private boolean refresh(Invitation invitation, MembershipHandler.Membership renewed)
       throws IOException {
     PrivateNetwork present = network.orElseThrow();
-    if (!RootCertificates.hasSigned(present.authority(), renewed.certificate())) {
+    if (!KeyFiles.hasSigned(present.authority(), renewed.certificate())) {
       return false;
     }
     StatementStore statements = present.statements();
@@ -266,7 +266,7 @@ public final class Joining {
     }
     if (!response.network().equals(invitation.network())
         || !response.certificate().getPublicKey().equals(shown.certificate().getPublicKey())
-        || !RootCertificates.hasSigned(response.authority(), response.certificate())) {
+        || !KeyFiles.hasSigned(response.authority(), response.certificate())) {
       throw refused(
           "the inviting node returned an invalid certificate (check that its network/ca.key belongs"
               + " to its network/ca.crt)");

@@ -54,7 +54,7 @@ public final class Networks {
           network,
           identity.certificate().getPublicKey(),
           member,
-          addresses.stream().map(Networks::address).toList(),
+          addresses.stream().map(PeerAddress::parse).toList(),
           open,
           passphrase.toCharArray(),
           lifetime,
@@ -65,10 +65,6 @@ public final class Networks {
     } catch (IllegalArgumentException wrong) {
       throw new IOException("--address: " + wrong.getMessage(), wrong);
     }
-  }
-
-  private static PeerAddress address(String text) {
-    return PeerAddress.parse(text);
   }
 
   /** Makes the node accept only members. Returns the name of the network. */

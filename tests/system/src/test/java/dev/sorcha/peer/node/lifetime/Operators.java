@@ -152,7 +152,7 @@ final class Operators {
   }
 
   void takeOver(Member machine) throws IOException, RefusedException {
-    machine.node().member.takeOver(offlineKey, new char[0], List.of(machine.address()));
+    machine.node().member.issuer().takeOver(offlineKey, new char[0], List.of(machine.address()));
   }
 
   void destroy(Member machine) {

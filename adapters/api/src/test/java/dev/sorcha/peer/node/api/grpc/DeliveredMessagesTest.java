@@ -62,7 +62,8 @@ final class DeliveredMessagesTest {
   void bodyAboveTheLimitWaitsForAnother() throws Exception {
     Transaction film = Transaction.of(new byte[MIB << 20]);
     node.deliver(film.bytes());
-    Delivered row = new Delivered(1, film.id(), film.size(), 0, "", Optional.empty());
+    Delivered row =
+        new Delivered(1, film.id(), film.size(), 0, "", Optional.empty(), Optional.empty(), false);
     List<Thread> writers = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       writers.add(Thread.ofVirtual().start(() -> write(row)));

@@ -41,8 +41,10 @@ final class HttpDeliveriesTest {
 
   @Test
   void reportsOnlySentTransactionsAsHandedOver() throws Exception {
-    Delivered first = new Delivered(1, new TxId(0, 0, 0, 1), 1, 0, "", Optional.empty());
-    Delivered lost = new Delivered(2, new TxId(0, 0, 0, 2), 1, 0, "", Optional.empty());
+    Delivered first =
+        new Delivered(1, new TxId(0, 0, 0, 1), 1, 0, "", Optional.empty(), Optional.empty(), false);
+    Delivered lost =
+        new Delivered(2, new TxId(0, 0, 0, 2), 1, 0, "", Optional.empty(), Optional.empty(), false);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Worker worker = new Worker();
 

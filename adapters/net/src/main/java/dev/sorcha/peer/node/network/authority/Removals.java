@@ -78,11 +78,6 @@ public final class Removals {
     return damagedLines;
   }
 
-  /** The reason of a removal by which a member changes its key. */
-  public static String replacedBy(PeerId successor) {
-    return Removal.replacedBy(successor);
-  }
-
   /** Signs a removal. */
   public static Removal sign(
       PrivateKey key, String network, PeerId peer, String name, String reason, Instant at)
@@ -109,7 +104,7 @@ public final class Removals {
             network,
             unsigned.peer(),
             unsigned.name() + " " + reason,
-            replacedBy(presentAuthority),
+            Removal.replacedBy(presentAuthority),
             unsigned.at());
     return new Removal(unsigned.peer(), unsigned.name(), reason, text.at(), text.signed());
   }

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.network.authority;
 
 import dev.sorcha.peer.core.boundary.Claim;
+import dev.sorcha.peer.node.keys.KeyFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -65,25 +66,12 @@ public final class RootCertificates {
     return network;
   }
 
-  /** Returns whether the key of a root certificate has signed this certificate. */
-  public static boolean hasSigned(X509Certificate root, X509Certificate certificate) {
-    if (!certificate.getIssuerX500Principal().equals(root.getSubjectX500Principal())) {
-      return false;
-    }
-    try {
-      certificate.verify(root.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException other) {
-      return false;
-    }
-  }
-
   /** Returns whether a certificate is the same root with a later end. */
   public static boolean isRenewal(X509Certificate root, X509Certificate candidate) {
     return candidate.getNotAfter().toInstant().isAfter(root.getNotAfter().toInstant())
         && candidate.getPublicKey().equals(root.getPublicKey())
         && candidate.getSubjectX500Principal().equals(root.getSubjectX500Principal())
-        && hasSigned(root, candidate);
+        && KeyFiles.hasSigned(root, candidate);
   }
 
   /** Returns the claim that announces a renewed root certificate. */

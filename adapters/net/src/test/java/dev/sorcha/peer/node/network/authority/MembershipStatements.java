@@ -31,7 +31,8 @@ public final class MembershipStatements implements FuzzTarget {
       List.of(
           new Claim.Admission(
               KEY, MEMBER, "lab-2", true, TIME, "Zoë = admin", HASH, Optional.of(MEMBER), TIME),
-          new Claim.Invitation(HASH, "site", false, 5, TIME, TIME.plusSeconds(60), "admin"),
+          new Claim.Invitation(
+              HASH, "site", false, 5, TIME, TIME.plusSeconds(60), "admin", Optional.empty()),
           new Claim.Withdrawal(HASH, TIME, "admin"),
           new Claim.Authority(
               MEMBER,

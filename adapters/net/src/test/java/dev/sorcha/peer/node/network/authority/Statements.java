@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.network.authority;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.keys.OwnCertificate;
@@ -37,7 +38,7 @@ public final class Statements implements FuzzTarget {
   public List<byte[]> examples() throws Exception {
     return List.of(
         textOf("laptop stolen"),
-        textOf(Removals.replacedBy(MEMBER)),
+        textOf(Removal.replacedBy(MEMBER)),
         textOf(""),
         Removals.sign(key.getPrivate(), "other", MEMBER, "lab", "", Instant.EPOCH)
             .signed()

@@ -65,12 +65,12 @@ final class LinkCodecTest {
   static final List<Frame> FRAMES =
       List.of(
           new Frame.Hello(INFO, "test/1"),
-          new Frame.Hello(INFO, "test/1", true),
-          new Frame.Hello(INFO, "test/1", false, true, true),
+          new Frame.Hello(INFO, "test/1", true, false, false, false, false, false),
+          new Frame.Hello(INFO, "test/1", false, true, true, false, false, false),
           new Frame.History.AskStreams(
               1, List.of(new StreamMark(INFO.id(), "orders", -2, 1, 3, 4))),
           new Frame.History.StreamsPassed(1, List.of(0L, Long.MAX_VALUE)),
-          new Frame.Hello(INFO, "test/1", false, true, true, false, true),
+          new Frame.Hello(INFO, "test/1", false, true, true, false, true, false),
           new Frame.History.Compare(1, new Comparison.AskEnds("sales", -1)),
           new Frame.History.Compare(
               2,

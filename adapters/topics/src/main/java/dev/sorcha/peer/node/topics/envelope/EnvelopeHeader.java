@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.topics.envelope;
 
+import dev.sorcha.peer.core.model.TopicPatterns;
+
 /**
  * The place of an envelope among the messages of its origin. {@code envelope.proto} describes the
  * components.
@@ -18,7 +20,7 @@ public record EnvelopeHeader(
   public static final long MAX_NUMBER = 1L << 52;
 
   public EnvelopeHeader {
-    TopicLimits.requireTopic(topic);
+    TopicPatterns.requireTopic(topic);
     if (firstNumber < 1
         || firstNumber > MAX_NUMBER
         || followsNumber < 0

@@ -30,10 +30,6 @@ public final class TopicLimits {
 
   private TopicLimits() {}
 
-  public static String requireTopic(String topic) {
-    return TopicPatterns.requireTopic(topic);
-  }
-
   /**
    * Checks an idempotency key or the name of an application.
    *

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.api.service.publishing;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.Backend;
 import dev.sorcha.peer.node.api.service.ErrorCode;
@@ -60,7 +61,7 @@ public final class Publications {
    */
   public static String requireTopic(String topic) {
     try {
-      return TopicLimits.requireTopic(topic);
+      return TopicPatterns.requireTopic(topic);
     } catch (IllegalArgumentException invalid) {
       throw new ApiException(ErrorCode.BAD_TOPIC, Errors.messageOf(invalid));
     }

@@ -46,17 +46,6 @@ public record Delivered(
     this(sequence, id, sizeBytes, receivedAtMillis, fromPeer, gap, message, isRetry, false, 0);
   }
 
-  /** Creates the row of a transaction. */
-  public Delivered(
-      long sequence,
-      TxId id,
-      int sizeBytes,
-      long receivedAtMillis,
-      String fromPeer,
-      Optional<Gap> gap) {
-    this(sequence, id, sizeBytes, receivedAtMillis, fromPeer, gap, Optional.empty(), false);
-  }
-
   /** Returns the row of a message. */
   static Delivered of(IndexEntry entry, long position) {
     return new Delivered(
@@ -77,7 +66,9 @@ public record Delivered(
         row.sizeBytes(),
         row.receivedAt().toEpochMilli(),
         row.from().map(PeerId::hex).orElse(""),
-        gap);
+        gap,
+        Optional.empty(),
+        false);
   }
 
   public Delivered asOvertaken() {

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.api.service.reading;
 
+import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
-import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -34,7 +34,7 @@ public record TopicQuery(TopicFilter topics, String after, int limit) {
     try {
       return new TopicQuery(
           topics.isEmpty() ? TopicFilter.ALL : TopicFilter.parse(topics),
-          after.isEmpty() ? after : TopicLimits.requireTopic(after),
+          after.isEmpty() ? after : TopicPatterns.requireTopic(after),
           limit == 0 ? MAX_LIMIT : limit);
     } catch (IllegalArgumentException invalid) {
       throw new ApiException(ErrorCode.BAD_TOPIC, Errors.messageOf(invalid));
