@@ -191,6 +191,40 @@ final class NarrowExcusesTest {
   }
 
   @Test
+  void hubThatStoredAnEnvelopeWhileFarBehindMayRepeatItAtALeaf() {
+    assertThat(repeatAtALeaf(true).broken()).doesNotContainKey(Promise.OLD_IS_NEVER_NEW);
+  }
+
+  @Test
+  void hubThatKeptUpExcusesNoRepeatAtALeaf() {
+    assertBreaks(repeatAtALeaf(false), Promise.OLD_IS_NEVER_NEW, "and again");
+  }
+
+  private static Transcript repeatAtALeaf(boolean wasHubAway) {
+    return Script.runWithTopics(
+        FORGETFUL,
+        Messaging.Bug.NONE,
+        script -> {
+          Node sender = script.startWithRetention(8);
+          Node hub = script.startWithRetention(8);
+          // An envelope that stayed in the outbox would be excused for that reason.
+          script.startWithRetention(8);
+          Node leaf = script.startLeaf(sender);
+          if (wasHubAway) {
+            script.stop(hub);
+            script.pass(Script.EVICTION);
+          }
+          script.publish(sender, 60);
+          if (wasHubAway) {
+            script.restart(hub);
+          }
+          script.pass(Script.EXCHANGE);
+          script.publish(sender, 200);
+          repeat(script, leaf, script.envelopes().getFirst(), hub);
+        });
+  }
+
+  @Test
   void announcementThatNobodyServedIsAGap() {
     assertThat(reportMissed(true).broken()).isEmpty();
   }

@@ -47,6 +47,9 @@ final class RepeatCauses {
     return sender.flatMap(it ->
         whyPassedOn(it, node, earlier, now)
             .or(() ->
+                Optional.of(Cause.REPEATED_BY_A_LATE_RELAY)
+                    .filter(_ -> node.isLeaf && hasStoredWhileFarBehind(it, node, earlier)))
+            .or(() ->
                 Optional.of(Cause.REPEATED_BY_A_WRONG_CLOCK)
                     .filter(_ -> seemsRecent(it, node, earlier, now))));
   }
@@ -77,7 +80,7 @@ final class RepeatCauses {
     if (isSince(sender.history.reimportedAt, earlier) || hasStoredOnRequest(sender, earlier)) {
       return Optional.of(Cause.REPEATED_ON_REQUEST);
     }
-    if (isFarBehind(sender, other, earlier, now)) {
+    if (isFarBehind(sender, other, earlier, now - RELAY_TIME.toNanos())) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
     }
     return Optional.ofNullable(sender.history.takenForRecent.get(earlier.tracked))
@@ -115,9 +118,19 @@ final class RepeatCauses {
         || isSince(node.history.givenAt, earlier);
   }
 
+  /**
+   * A hub's index dates an envelope by its arrival, however long it then waits for its predecessors
+   * or for the leaf.
+   */
+  private boolean hasStoredWhileFarBehind(Node hub, Node leaf, NodeHistory.Entry earlier) {
+    NodeHistory.Entry atHub = hub.history.latest.get(earlier.tracked.id());
+    return atHub != null
+        && atHub.storedAt > earlier.storedAt + SPREAD_TIME.toNanos()
+        && isFarBehind(hub, leaf, earlier, atHub.storedAt - RELAY_TIME.toNanos());
+  }
+
   /** Whether the sender, when it made its offer, lacked much of what followed at another node. */
-  private boolean isFarBehind(Node sender, Node other, NodeHistory.Entry earlier, long now) {
-    long offeredAt = now - RELAY_TIME.toNanos();
+  private boolean isFarBehind(Node sender, Node other, NodeHistory.Entry earlier, long offeredAt) {
     return isFar(
         other.history.bySequence.tailMap(earlier.sequence).values().stream()
             .filter(it -> lacked(sender, it, offeredAt))
