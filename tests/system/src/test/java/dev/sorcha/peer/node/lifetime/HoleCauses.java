@@ -236,9 +236,40 @@ final class HoleCauses {
   boolean awaitsALostOrigin(SignedEnvelope envelope) {
     return !world.nodes.contains(envelope.origin())
         && !envelope.origin().isRemoved
-        && envelope.ancestors().anyMatch(it -> !isInTheLog(it) && !index.hasStanding(it))
+        && followsAHole(envelope)
         && world.nodes.stream()
             .noneMatch(it -> !it.isLeaf && world.messaging.indexOf(it).hasStanding(envelope));
+  }
+
+  /**
+   * Whether an envelope must wait here for the next one of its stream. A neighbour has passed on
+   * bytes that it had pruned before it lost its index, and no neighbour has delivered them since.
+   */
+  boolean awaitsAWitness(SignedEnvelope envelope) {
+    List<Node> neighbours = world.nodes.stream().filter(this::isLinkedTo).toList();
+    return followsAHole(envelope)
+        && !neighbours.contains(envelope.origin())
+        && neighbours.stream()
+            .anyMatch(it -> world.messaging.indexOf(it).holes.hasOnlyReturnedBytesOf(envelope))
+        && neighbours.stream()
+            .filter(it -> !it.isLeaf)
+            .map(world.messaging::indexOf)
+            .noneMatch(other ->
+                other
+                    .envelopes()
+                    .filter(other::hasStanding)
+                    .anyMatch(it -> it == envelope || it.follows(envelope)));
+  }
+
+  private boolean hasOnlyReturnedBytesOf(SignedEnvelope envelope) {
+    List<Holdings.Copy> copies = world.holdings.copies(node, envelope.tracked);
+    return copies.size() > 1
+        && copies.getFirst().endedAt < indexLostAt
+        && copies.stream().skip(1).allMatch(world.lossCauses::hasReturned);
+  }
+
+  private boolean followsAHole(SignedEnvelope envelope) {
+    return envelope.ancestors().anyMatch(it -> !isInTheLog(it) && !index.hasStanding(it));
   }
 
   private boolean heldSince(Node holder, SignedEnvelope envelope, long since) {

@@ -15,6 +15,8 @@ enum MessageExcuse {
   NO_ORIGIN_TO_ASK,
   /** It waits for an earlier one until an operator removes its origin, which is lost for good. */
   AWAITS_A_LOST_ORIGIN,
+  /** It waits for an earlier one, and the neighbour that had passed both has lost that index. */
+  AWAITS_A_WITNESS,
   /** The envelope was older than anything that the node asks its neighbours for. */
   TOO_OLD_TO_ASK_FOR,
   /** Only a leaf had the envelope, and it had lost the right to publish it. */

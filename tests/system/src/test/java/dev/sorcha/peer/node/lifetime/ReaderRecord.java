@@ -250,6 +250,9 @@ final class ReaderRecord {
     if (index.holes.awaitsALostOrigin(envelope) && !index.hasStanding(envelope)) {
       return Optional.of(MessageExcuse.AWAITS_A_LOST_ORIGIN);
     }
+    if (!index.hasStanding(envelope) && index.holes.awaitsAWitness(envelope)) {
+      return Optional.of(MessageExcuse.AWAITS_A_WITNESS);
+    }
     boolean isTold =
         world.holdings.copies(node, tracked).stream().anyMatch(it -> it.endedAt <= toldAt)
             || index.slotOf(envelope).filter(this::isInAGap).isPresent();
