@@ -163,14 +163,17 @@ final class ReaderRecord {
     }
   }
 
-  /** A rebuild need not tell a reader of a gap again, or of losses among what it has received. */
+  /**
+   * A rebuild need not tell a reader of a gap again, or of losses among what it has received. An
+   * envelope that the node has stored again is no loss, even while it waits for a position.
+   */
   private boolean isOldNews(Gap.Cause cause) {
     if (!cause.isCertain()) {
       return toldAt >= 0;
     }
     return owed()
         .filter(it -> node.history.hasStanding(it.tracked) && isSelectedAndLost(it))
-        .filter(it -> !index.hasStanding(it))
+        .filter(it -> !index.hasStanding(it) && !world.holdings.holds(node, it.tracked))
         .allMatch(it -> hasAll(it) || excuseForLacking(it).isPresent());
   }
 
