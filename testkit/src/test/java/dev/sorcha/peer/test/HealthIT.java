@@ -6,9 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
+import dev.sorcha.peer.support.ApiClient;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,13 +63,9 @@ final class HealthIT {
     }
   }
 
-  private static String readiness(TestNode node) throws IOException {
-    URL ready = node.peer().telemetry().orElseThrow().resolve("/readyz").toURL();
-    HttpURLConnection probe = (HttpURLConnection) ready.openConnection();
-    int status = probe.getResponseCode();
-    try (InputStream body = status == 200 ? probe.getInputStream() : probe.getErrorStream()) {
-      return status + " " + new String(body.readAllBytes(), UTF_8);
-    }
+  private static String readiness(TestNode node) throws Exception {
+    var probe = ApiClient.at(node.peer().telemetry().orElseThrow()).get("/readyz");
+    return probe.statusCode() + " " + probe.body();
   }
 
   @Test

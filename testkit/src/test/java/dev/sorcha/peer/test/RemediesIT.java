@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
+import dev.sorcha.peer.support.TcpRelay;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -126,66 +126,35 @@ final class RemediesIT {
   }
 
   /** A device on the route that ends TLS handshakes with an alert until it lets them pass. */
-  private static final class Firewall implements AutoCloseable {
+  private static final class Firewall extends TcpRelay {
 
     /** Alert "handshake failure" (RFC 8446, 6). */
     private static final byte[] ALERT = {21, 3, 3, 0, 2, 2, 40};
 
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final PeerAddress target;
     private final CountDownLatch refused = new CountDownLatch(1);
     private volatile boolean passes;
 
     Firewall(PeerAddress target) throws IOException {
       this.target = target;
-      Thread.ofVirtual().start(this::accept);
+      start();
     }
 
     PeerAddress address() {
-      return new PeerAddress("127.0.0.1", listener.getLocalPort());
+      return new PeerAddress("127.0.0.1", port());
     }
 
-    private void accept() {
-      while (!listener.isClosed()) {
-        try {
-          Socket near = listener.accept();
-          if (passes) {
-            Socket far = new Socket(target.host(), target.port());
-            Thread.ofVirtual().start(() -> copy(near, far));
-            Thread.ofVirtual().start(() -> copy(far, near));
-          } else {
-            Thread.ofVirtual().start(() -> refuse(near));
-          }
-        } catch (IOException closed) {
-          // The test has ended.
-        }
-      }
-    }
-
-    private void refuse(Socket near) {
-      try (near) {
+    @Override
+    protected void connect(Socket near, Socket far) throws IOException {
+      if (!passes) {
         near.getInputStream().read(new byte[16_384]);
         near.getOutputStream().write(ALERT);
         near.shutdownOutput();
         near.getInputStream().readAllBytes();
         refused.countDown();
-      } catch (IOException gone) {
-        // The node has closed the connection.
+        throw new IOException("the handshake is refused");
       }
-    }
-
-    private static void copy(Socket from, Socket to) {
-      try (from;
-          to) {
-        from.getInputStream().transferTo(to.getOutputStream());
-      } catch (IOException gone) {
-        // The connection has ended.
-      }
-    }
-
-    @Override
-    public void close() throws IOException {
-      listener.close();
+      far.connect(new InetSocketAddress(target.host(), target.port()));
     }
   }
 }

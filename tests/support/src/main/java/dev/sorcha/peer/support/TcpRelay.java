@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import javax.net.ServerSocketFactory;
 
 /**
  * A TCP relay on loopback. A subclass chooses where each connection goes, and may change how its
@@ -14,7 +15,12 @@ public abstract class TcpRelay implements AutoCloseable {
   protected final ServerSocket listener;
 
   protected TcpRelay() throws IOException {
-    listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    this(ServerSocketFactory.getDefault());
+  }
+
+  /** Listens on a socket of this factory, which may be one with TLS. */
+  protected TcpRelay(ServerSocketFactory sockets) throws IOException {
+    listener = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
   }
 
   public final int port() {

@@ -6,19 +6,17 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.DrainRequest;
 import dev.sorcha.peer.wire.node.v1.DrainResponse;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,13 +128,9 @@ final class DrainIT {
               .usePlaintext()
               .build();
       try {
-        Metadata headers = new Metadata();
-        headers.put(
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-            "Bearer " + Files.readString(root.resolve("elm").resolve("api.token")).strip());
         List<DrainResponse> said = new ArrayList<>();
         NodeServiceGrpc.newBlockingStub(channel)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .withInterceptors(Bearer.of(ApiClient.token(root.resolve("elm"))))
             .drain(DrainRequest.newBuilder().setAtMost(100).build())
             .forEachRemaining(said::add);
 

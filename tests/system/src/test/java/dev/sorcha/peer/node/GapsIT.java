@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.engine.Storage;
 import dev.sorcha.peer.node.facts.Gap;
@@ -22,9 +23,7 @@ import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -100,10 +99,6 @@ final class GapsIT {
     assertThat(submit("after the loss")).isEqualTo(5001);
   }
 
-  private String authorization() throws IOException {
-    return "Bearer " + Files.readString(folder.resolve("api.token")).strip();
-  }
-
   private ApiClient client() throws IOException {
     return ApiClient.ofNode(node.api().orElseThrow(), folder);
   }
@@ -132,14 +127,13 @@ final class GapsIT {
   }
 
   private NodeServiceGrpc.NodeServiceBlockingStub grpc() throws IOException {
-    Metadata token = new Metadata();
-    token.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization());
+
     channels.add(
         Grpc.newChannelBuilderForAddress(
                 "127.0.0.1", node.apiGrpcPort().orElseThrow(), InsecureChannelCredentials.create())
             .build());
     return NodeServiceGrpc.newBlockingStub(channels.getLast())
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token));
+        .withInterceptors(Bearer.of(ApiClient.token(folder)));
   }
 
   private static List<Long> sequences(List<JsonNode> events) {

@@ -63,11 +63,6 @@ final class HttpSubscriber implements AutoCloseable {
     return answer(api.post("/subscribers/" + name + "/ack", "{\"sequences\":" + sequences + "}"));
   }
 
-  /** Sends a verdict. Returns status and body. */
-  String judge(String name, String json) throws IOException, InterruptedException {
-    return answer(api.post("/subscribers/" + name + "/verdicts", json));
-  }
-
   /** Resumes a subscriber. Returns status and body. */
   String resume(String name) throws IOException, InterruptedException {
     return answer(api.post("/subscribers/" + name + "/resume", ""));

@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.config.ListenerSettings;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.wire.node.v1.GetNodeRequest;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -242,12 +241,9 @@ final class ListenersIT {
 
   private NodeServiceGrpc.NodeServiceBlockingStub withToken(ManagedChannel channel)
       throws IOException {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token());
     return NodeServiceGrpc.newBlockingStub(channel)
         .withDeadlineAfter(30, TimeUnit.SECONDS)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+        .withInterceptors(Bearer.of(token()));
   }
 
   /** A scraper uses the name of a container, which nobody configures in the node. */

@@ -3,14 +3,13 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -83,15 +82,10 @@ final class ManyBodiesIT {
   @Test
   void callsOverGrpcSucceedOrAreToBeRepeated() throws Exception {
     try (NodeProcess node = NodeProcess.run(SMALL, folder.resolve("node"))) {
-      Metadata headers = new Metadata();
-      headers.put(
-          Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-          "Bearer " + node.token());
       ManagedChannel channel = NettyChannelBuilder.forTarget(node.grpcApi()).usePlaintext().build();
       try {
         NodeServiceGrpc.NodeServiceBlockingStub calls =
-            NodeServiceGrpc.newBlockingStub(channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+            NodeServiceGrpc.newBlockingStub(channel).withInterceptors(Bearer.of(node.token()));
         List<Status.Code> answers =
             atOnce(() -> {
               byte[] body = Nodes.transaction(BODY, System.nanoTime()).bytes();

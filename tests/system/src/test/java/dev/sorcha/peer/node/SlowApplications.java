@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.peerport.RawHttp2;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
@@ -9,11 +10,9 @@ import dev.sorcha.peer.wire.node.v1.SubmitResponse;
 import dev.sorcha.peer.wire.node.v1.SubmitStreamResponse;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.Socket;
@@ -77,13 +76,10 @@ final class SlowApplications implements AutoCloseable {
     grpc = node.grpcApi();
     token = node.token();
     channel = NettyChannelBuilder.forTarget(grpc).usePlaintext().build();
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
     stub =
         NodeServiceGrpc.newStub(channel)
             .withMaxInboundMessageSize(64 << 20)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+            .withInterceptors(Bearer.of(token));
     SubmitRequest part =
         SubmitRequest.newBuilder().setData(ByteString.copyFrom(new byte[BODY])).build();
     for (int i = 0; i < 4; i++) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.node.HttpSubscriber.Event;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.seeds.Seeds;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
@@ -16,10 +17,8 @@ import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
 import dev.sorcha.peer.wire.node.v1.Subscriber;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -322,11 +321,7 @@ final class SubscriberIT {
   }
 
   private NodeServiceGrpc.NodeServiceBlockingStub client(ManagedChannel channel) throws Exception {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token());
-    return NodeServiceGrpc.newBlockingStub(channel)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    return NodeServiceGrpc.newBlockingStub(channel).withInterceptors(Bearer.of(token()));
   }
 
   private static NodeSettings serving(Nodes nodes) {

@@ -179,7 +179,7 @@ final class TracingIT {
     try (OtlpCollector collector = new OtlpCollector()) {
       PeerNode alder = start(to(collector.endpoint()), "alder", true);
       Path data = root.resolve("alder");
-      String token = Files.readString(data.resolve("api.token")).strip();
+      String token = ApiClient.token(data);
       URI api = alder.api().orElseThrow();
       Transaction transaction = Nodes.transaction(300, 7);
       String calling = "0af7651916cd43dd8448eb211c80319c";

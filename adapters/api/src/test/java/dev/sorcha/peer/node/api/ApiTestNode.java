@@ -17,8 +17,7 @@ import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.auth.Tokens;
+import dev.sorcha.peer.node.api.http.TestApis;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.service.ApiCallObserver;
 import dev.sorcha.peer.node.api.service.Backend;
@@ -80,6 +79,7 @@ public final class ApiTestNode implements AutoCloseable {
   public final TestMonitor monitor;
   public final TransactionStore store;
   public final Topics topics;
+  public final TestApis apis;
 
   /** The keys of a private network's members. While it is empty, the network is open. */
   public final Map<PeerId, Origin> members = new ConcurrentHashMap<>();
@@ -167,6 +167,7 @@ public final class ApiTestNode implements AutoCloseable {
         Input.NeighboursAsked.class, _ -> new Report.Neighbours(true, false, List.of(), List.of()));
     topics.start(WorkerThread.own("topic-index", true), WorkerThread.own("topic-publish", true));
     services = Services.of(ApiSamples.SELF, backend, topics, monitor, monitor, new Control());
+    apis = new TestApis(services, folder);
     core.answer(Input.SummariesAsked.class, _ -> new Report.Summaries(false, List.of(), List.of()));
     core.answer(Input.NodeAsked.class, _ -> new Report.Status(ApiSamples.status(peers, absent)));
     core.answer(
@@ -217,11 +218,6 @@ public final class ApiTestNode implements AutoCloseable {
 
   public Services services() {
     return services;
-  }
-
-  /** Returns tokens that consist of this one. */
-  public Tokens tokens(ApiToken token) throws IOException {
-    return Tokens.load(folder, token, Optional.empty());
   }
 
   /** Returns a plain socket on loopback. */
@@ -360,6 +356,7 @@ public final class ApiTestNode implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    apis.close();
     topics.close();
     core.close();
     monitor.close();

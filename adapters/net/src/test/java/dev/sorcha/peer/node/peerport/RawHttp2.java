@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.tls.OpenTrust;
+import dev.sorcha.peer.support.TestTls;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -13,16 +14,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 
 /** A client that writes arbitrary HTTP/2 frames or HTTP/1.1, over real TLS to a peer port. */
 public final class RawHttp2 implements AutoCloseable {
@@ -72,15 +69,8 @@ public final class RawHttp2 implements AutoCloseable {
 
   static Socket secured(Path folder, PeerAddress to, String protocol) throws Exception {
     NodeIdentity identity = NodeIdentity.loadOrCreate(Files.createDirectories(folder));
-    // PKCS #12 would hash the password 20,000 times for each connection.
-    KeyStore store = KeyStore.getInstance("JKS");
-    store.load(null, null);
-    store.setKeyEntry(
-        "node", identity.key(), new char[0], new Certificate[] {identity.certificate()});
-    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-    keys.init(store, new char[0]);
-    SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(keys.getKeyManagers(), new TrustManager[] {new OpenTrust(Optional.empty())}, null);
+    SSLContext context =
+        TestTls.presenting(identity.key(), identity.certificate(), new OpenTrust(Optional.empty()));
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(to.host(), to.port());
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setApplicationProtocols(new String[] {protocol});

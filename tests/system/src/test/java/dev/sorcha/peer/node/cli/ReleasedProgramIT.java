@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.PeerNode;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.released.v1.AcknowledgeRequest;
@@ -28,9 +29,7 @@ import dev.sorcha.peer.wire.released.v1.SubmitResponse;
 import dev.sorcha.peer.wire.released.v1.SubscribeRequest;
 import dev.sorcha.peer.wire.released.v1.SubscribeResponse;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.http.HttpClient;
@@ -230,14 +229,10 @@ final class ReleasedProgramIT {
 
   @Test
   void grpcClientSubmitsAndSubscribes() throws Exception {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-        "Bearer " + Files.readString(root.resolve("birch").resolve("api.token")).strip());
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", birch.apiGrpcPort().orElseThrow())
             .usePlaintext()
-            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .intercept(Bearer.of(ApiClient.token(root.resolve("birch"))))
             .build();
     try {
       var node = NodeServiceGrpc.newBlockingStub(channel).withDeadlineAfter(SOON);

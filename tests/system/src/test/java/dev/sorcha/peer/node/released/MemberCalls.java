@@ -14,6 +14,8 @@ import dev.sorcha.peer.node.tls.OpenTrust;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.node.trust.NetworkSetup;
+import dev.sorcha.peer.support.ApiClient;
+import dev.sorcha.peer.support.TestTls;
 import dev.sorcha.peer.wire.communication.PeerCommunicationGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -25,22 +27,16 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 
 /** Calls peer ports with the certificate of a member that has joined, but need not run. */
 record MemberCalls(Path dataDir, NodeIdentity identity) {
@@ -137,22 +133,13 @@ record MemberCalls(Path dataDir, NodeIdentity identity) {
   }
 
   int restStatus(Program.Node node, String path) throws Exception {
-    char[] password = "test".toCharArray();
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setKeyEntry(
-        "own", identity.key(), password, new X509Certificate[] {identity.certificate()});
-    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-    keys.init(store, password);
-    SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(keys.getKeyManagers(), new TrustManager[] {new OpenTrust(Optional.empty())}, null);
+
+    SSLContext context =
+        TestTls.presenting(identity.key(), identity.certificate(), new OpenTrust(Optional.empty()));
     try (HttpClient http =
         HttpClient.newBuilder().sslContext(context).version(HttpClient.Version.HTTP_1_1).build()) {
-      HttpRequest request =
-          HttpRequest.newBuilder(URI.create("https://" + node.fact("peer") + path))
-              .timeout(Program.TIMEOUT)
-              .build();
-      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+      ApiClient peerPort = ApiClient.at("https://" + node.fact("peer")).over(http);
+      return peerPort.withTimeout(Program.TIMEOUT).get(path).statusCode();
     }
   }
 }

@@ -4,8 +4,10 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.released.Program;
 import dev.sorcha.peer.node.released.Protos;
+import dev.sorcha.peer.support.ApiClient;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -17,7 +19,6 @@ import io.grpc.health.v1.HealthProto;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.reflection.v1.ServerReflectionProto;
-import io.grpc.stub.MetadataUtils;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,12 +54,11 @@ final class GrpcCalls implements AutoCloseable {
 
   /** Calls the local API. */
   void call(Program.Node node, String calls) throws Exception {
-    Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), node.bearer());
+
     channels.add(
         NettyChannelBuilder.forTarget(node.fact("apiGrpc"))
             .usePlaintext()
-            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .intercept(Bearer.of(ApiClient.token(node.dataDir())))
             .build());
     call(channels.getLast(), calls);
   }

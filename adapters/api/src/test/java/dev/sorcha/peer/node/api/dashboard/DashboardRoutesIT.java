@@ -7,26 +7,19 @@ import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.http.HttpApi;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -40,21 +33,7 @@ final class DashboardRoutesIT {
   private static final JsonMapper JSON = new JsonMapper();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(1 << 20));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
+  private final HttpApi api = node.apis.http();
 
   /** Cookie and key of a session. */
   private record Browser(String cookie, String key) {}
@@ -408,7 +387,7 @@ final class DashboardRoutesIT {
   }
 
   private String bearer() {
-    return "Bearer " + token.text();
+    return "Bearer " + node.apis.token();
   }
 
   private String origin() {

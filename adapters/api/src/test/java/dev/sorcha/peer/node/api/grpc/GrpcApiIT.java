@@ -12,7 +12,7 @@ import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.ShareOwner;
@@ -40,18 +40,14 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
@@ -62,13 +58,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,34 +71,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class GrpcApiIT {
 
   private static final int MAX = 1 << 20;
-  private static final Metadata.Key<String> AUTHORIZATION =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private GrpcApi api;
-  private ManagedChannel channel;
-  private NodeServiceGrpc.NodeServiceBlockingStub client;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        GrpcApi.open(
-            node.services(),
-            node.tokens(token),
-            ApiTestNode.loopback(0),
-            new BodyMemory(MAX),
-            () -> true);
-    channel = channel("127.0.0.1:" + api.port());
-    client = withToken(channel, "Bearer " + token.text());
-  }
-
-  @AfterEach
-  void close() {
-    channel.shutdownNow();
-    api.close();
-  }
+  private final GrpcApi api = node.apis.grpc();
+  private final ManagedChannel channel = channel("127.0.0.1");
+  private final NodeServiceGrpc.NodeServiceBlockingStub client =
+      withToken(channel, node.apis.token());
 
   @Test
   void acceptsATransactionOnce() {
@@ -380,15 +351,11 @@ final class GrpcApiIT {
 
   @Test
   void refusesAForeignAuthority() {
-    ManagedChannel foreign = channel("127.0.0.1.nip.io:" + api.port());
-    try {
-      var misled = withToken(foreign, "Bearer " + token.text());
+    ManagedChannel foreign = channel("127.0.0.1.nip.io");
+    var misled = withToken(foreign, node.apis.token());
 
-      assertFails(
-          () -> misled.submit(submission("x")), Status.Code.PERMISSION_DENIED, "WRONG_HOST: ");
-    } finally {
-      foreign.shutdownNow();
-    }
+    assertFails(
+        () -> misled.submit(submission("x")), Status.Code.PERMISSION_DENIED, "WRONG_HOST: ");
   }
 
   @Test
@@ -445,7 +412,7 @@ final class GrpcApiIT {
       body[0] = (byte) i;
       node.deliver(body);
     }
-    Reader reader = new Reader(channel, token);
+    Reader reader = new Reader(channel, node.apis.token());
 
     for (int i = 1; i <= many; i++) {
       reader.call.request(1);
@@ -474,7 +441,7 @@ final class GrpcApiIT {
       body[0] = (byte) i;
       node.deliver(body);
     }
-    Reader reader = new Reader(channel, token);
+    Reader reader = new Reader(channel, node.apis.token());
     reader.call.request(1);
     reader.next();
     assertThat(api.streams()).isEqualTo(1);
@@ -514,7 +481,7 @@ final class GrpcApiIT {
         .isThrownBy(() ->
             GrpcApi.open(
                 node.services(),
-                node.tokens(token),
+                node.apis.tokens(),
                 ApiTestNode.loopback(api.port()),
                 new BodyMemory(MAX),
                 () -> true))
@@ -528,9 +495,9 @@ final class GrpcApiIT {
     private final BlockingQueue<SubscribeResponse> messages = new LinkedBlockingQueue<>();
     private final ClientCall<SubscribeRequest, SubscribeResponse> call;
 
-    Reader(ManagedChannel channel, ApiToken token) {
+    Reader(ManagedChannel channel, String token) {
       call = channel.newCall(NodeServiceGrpc.getSubscribeMethod(), CallOptions.DEFAULT);
-      call.start(this, authorization("Bearer " + token.text()));
+      call.start(this, Bearer.headers(token));
       call.sendMessage(SubscribeRequest.getDefaultInstance());
       call.halfClose();
     }
@@ -546,25 +513,17 @@ final class GrpcApiIT {
     }
   }
 
-  private static ManagedChannel channel(String authority) {
-    int port = Integer.parseInt(authority.substring(authority.lastIndexOf(':') + 1));
-    return NettyChannelBuilder.forAddress("127.0.0.1", port)
-        .overrideAuthority(authority)
-        .usePlaintext()
-        .maxInboundMessageSize(2 * MAX)
-        .build();
+  /** Connects to loopback, but names this host as the authority. */
+  private ManagedChannel channel(String host) {
+    return node.apis.channel(
+        NettyChannelBuilder.forAddress("127.0.0.1", api.port())
+            .overrideAuthority(host + ":" + api.port())
+            .maxInboundMessageSize(2 * MAX));
   }
 
   private static NodeServiceGrpc.NodeServiceBlockingStub withToken(
-      ManagedChannel channel, String authorization) {
-    return NodeServiceGrpc.newBlockingStub(channel)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(authorization(authorization)));
-  }
-
-  private static Metadata authorization(String value) {
-    Metadata headers = new Metadata();
-    headers.put(AUTHORIZATION, value);
-    return headers;
+      ManagedChannel channel, String token) {
+    return NodeServiceGrpc.newBlockingStub(channel).withInterceptors(Bearer.of(token));
   }
 
   private static SubmitRequest submission(String text) {

@@ -7,8 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.api.Answers;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
@@ -21,42 +22,31 @@ import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -70,61 +60,11 @@ final class GrpcStreamsIT {
   @AutoClose private final ApiTestNode node = new ApiTestNode();
   private final BodyMemory memory = new BodyMemory(MAX);
   private volatile boolean ready = true;
-  private ApiToken token;
-  private GrpcApi api;
-  private ManagedChannel channel;
-
-  /** Collects the answers of a call. */
-  private static final class Answers<A> implements StreamObserver<A> {
-
-    private final LinkedBlockingQueue<A> all = new LinkedBlockingQueue<>();
-    private final CompletableFuture<Status> end = new CompletableFuture<>();
-
-    @Override
-    public void onNext(A answer) {
-      all.add(answer);
-    }
-
-    @Override
-    public void onError(Throwable why) {
-      end.complete(Status.fromThrowable(why));
-    }
-
-    @Override
-    public void onCompleted() {
-      end.complete(Status.OK);
-    }
-
-    A next() throws InterruptedException {
-      return Optional.ofNullable(all.poll(30, TimeUnit.SECONDS)).orElseThrow();
-    }
-
-    Status end() throws Exception {
-      return end.get(30, TimeUnit.SECONDS);
-    }
-  }
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        GrpcApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), memory, () -> ready);
-    channel = NettyChannelBuilder.forTarget("127.0.0.1:" + api.port()).usePlaintext().build();
-  }
-
-  @AfterEach
-  void close() {
-    channel.shutdownNow();
-    api.close();
-  }
+  private final GrpcApi api = node.apis.grpc(ApiTestNode.loopback(0), memory, () -> ready);
+  private ManagedChannel channel = node.apis.channel(api);
 
   private <S extends AbstractStub<S>> S withToken(S stub) {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-        "Bearer " + token.text());
-    return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    return stub.withInterceptors(Bearer.of(node.apis.token()));
   }
 
   private StreamObserver<SubmitRequest> submit(StreamObserver<SubmitStreamResponse> answers) {
@@ -377,15 +317,9 @@ final class GrpcStreamsIT {
 
   @Test
   void batchKeepsItsLimitIfTransactionsMustBeSmall() throws Exception {
-    close();
-    api =
-        GrpcApi.open(
-            node.services(),
-            node.tokens(token),
-            ApiTestNode.loopback(0),
-            new BodyMemory(64 << 10),
-            () -> ready);
-    channel = NettyChannelBuilder.forTarget("127.0.0.1:" + api.port()).usePlaintext().build();
+    channel =
+        node.apis.channel(
+            node.apis.grpc(ApiTestNode.loopback(0), new BodyMemory(64 << 10), () -> ready));
     var batch = SubmitBatchRequest.newBuilder();
     for (int i = 0; i < 16; i++) {
       byte[] body = new byte[64 << 10];

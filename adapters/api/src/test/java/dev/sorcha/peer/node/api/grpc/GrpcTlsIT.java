@@ -5,14 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the limits on connections to a gRPC API with TLS. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -36,7 +33,7 @@ final class GrpcTlsIT {
   private GrpcApi api;
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws Exception {
+  void open() throws Exception {
 
     Binding binding =
         new Binding(
@@ -45,13 +42,7 @@ final class GrpcTlsIT {
             Optional.of(SSLContext.getDefault()),
             List.of(),
             "");
-    api =
-        GrpcApi.open(
-            node.services(),
-            node.tokens(ApiToken.loadOrCreate(dataDir)),
-            binding,
-            new BodyMemory(1 << 20),
-            () -> true);
+    api = node.apis.grpc(binding, new BodyMemory(1 << 20), () -> true);
   }
 
   @AfterEach
@@ -59,7 +50,6 @@ final class GrpcTlsIT {
     for (Socket socket : sockets) {
       socket.close();
     }
-    api.close();
   }
 
   /** Opens a connection that says nothing. */

@@ -8,16 +8,13 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,12 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -42,27 +36,13 @@ final class BatchRoutesIT {
   private static final int LARGEST = 3 << 20;
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
+  private final HttpApi api = node.apis.http(new BodyMemory(LARGEST));
 
   /** A transaction of an answer; without bytes if they were pruned. */
   private record Read(long sequence, String hash, String text) {}
 
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(LARGEST));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
-
   private ApiClient client() {
-    return ApiClient.at(api.uri() + "/api/v1/transactions/batch").withToken(token.text());
+    return ApiClient.at(api.uri() + "/api/v1/transactions/batch").withToken(node.apis.token());
   }
 
   private HttpResponse<byte[]> get(String query) throws Exception {

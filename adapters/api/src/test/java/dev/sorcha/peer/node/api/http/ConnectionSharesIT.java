@@ -7,26 +7,21 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.node.api.ApiTestNode;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
-import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.wire.node.v1.ListTopicsRequest;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -34,7 +29,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that one application's connections lock nobody else out. A caller with the same token is
@@ -52,22 +46,21 @@ final class ConnectionSharesIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
   private final List<Input.CopiesAsked> waits = new CopyOnWriteArrayList<>();
-  private final List<RawHttp> sockets = new ArrayList<>();
+
   private final List<ManagedChannel> channels = new ArrayList<>();
   private volatile boolean isLineUp;
   private HttpApi http;
   private GrpcApi grpc;
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    Path file = dataDir.resolve(TokenFile.NAME);
+  void open() throws IOException {
+    Path file = node.apis.tokenFile();
     TokenFile.add(file, Grant.of("web", "read,submit", tokenOf("web")));
     TokenFile.add(file, Grant.of("till", "read,submit", tokenOf("till")));
     TokenFile.add(file, Grant.of("admin", "operate", tokenOf("admin")));
-    Tokens tokens = Tokens.load(dataDir, ApiToken.loadOrCreate(dataDir), Optional.empty());
     BodyMemory memory = new BodyMemory(1 << 20);
-    http = HttpApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory);
-    grpc = GrpcApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory, () -> true);
+    http = node.apis.http(memory);
+    grpc = node.apis.grpc(memory);
     node.core.withhold(
         Input.CopiesAsked.class,
         asked -> {
@@ -78,17 +71,6 @@ final class ConnectionSharesIT {
         });
   }
 
-  @AfterEach
-  void close() throws IOException {
-    restoreLine();
-    for (RawHttp socket : sockets) {
-      socket.close();
-    }
-    channels.forEach(ManagedChannel::shutdownNow);
-    grpc.close();
-    http.close();
-  }
-
   private static String tokenOf(String application) {
     return application + "-".repeat(32);
   }
@@ -97,23 +79,15 @@ final class ConnectionSharesIT {
     node.core.reply(asked, new Report.Copies(asked.id(), true, List.of()));
   }
 
-  private void restoreLine() {
+  @AfterEach
+  void restoreLine() {
     isLineUp = true;
     waits.forEach(this::confirm);
   }
 
-  private RawHttp connect(int port) throws IOException {
-    sockets.add(new RawHttp(port));
-    return sockets.getLast();
-  }
-
   /** Sends a request on a new connection, which stays open. */
   private RawHttp send(String application, String route) throws IOException {
-    RawHttp socket = connect(http.port());
-    socket.send(
-        "%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nContent-Length: 0\r\n\r\n"
-            .formatted(route, http.port(), tokenOf(application)));
-    return socket;
+    return node.apis.begin(http, tokenOf(application), route + " HTTP/1.1", "Content-Length: 0");
   }
 
   private void assertOperatorIsServed() throws IOException {
@@ -159,30 +133,26 @@ final class ConnectionSharesIT {
   @Test
   void silentConnectionsGiveWayInBothApis() throws Exception {
     for (int i = 0; i < TOO_MANY; i++) {
-      connect(http.port());
+      node.apis.connect(http.port());
     }
     assertThat(send("till", ORDER).line()).contains(" 202 ");
 
     for (int i = 0; i < GrpcApi.MAX_CONNECTIONS + 128; i++) {
       // The server's first frame shows that it has accepted the connection.
-      connect(grpc.port()).awaitInput();
+      node.apis.connect(grpc.port()).awaitInput();
     }
     call("till", newChannel());
   }
 
   private ManagedChannel newChannel() {
-    channels.add(NettyChannelBuilder.forAddress("127.0.0.1", grpc.port()).usePlaintext().build());
+    channels.add(node.apis.channel(grpc));
     return channels.getLast();
   }
 
   private static void call(String application, ManagedChannel channel) {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-        "Bearer " + tokenOf(application));
     var _ =
         NodeServiceGrpc.newBlockingStub(channel)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .withInterceptors(Bearer.of(tokenOf(application)))
             .listTopics(ListTopicsRequest.getDefaultInstance());
   }
 

@@ -10,30 +10,21 @@ import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.auth.Tokens;
-import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import dev.sorcha.peer.wire.node.v1.SubmitResponse;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,46 +42,25 @@ final class CopyWaitIT {
   private static final String PEER = "ab".repeat(32);
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private String token = "";
-  private HttpApi http;
-  private GrpcApi grpc;
-  private ManagedChannel channel;
+  private final ApiClient client = node.apis.client(node.apis.http(new BodyMemory(MAX)));
+  private final ManagedChannel channel =
+      node.apis.operatorChannel(node.apis.grpc(new BodyMemory(MAX)));
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
+  void answerWaits() {
     node.core.answer(
         Input.CopiesAsked.class,
         asked ->
             new Report.Copies(
                 asked.id(), asked.copies() == 2 || asked.strict(), List.of(new PeerId(PEER))));
-    ApiToken made = ApiToken.loadOrCreate(dataDir);
-    token = made.text();
-    Tokens tokens = node.tokens(made);
-    http = HttpApi.open(node.services(), tokens, ApiTestNode.loopback(0), new BodyMemory(MAX));
-    grpc =
-        GrpcApi.open(
-            node.services(), tokens, ApiTestNode.loopback(0), new BodyMemory(MAX), () -> true);
-    channel = NettyChannelBuilder.forTarget("127.0.0.1:" + grpc.port()).usePlaintext().build();
-  }
-
-  @AfterEach
-  void close() {
-    channel.shutdownNow();
-    grpc.close();
-    http.close();
   }
 
   private HttpResponse<String> post(String query) throws IOException, InterruptedException {
-    return ApiClient.at(http.uri()).withToken(token).post("/api/v1/transactions" + query, "one");
+    return client.post("/api/v1/transactions" + query, "one");
   }
 
   private SubmitResponse submit(SubmitRequest request) {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-    return NodeServiceGrpc.newBlockingStub(channel)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-        .submit(request);
+    return NodeServiceGrpc.newBlockingStub(channel).submit(request);
   }
 
   @ParameterizedTest

@@ -7,9 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.Binding;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.Command;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,7 +55,6 @@ final class DisconnectIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
   private final List<Socket> sockets = new ArrayList<>();
-  private ApiToken token;
   private HttpApi api;
   @Parameter private boolean isSecure;
 
@@ -78,8 +75,8 @@ final class DisconnectIT {
   }
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
+  void open() {
+
     Binding binding =
         new Binding(
             InetAddress.ofLiteral("127.0.0.1"),
@@ -87,13 +84,7 @@ final class DisconnectIT {
             isSecure ? Optional.of(tls) : Optional.empty(),
             List.of(),
             "");
-    api =
-        new HttpApi(
-            node.services(),
-            node.tokens(token),
-            binding,
-            new BodyMemory(1 << 20),
-            Duration.ofHours(1));
+    api = node.apis.http(binding, Duration.ofHours(1));
   }
 
   @AfterEach
@@ -101,12 +92,11 @@ final class DisconnectIT {
     for (Socket socket : sockets) {
       socket.close();
     }
-    api.close();
   }
 
   private String request(String path) {
     return "GET /api/v1%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\n\r\n"
-        .formatted(path, api.port(), token.text());
+        .formatted(path, api.port(), node.apis.token());
   }
 
   private RawHttp get(String path) throws IOException {

@@ -4,59 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class EventRoutesIT {
 
-  @TempDir Path folder;
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open() throws Exception {
-    token = ApiToken.loadOrCreate(folder);
-    api =
-        new HttpApi(
-            node.services(),
-            node.tokens(token),
-            ApiTestNode.loopback(0),
-            new BodyMemory(1 << 20),
-            Duration.ofMillis(200));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
-
-  private ApiClient client() {
-    return ApiClient.at(api.uri()).withToken(token.text());
-  }
+  private final HttpApi api = node.apis.http(ApiTestNode.loopback(0), Duration.ofMillis(200));
+  private final ApiClient client = node.apis.client(api);
 
   private String get(String path) throws Exception {
-    return client().get(path).body();
+    return client.get(path).body();
   }
 
   @Test
@@ -142,7 +114,7 @@ final class EventRoutesIT {
   }
 
   private String post(String path) throws Exception {
-    return client().post(path, "{}").body();
+    return client.post(path, "{}").body();
   }
 
   @Test
@@ -151,12 +123,12 @@ final class EventRoutesIT {
   }
 
   private List<String> stream(String path, String lastEventId, int max) throws Exception {
-    HttpRequest.Builder request = client().request(path);
+    HttpRequest.Builder request = client.request(path);
     if (!lastEventId.isEmpty()) {
       request.header("Last-Event-ID", lastEventId);
     }
     List<String> codes = new ArrayList<>();
-    var answer = client().send(request, HttpResponse.BodyHandlers.ofInputStream());
+    var answer = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
     assertThat(answer.headers().firstValue("Content-Type")).contains("text/event-stream");
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {

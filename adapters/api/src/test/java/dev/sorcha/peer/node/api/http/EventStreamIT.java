@@ -8,14 +8,11 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.reading.DeliveryFeed;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,28 +37,7 @@ final class EventStreamIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
   private final List<RawHttp> clients = new ArrayList<>();
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        new HttpApi(
-            node.services(),
-            node.tokens(token),
-            ApiTestNode.loopback(0),
-            new BodyMemory(1 << 20),
-            HEARTBEAT);
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    for (RawHttp client : clients) {
-      client.close();
-    }
-    api.close();
-  }
+  private HttpApi api = node.apis.http(ApiTestNode.loopback(0), HEARTBEAT);
 
   @Test
   void sendsStoredThenNewTransactions() throws IOException {
@@ -105,13 +78,7 @@ final class EventStreamIT {
     deliver(2);
     api.close();
     try (ApiTestNode restarted = node.afterCrash(_ -> true)) {
-      api =
-          new HttpApi(
-              restarted.services(),
-              node.tokens(token),
-              ApiTestNode.loopback(0),
-              new BodyMemory(1 << 20),
-              HEARTBEAT);
+      api = restarted.apis.http(ApiTestNode.loopback(0), HEARTBEAT);
       long highest = restarted.store.maxAssignedSequence();
 
       assertThat(highest).isGreaterThan(restarted.lastSequence());
@@ -124,7 +91,7 @@ final class EventStreamIT {
   void sendsSeveralBatches() throws Exception {
     int many = 2 * DeliveryFeed.MAX_ROWS + 10;
     deliver(many);
-    ApiClient client = ApiClient.at(api.uri()).withToken(token.text());
+    ApiClient client = node.apis.client(api);
 
     try (Stream<String> lines =
         client.get("/api/v1/transactions/stream?after=0", BodyHandlers.ofLines()).body()) {
@@ -241,22 +208,9 @@ final class EventStreamIT {
   }
 
   private RawHttp stream(String query, String... headers) throws IOException {
-    RawHttp client = new RawHttp(api.port());
+    String line = "GET /api/v1/transactions/stream" + query + " HTTP/1.1";
+    RawHttp client = node.apis.begin(api, node.apis.token(), line, headers);
     clients.add(client);
-    StringBuilder extra = new StringBuilder();
-    for (String header : headers) {
-      extra.append(header).append("\r\n");
-    }
-    client.send(
-        "GET /api/v1/transactions/stream"
-            + query
-            + " HTTP/1.1\r\nHost: 127.0.0.1:"
-            + api.port()
-            + "\r\nAuthorization: Bearer "
-            + token.text()
-            + "\r\n"
-            + extra
-            + "\r\n");
     assertThat(client.line()).startsWith("HTTP/1.1 200 ");
     assertThat(client.lineFrom("Content-Type")).contains("text/event-stream");
     return client;
@@ -267,6 +221,6 @@ final class EventStreamIT {
         api.port(),
         "GET /api/v1/transactions/stream" + query + " HTTP/1.1",
         "Host: 127.0.0.1:" + api.port(),
-        "Authorization: Bearer " + token.text());
+        "Authorization: Bearer " + node.apis.token());
   }
 }

@@ -5,22 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the protection of every route. */
@@ -28,24 +22,10 @@ import tools.jackson.databind.json.JsonMapper;
 final class EveryRouteIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
+  private final HttpApi api = node.apis.http();
 
   /** Cookie and key of a session. */
   private record Session(String cookie, String key) {}
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(1 << 20));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
 
   /** All but signing in, which is open, and signing out, which would end the session here. */
   private static List<Route> routes() throws IOException {
@@ -154,6 +134,6 @@ final class EveryRouteIT {
   }
 
   private String bearer() {
-    return "Authorization: Bearer " + token.text();
+    return "Authorization: Bearer " + node.apis.token();
   }
 }

@@ -7,7 +7,6 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.reconcile.sketch.SymbolRow;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.exchange.FileHead;
@@ -20,14 +19,10 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Imports and sketches take their memory from that of all bodies, and return it. */
 @Tag("system")
@@ -37,19 +32,7 @@ final class FileMemoryIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
   private final BodyMemory memory = new BodyMemory(LARGEST);
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api = HttpApi.open(node.services(), node.tokens(token), ApiTestNode.loopback(0), memory);
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
+  private final HttpApi api = node.apis.http(memory);
 
   private FileHead head(FileHead.Kind kind, int symbols) {
     PeerId writer = new PeerId("a".repeat(64));
@@ -79,7 +62,7 @@ final class FileMemoryIT {
         .getOutputStream()
         .write(
             "POST /api/v1/transactions/%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nConnection: close\r\nContent-Length: %d\r\n\r\n"
-                .formatted(route, api.port(), token.text(), length)
+                .formatted(route, api.port(), node.apis.token(), length)
                 .getBytes(StandardCharsets.US_ASCII));
     return socket;
   }

@@ -13,26 +13,21 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.net.BindException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,21 +45,11 @@ final class HttpApiIT {
   /** The JDK's default client reuses connections and offers an upgrade to HTTP/2. */
   private final HttpClient httpClient = HttpClient.newHttpClient();
 
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(MAX));
-  }
+  private HttpApi api = node.apis.http(new BodyMemory(MAX));
 
   @AfterEach
   void close() {
     httpClient.shutdownNow();
-    api.close();
   }
 
   @Test
@@ -125,7 +110,7 @@ final class HttpApiIT {
             api.port(),
             "POST /api/v1/transactions HTTP/1.1",
             "Host: 127.0.0.1:" + api.port(),
-            "Authorization: Bearer " + token.text(),
+            "Authorization: Bearer " + node.apis.token(),
             "Content-Length: 99999999",
             "Expect: 100-continue");
 
@@ -290,7 +275,7 @@ final class HttpApiIT {
         .startsWith("HTTP/1.1 401 ")
         .contains("WWW-Authenticate: Bearer", "application/problem+json")
         .contains("\"code\":\"UNAUTHORIZED\"")
-        .doesNotContain(token.text());
+        .doesNotContain(node.apis.token());
   }
 
   @ParameterizedTest
@@ -421,7 +406,7 @@ final class HttpApiIT {
         .isThrownBy(() ->
             HttpApi.open(
                 node.services(),
-                node.tokens(token),
+                node.apis.tokens(),
                 ApiTestNode.loopback(api.port()),
                 new BodyMemory(MAX)))
         .withMessageContaining("127.0.0.1:" + api.port())
@@ -433,9 +418,7 @@ final class HttpApiIT {
     int port = api.port();
     api.close();
 
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(port), new BodyMemory(MAX));
+    api = node.apis.http(ApiTestNode.loopback(port), new BodyMemory(MAX));
 
     assertThat(get("/api/v1/status").statusCode()).isEqualTo(200);
   }
@@ -458,9 +441,7 @@ final class HttpApiIT {
       assertThatCode(() -> api.close()).doesNotThrowAnyException();
     }
 
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(port), new BodyMemory(MAX));
+    api = node.apis.http(ApiTestNode.loopback(port), new BodyMemory(MAX));
     assertThat(get("/api/v1/status").statusCode()).isEqualTo(200);
   }
 
@@ -490,11 +471,11 @@ final class HttpApiIT {
   }
 
   private String authorization() {
-    return "Authorization: Bearer " + token.text();
+    return "Authorization: Bearer " + node.apis.token();
   }
 
   private ApiClient client() {
-    return ApiClient.at(api.uri()).withToken(token.text()).over(httpClient);
+    return node.apis.client(api).over(httpClient);
   }
 
   private HttpResponse<byte[]> post(byte[] body) throws Exception {

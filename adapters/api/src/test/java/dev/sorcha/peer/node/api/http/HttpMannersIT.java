@@ -5,21 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,29 +24,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HttpMannersIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(1 << 20));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
+  private final HttpApi api = node.apis.http();
 
   private String ask(String method, String path, String... headers) throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(method + " " + path + " HTTP/1.1");
     lines.add("Host: 127.0.0.1:" + api.port());
-    lines.add("Authorization: Bearer " + token.text());
+    lines.add("Authorization: Bearer " + node.apis.token());
     lines.addAll(List.of(headers));
     return RawHttp.exchange(api.port(), lines.toArray(String[]::new));
+  }
+
+  private RawHttp begin(String route, String header) throws IOException {
+    return node.apis.begin(api, node.apis.token(), route + " HTTP/1.1", header);
   }
 
   private static String status(String answer) {
@@ -65,7 +49,7 @@ final class HttpMannersIT {
     try (RawHttp slow = new RawHttp(api.port())) {
       slow.send(
           "POST /api/v1/transactions/%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nContent-Length: 1000\r\n\r\n"
-              .formatted(route, api.port(), token.text()));
+              .formatted(route, api.port(), node.apis.token()));
       await().until(() -> api.exchanges() == 1);
 
       assertThat(ask("POST", "/api/v1/transactions/" + route, "Content-Length: 0"))
@@ -150,7 +134,7 @@ final class HttpMannersIT {
                 "\r\n",
                 "POST /api/v1/dead-letters/discard HTTP/1.1",
                 "Host: 127.0.0.1:" + api.port(),
-                header + ": Bearer " + token.text(),
+                header + ": Bearer " + node.apis.token(),
                 "Connection: " + connection,
                 "Content-Length: " + 10 * part.length(),
                 "\r\n"));
@@ -167,16 +151,8 @@ final class HttpMannersIT {
   @Test
   void incompleteBodyIsABadRequest() throws IOException {
     for (String framing : List.of("Content-Length: 100", "Transfer-Encoding: chunked")) {
-      try (RawHttp http = new RawHttp(api.port())) {
-        http.send(
-            "POST /api/v1/transactions HTTP/1.1\r\nHost: 127.0.0.1:"
-                + api.port()
-                + "\r\nAuthorization: Bearer "
-                + token.text()
-                + "\r\n"
-                + framing
-                + "\r\n\r\n"
-                + (framing.startsWith("C") ? "half" : "64\r\nhalf"));
+      try (RawHttp http = begin("POST /api/v1/transactions", framing)) {
+        http.send((framing.startsWith("C") ? "half" : "64\r\nhalf"));
         http.endOutput();
         assertThat(http.rest())
             .startsWith("HTTP/1.1 400 ")
@@ -191,13 +167,8 @@ final class HttpMannersIT {
   @Test
   @Tag("long")
   void stalledBodyGetsAProblem() throws Exception {
-    try (RawHttp http = new RawHttp(api.port())) {
-      http.send(
-          "POST /api/v1/transactions HTTP/1.1\r\nHost: 127.0.0.1:"
-              + api.port()
-              + "\r\nAuthorization: Bearer "
-              + token.text()
-              + "\r\nContent-Length: 100\r\n\r\nhalf");
+    try (RawHttp http = begin("POST /api/v1/transactions", "Content-Length: 100")) {
+      http.send("half");
       // The client waits for an answer as long as the node waits for the body.
       Thread.sleep(5_000);
       assertThat(http.rest())
@@ -218,7 +189,7 @@ final class HttpMannersIT {
               + " HTTP/1.1\r\nHost: 127.0.0.1:"
               + api.port()
               + "\r\nAuthorization: Bearer "
-              + token.text()
+              + node.apis.token()
               + "\r\n\r\n");
       assertThat(http.lineFrom(":")).isEqualTo(":");
     }
@@ -234,15 +205,7 @@ final class HttpMannersIT {
         "POST drain"
       })
   void headersDisableBufferingInProxies(String route) throws IOException {
-    try (RawHttp http = new RawHttp(api.port())) {
-      http.send(
-          route.replace(" ", " /api/v1/")
-              + " HTTP/1.1\r\nHost: 127.0.0.1:"
-              + api.port()
-              + "\r\nContent-Length: 0"
-              + "\r\nAuthorization: Bearer "
-              + token.text()
-              + "\r\n\r\n");
+    try (RawHttp http = begin(route.replace(" ", " /api/v1/"), "Content-Length: 0")) {
       StringBuilder head = new StringBuilder();
       for (String line = http.line(); !line.isEmpty(); line = http.line()) {
         head.append(line.toLowerCase(Locale.ROOT)).append('\n');
@@ -255,25 +218,12 @@ final class HttpMannersIT {
 
   @Test
   void idleConnectionsMakeRoomForNewOnes() throws IOException {
-    List<RawHttp> pool = new ArrayList<>();
-    try {
-      for (int i = 0; i < 300; i++) {
-        RawHttp http = new RawHttp(api.port());
-        pool.add(http);
-        http.send(
-            "HEAD /api/v1/log-level HTTP/1.1\r\nHost: 127.0.0.1:"
-                + api.port()
-                + "\r\nAuthorization: Bearer "
-                + token.text()
-                + "\r\n\r\n");
-        assertThat(http.lineFrom("HTTP/1.1")).contains(" 200 ");
-      }
-      assertThat(ask("GET", "/api/v1/status")).startsWith("HTTP/1.1 200 ");
-    } finally {
-      for (RawHttp http : pool) {
-        http.close();
-      }
+    for (int i = 0; i < 300; i++) {
+      RawHttp http = node.apis.begin(api, node.apis.token(), "HEAD /api/v1/log-level HTTP/1.1");
+      assertThat(http.lineFrom("HTTP/1.1")).contains(" 200 ");
     }
+
+    assertThat(ask("GET", "/api/v1/status")).startsWith("HTTP/1.1 200 ");
   }
 
   @Test

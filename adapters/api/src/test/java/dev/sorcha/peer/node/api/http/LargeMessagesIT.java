@@ -7,10 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
-import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.publishing.BodyQuota;
@@ -28,9 +27,7 @@ import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.PublishRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeMessagesRequest;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
@@ -51,7 +48,6 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -59,7 +55,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -78,19 +73,17 @@ final class LargeMessagesIT {
   private final BodyMemory memory = new BodyMemory(10 << 20);
   private final byte[] payload = new byte[SIZE];
   private final List<Closeable> connections = new ArrayList<>();
-  private String token;
+  private final String token = node.apis.token();
   private HttpApi http;
   private GrpcApi grpc;
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
+  void open() throws IOException {
     new Random(1).nextBytes(payload);
-    TokenFile.add(dataDir.resolve(TokenFile.NAME), Grant.of("slow", "submit,read", SLOW_TOKEN));
-    ApiToken own = ApiToken.loadOrCreate(dataDir);
-    Tokens tokens = Tokens.load(dataDir, own, Optional.empty());
-    token = own.text();
-    http = HttpApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory);
-    grpc = GrpcApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory, () -> true);
+    TokenFile.add(node.apis.tokenFile(), Grant.of("slow", "submit,read", SLOW_TOKEN));
+
+    http = node.apis.http(memory);
+    grpc = node.apis.grpc(memory);
   }
 
   @AfterEach
@@ -98,8 +91,6 @@ final class LargeMessagesIT {
     for (Closeable connection : connections) {
       connection.close();
     }
-    grpc.close();
-    http.close();
   }
 
   private ApiClient api(String token) {
@@ -150,16 +141,9 @@ final class LargeMessagesIT {
 
   private NodeServiceGrpc.NodeServiceBlockingStub client(String token) {
     ManagedChannel channel =
-        NettyChannelBuilder.forTarget("127.0.0.1:" + grpc.port())
-            .flowControlWindow(1 << 20)
-            .usePlaintext()
-            .build();
-    connections.add(channel::shutdownNow);
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-    return NodeServiceGrpc.newBlockingStub(channel)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+        node.apis.channel(
+            NettyChannelBuilder.forAddress("127.0.0.1", grpc.port()).flowControlWindow(1 << 20));
+    return NodeServiceGrpc.newBlockingStub(channel).withInterceptors(Bearer.of(token));
   }
 
   private static SubscribeMessagesRequest.Builder subscription(String topic) {

@@ -11,12 +11,10 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.schema.Content;
 import dev.sorcha.peer.node.api.schema.KnownValues;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
@@ -40,12 +38,10 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -94,21 +90,16 @@ final class OpenApiIT {
           "import");
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
+  private final HttpApi api =
+      node.apis.http(
+          new Binding(
+              InetAddress.ofLiteral("127.0.0.1"), 0, Optional.empty(), List.of(), "/node-1"),
+          Duration.ofMillis(50));
   private JsonNode document;
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws Exception {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        new HttpApi(
-            node.services(),
-            node.tokens(token),
-            new Binding(
-                InetAddress.ofLiteral("127.0.0.1"), 0, Optional.empty(), List.of(), "/node-1"),
-            new BodyMemory(1 << 20),
-            Duration.ofMillis(50));
+  void fill() throws Exception {
+
     node.deliver("one".getBytes(UTF_8));
     node.answerPings();
     node.core.answer(
@@ -125,11 +116,6 @@ final class OpenApiIT {
         .join();
     await().pollInterval(Duration.ofMillis(10)).until(() -> node.topics.lastPosition() == 1);
     document = new JsonMapper().readTree(OpenApi.bytes(""));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
   }
 
   /** {@code -Dupdate} writes the page again. */
@@ -214,7 +200,7 @@ final class OpenApiIT {
       try (RawHttp stream = new RawHttp(api.port())) {
         stream.send(
             "GET %s?after=0 HTTP/1.0\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\n\r\n"
-                .formatted(operation.path(), api.port(), token.text()));
+                .formatted(operation.path(), api.port(), node.apis.token()));
         String name = stream.lineFrom("event: ").substring("event: ".length());
         JsonNode data = new JsonMapper().readTree(stream.line().substring("data: ".length()));
 
@@ -297,7 +283,7 @@ final class OpenApiIT {
             .replace("{invitation}", "lab-2")
             .replace("{member}", "lab-2");
     String sent = operation.method().equals("GET") ? "" : body;
-    return ApiClient.at(api.uri()).withToken(token.text()).call(operation.method(), path, sent);
+    return node.apis.client(api).call(operation.method(), path, sent);
   }
 
   private static String dead() {

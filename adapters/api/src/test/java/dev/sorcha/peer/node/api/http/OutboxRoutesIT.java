@@ -10,23 +10,16 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
-import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -39,29 +32,8 @@ final class OutboxRoutesIT {
   private static final JsonMapper JSON = new JsonMapper();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(1 << 20));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
-
-  private HttpResponse<String> get(String path) throws Exception {
-    return ApiClient.at(api.uri()).withToken(token.text()).get(path);
-  }
-
-  private HttpResponse<String> post(String path, String body) throws Exception {
-    return ApiClient.at(api.uri()).withToken(token.text()).post(path, body);
-  }
+  private final HttpApi api = node.apis.http();
+  private final ApiClient client = node.apis.client(api);
 
   private static String code(HttpResponse<String> response) {
     return JSON.readTree(response.body()).path("code").asString("");
@@ -82,7 +54,7 @@ final class OutboxRoutesIT {
             "1 peer did not fetch it");
     node.core.answer(
         Input.OutboxAsked.class, _ -> new Report.Waiting(ApiSamples.QUEUE, List.of(row), false));
-    assertThat(get("/api/v1/queue").body())
+    assertThat(client.get("/api/v1/queue").body())
         .isEqualTo(
             "{\"schema\":\"queue/v1\",\"waiting\":3,\"capacity\":10000,\"copied\":0,\"bytes\":300,"
                 + "\"inFlight\":1,\"oldest\":1000,\"deadLetters\":2,\"entries\":[{\"hash\":\""
@@ -104,7 +76,8 @@ final class OutboxRoutesIT {
     JsonNode page;
     do {
       page =
-          JSON.readTree(get("/api/v1/dead-letters?reason=REFUSED&limit=100&after=" + after).body());
+          JSON.readTree(
+              client.get("/api/v1/dead-letters?reason=REFUSED&limit=100&after=" + after).body());
       assertThat(page.path("total").asInt()).isEqualTo(150);
       page.path("deadLetters").forEach(row -> sequences.add(row.path("sequence").asLong()));
       after = page.path("next").asLong(0);
@@ -115,14 +88,14 @@ final class OutboxRoutesIT {
   @Test
   void showsOneDeadLetter() throws Exception {
     node.bury(letter(1, "1 peer refused"));
-    assertThat(get("/api/v1/dead-letters/" + id(1).hex()).body())
+    assertThat(client.get("/api/v1/dead-letters/" + id(1).hex()).body())
         .isEqualTo(
             "{\"schema\":\"dead-letter/v1\",\"deadLetter\":{\"hash\":\""
                 + id(1).hex()
                 + "\",\"sequence\":1,\"size\":6,\"acceptedAt\":1000,\"attempts\":5,"
                 + "\"firstAttempt\":2000,\"lastAttempt\":3000,\"reason\":\"1 peer refused\","
                 + "\"retried\":1}}");
-    HttpResponse<String> other = get("/api/v1/dead-letters/" + id(2).hex());
+    HttpResponse<String> other = client.get("/api/v1/dead-letters/" + id(2).hex());
     assertThat(other.statusCode()).isEqualTo(404);
     assertThat(code(other)).isEqualTo("NO_SUCH_DEAD_LETTER");
   }
@@ -135,7 +108,7 @@ final class OutboxRoutesIT {
     }
     node.bury(letters);
     node.deliver("dead 1".getBytes(UTF_8));
-    HttpResponse<String> export = get("/api/v1/dead-letters/export");
+    HttpResponse<String> export = client.get("/api/v1/dead-letters/export");
     assertThat(export.headers().firstValue("Content-Type")).contains("application/jsonl");
     List<JsonNode> lines = export.body().lines().map(JSON::readTree).toList();
     assertThat(lines).hasSize(300);
@@ -148,13 +121,16 @@ final class OutboxRoutesIT {
   void retriesOneAndDiscardsAllThatMatch() throws Exception {
     node.bury(letter(1, "idle"), letter(2, "1 peer refused"), letter(3, "idle"));
     assertThat(
-            post("/api/v1/dead-letters/retry", "{\"hashes\":[\"" + id(1).base64() + "\"]}").body())
+            client
+                .post("/api/v1/dead-letters/retry", "{\"hashes\":[\"" + id(1).base64() + "\"]}")
+                .body())
         .isEqualTo("{\"schema\":\"dead-letters-change/v1\",\"count\":1}");
-    assertThat(post("/api/v1/dead-letters/discard", "{\"reason\":\"refused\"}").body())
+    assertThat(client.post("/api/v1/dead-letters/discard", "{\"reason\":\"refused\"}").body())
         .isEqualTo("{\"schema\":\"dead-letters-change/v1\",\"count\":1}");
-    assertThat(post("/api/v1/dead-letters/discard", "{\"all\":true}").body())
+    assertThat(client.post("/api/v1/dead-letters/discard", "{\"all\":true}").body())
         .isEqualTo("{\"schema\":\"dead-letters-change/v1\",\"count\":1}");
-    assertThat(JSON.readTree(get("/api/v1/dead-letters").body()).path("total").asInt()).isZero();
+    assertThat(JSON.readTree(client.get("/api/v1/dead-letters").body()).path("total").asInt())
+        .isZero();
   }
 
   @ParameterizedTest
@@ -171,25 +147,25 @@ final class OutboxRoutesIT {
       })
   void refusesAnEmptySelection(String body) throws Exception {
     node.bury(letter(1, "idle"));
-    HttpResponse<String> refused = post("/api/v1/dead-letters/discard", body);
+    HttpResponse<String> refused = client.post("/api/v1/dead-letters/discard", body);
     assertThat(refused.statusCode()).isEqualTo(400);
     assertThat(code(refused)).isIn("BAD_PARAMETER", "BAD_HASH");
-    assertThat(JSON.readTree(get("/api/v1/dead-letters").body()).path("total").asInt())
+    assertThat(JSON.readTree(client.get("/api/v1/dead-letters").body()).path("total").asInt())
         .isEqualTo(1);
   }
 
   @Test
   void refusesAnOversizedSelection() throws Exception {
     HttpResponse<String> refused =
-        post("/api/v1/dead-letters/discard", "{\"reason\":\"" + "x".repeat(200_000) + "\"}");
+        client.post("/api/v1/dead-letters/discard", "{\"reason\":\"" + "x".repeat(200_000) + "\"}");
     assertThat(refused.statusCode()).isEqualTo(413);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"after=-1", "after=x", "limit=0", "limit=201", "limit=x"})
   void refusesInvalidPages(String query) throws Exception {
-    assertThat(get("/api/v1/queue?" + query).statusCode()).isEqualTo(400);
-    assertThat(get("/api/v1/dead-letters?" + query).statusCode()).isEqualTo(400);
+    assertThat(client.get("/api/v1/queue?" + query).statusCode()).isEqualTo(400);
+    assertThat(client.get("/api/v1/dead-letters?" + query).statusCode()).isEqualTo(400);
   }
 
   @Test

@@ -10,25 +10,18 @@ import dev.sorcha.peer.core.model.PeerNames;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
-import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,25 +36,12 @@ final class PeerRoutesIT {
   private static final JsonMapper JSON = new JsonMapper();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(1 << 20));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
+  private final HttpApi api = node.apis.http();
+  private final ApiClient client = node.apis.client(api);
 
   @Test
   void returnsAllFactsAboutAPeer() throws Exception {
-    assertThat(get("/api/v1/peers").body())
+    assertThat(client.get("/api/v1/peers").body())
         .isEqualTo(
             "{\"schema\":\"peers/v1\",\"total\":1,\"failureThreshold\":3,\"peers\":[{\"id\":\""
                 + ApiSamples.OTHER.hex()
@@ -86,8 +66,8 @@ final class PeerRoutesIT {
             Instant.ofEpochMilli(1_000),
             "Connection refused"));
 
-    JsonNode page = json(get("/api/v1/peers"));
-    JsonNode status = json(get("/api/v1/status"));
+    JsonNode page = json(client.get("/api/v1/peers"));
+    JsonNode status = json(client.get("/api/v1/status"));
 
     assertThat(page.path("peers").get(0).toString())
         .contains("\"presence\":\"silent\",\"since\":2000,\"latencyAt\":1500");
@@ -113,16 +93,16 @@ final class PeerRoutesIT {
     node.monitor.setNames(
         PeerNames.of(Map.of(member.info().id(), "lab"), Map.of(stranger.info().id(), "<b>")));
 
-    JsonNode peers = json(get("/api/v1/peers")).path("peers");
+    JsonNode peers = json(client.get("/api/v1/peers")).path("peers");
     assertThat(peers.get(0).toString())
         .contains("\"name\":\"lab\",\"nameCertified\":true,\"status\":\"failing\"");
     assertThat(peers.get(1).toString()).contains("\"name\":\"<b>\",\"nameCertified\":false");
-    assertThat(json(get("/api/v1/names")).path("names"))
+    assertThat(json(client.get("/api/v1/names")).path("names"))
         .extracting(row -> row.path("name").asString() + " " + row.path("certified"))
         .containsExactly("lab true", "<b> false");
     await()
         .untilAsserted(() ->
-            assertThat(get("/api/v1/events").body())
+            assertThat(client.get("/api/v1/events").body())
                 .contains("\"peerName\":\"lab\"", "\"claimedName\":\"<b>\""));
   }
 
@@ -145,7 +125,7 @@ final class PeerRoutesIT {
 
   private List<String> states(String query) throws Exception {
     List<String> states = new ArrayList<>();
-    JsonNode page = json(get("/api/v1/peers" + query));
+    JsonNode page = json(client.get("/api/v1/peers" + query));
     page.path("peers").forEach(peer -> states.add(peer.path("state").asString()));
     assertThat(page.path("total").asInt()).isEqualTo(states.size());
     return states;
@@ -163,7 +143,7 @@ final class PeerRoutesIT {
     List<String> ids = new ArrayList<>();
     String after = "";
     do {
-      JsonNode page = json(get("/api/v1/peers?after=" + after));
+      JsonNode page = json(client.get("/api/v1/peers?after=" + after));
       assertThat(page.path("total").asInt()).isEqualTo(450);
       sizes.add(page.path("peers").size());
       page.path("peers").forEach(peer -> ids.add(peer.path("id").asString()));
@@ -172,9 +152,9 @@ final class PeerRoutesIT {
 
     assertThat(sizes).containsExactly(200, 200, 50);
     assertThat(ids).hasSize(450).isSorted().doesNotHaveDuplicates();
-    assertThat(json(get("/api/v1/peers?limit=450")).path("code").asString())
+    assertThat(json(client.get("/api/v1/peers?limit=450")).path("code").asString())
         .isEqualTo("BAD_PARAMETER");
-    assertThat(json(get("/api/v1/peers?limit=7")).path("peers").size()).isEqualTo(7);
+    assertThat(json(client.get("/api/v1/peers?limit=7")).path("peers").size()).isEqualTo(7);
   }
 
   @ParameterizedTest
@@ -190,7 +170,7 @@ final class PeerRoutesIT {
           after=3      | BAD_CURSOR    | after: 3 (expected: 'next' of the previous page)
           """)
   void refusesInvalidQueries(String query, String code, String detail) throws Exception {
-    assertProblem(get("/api/v1/peers?" + query), 400, code, detail);
+    assertProblem(client.get("/api/v1/peers?" + query), 400, code, detail);
   }
 
   @Test
@@ -214,7 +194,7 @@ final class PeerRoutesIT {
         .isEqualTo("{\"schema\":\"peer-removal/v1\",\"id\":\"" + ApiSamples.OTHER.hex() + "\"}");
     assertProblem(
         delete(path), 404, "NO_SUCH_PEER", ApiSamples.OTHER.hex() + " is unknown to this node");
-    assertThat(json(get("/api/v1/peers")).path("total").asInt()).isZero();
+    assertThat(json(client.get("/api/v1/peers")).path("total").asInt()).isZero();
   }
 
   @ParameterizedTest
@@ -222,14 +202,14 @@ final class PeerRoutesIT {
   void invalidIdRemovesNothing(String id) throws Exception {
     assertProblem(
         delete("/api/v1/peers/" + id), 400, "BAD_PEER_ID", "(expected: 64 lower-case hex digits)");
-    assertThat(json(get("/api/v1/peers")).path("total").asInt()).isEqualTo(1);
+    assertThat(json(client.get("/api/v1/peers")).path("total").asInt()).isEqualTo(1);
   }
 
   @Test
   void requiresTokenAndHost() throws Exception {
     String target = "/api/v1/peers/" + ApiSamples.OTHER.hex() + " HTTP/1.1";
     String host = "Host: 127.0.0.1:" + api.port();
-    String authorization = "Authorization: Bearer " + token.text();
+    String authorization = "Authorization: Bearer " + node.apis.token();
 
     assertThat(RawHttp.exchange(api.port(), "DELETE " + target, host))
         .startsWith("HTTP/1.1 401 ")
@@ -242,15 +222,15 @@ final class PeerRoutesIT {
         .startsWith("HTTP/1.1 403 ");
     assertThat(RawHttp.exchange(api.port(), "POST /api/v1/peers/refresh HTTP/1.1", host))
         .startsWith("HTTP/1.1 401 ");
-    assertProblem(get("/api/v1/peers/refresh"), 405, "METHOD_NOT_ALLOWED", "GET");
-    assertThat(json(get("/api/v1/peers")).path("total").asInt()).isEqualTo(1);
+    assertProblem(client.get("/api/v1/peers/refresh"), 405, "METHOD_NOT_ALLOWED", "GET");
+    assertThat(json(client.get("/api/v1/peers")).path("total").asInt()).isEqualTo(1);
   }
 
   @Test
   void reportsABusyNode() throws Exception {
     node.core.overload();
 
-    assertProblem(get("/api/v1/peers"), 503, "BUSY", "busy");
+    assertProblem(client.get("/api/v1/peers"), 503, "BUSY", "busy");
   }
 
   private static void assertProblem(
@@ -261,20 +241,12 @@ final class PeerRoutesIT {
     assertThat(json(answer).path("detail").asString()).contains(detail);
   }
 
-  private HttpResponse<String> get(String path) throws Exception {
-    return client().get(path);
-  }
-
   private HttpResponse<String> post(String path) throws Exception {
-    return client().post(path, "");
+    return client.post(path, "");
   }
 
   private HttpResponse<String> delete(String path) throws Exception {
-    return client().send(client().request(path).DELETE());
-  }
-
-  private ApiClient client() {
-    return ApiClient.at(api.uri()).withToken(token.text());
+    return client.send(client.request(path).DELETE());
   }
 
   private static JsonNode json(HttpResponse<String> answer) {

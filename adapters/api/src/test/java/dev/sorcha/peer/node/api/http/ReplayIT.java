@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.facts.SubscriberVerdict;
@@ -18,20 +17,17 @@ import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -47,24 +43,14 @@ final class ReplayIT {
       "/transactions/stream?subscriber=billing&after=0&bodies=true";
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private String token;
-  private HttpApi api;
+  private final String token = node.apis.token();
+  private final HttpApi api = node.apis.http(new BodyMemory(10 << 20));
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    ApiToken own = ApiToken.loadOrCreate(dataDir);
-    token = own.text();
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(own), ApiTestNode.loopback(0), new BodyMemory(10 << 20));
+  void deliverOrders() {
     for (int order = 1; order <= 3; order++) {
       node.deliver(("order " + order).getBytes(UTF_8));
     }
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
   }
 
   private byte[] send(String method, String path, String body) throws Exception {
@@ -82,10 +68,7 @@ final class ReplayIT {
   }
 
   private RawHttp stream(String route) throws IOException {
-    RawHttp stream = new RawHttp(api.port());
-    stream.send(
-        "GET /api/v1%s HTTP/1.0\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\n\r\n"
-            .formatted(route, api.port(), token));
+    RawHttp stream = node.apis.begin(api, token, "GET /api/v1" + route + " HTTP/1.0");
     stream.lineFrom(":");
     return stream;
   }

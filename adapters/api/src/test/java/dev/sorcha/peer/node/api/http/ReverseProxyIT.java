@@ -4,21 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.listener.Binding;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests requests as a reverse proxy with TLS and a path per node passes them on. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -27,34 +22,20 @@ final class ReverseProxyIT {
   private static final String HOST = "Host: peers.example.org";
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(),
-            node.tokens(token),
-            new Binding(
-                InetAddress.ofLiteral("127.0.0.1"),
-                0,
-                Optional.empty(),
-                List.of("peers.example.org"),
-                "/node-1"),
-            new BodyMemory(1 << 20));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
+  private final HttpApi api =
+      node.apis.http(
+          new Binding(
+              InetAddress.ofLiteral("127.0.0.1"),
+              0,
+              Optional.empty(),
+              List.of("peers.example.org"),
+              "/node-1"),
+          new BodyMemory(1 << 20));
 
   private String ask(String request, String... headers) throws IOException {
     String[] lines = new String[headers.length + 3];
     lines[0] = request + " HTTP/1.1";
-    lines[1] = "Authorization: Bearer " + token.text();
+    lines[1] = "Authorization: Bearer " + node.apis.token();
     lines[2] = "X-Forwarded-Proto: https";
     System.arraycopy(headers, 0, lines, 3, headers.length);
     return RawHttp.exchange(api.port(), lines);

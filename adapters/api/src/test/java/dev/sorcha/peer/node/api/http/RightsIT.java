@@ -4,16 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.api.ApiTestNode;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.Right;
 import dev.sorcha.peer.node.api.auth.TokenFile;
-import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.CallRights;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.CallOptions;
@@ -31,16 +29,13 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests each route and each gRPC call with tokens of all rights. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -48,29 +43,20 @@ final class RightsIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
   private final Map<Right, String> secrets = new EnumMap<>(Right.class);
-  private Path file = Path.of("");
-  private Tokens tokens;
+  private final Path file = node.apis.tokenFile();
+
   private HttpApi http;
   private GrpcApi grpc;
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    file = dataDir.resolve(TokenFile.NAME);
+  void open() throws IOException {
+
     for (Right right : Right.values()) {
       secrets.put(right, TokenFile.newToken());
       TokenFile.add(file, new Grant(right.word(), Set.of(right), secrets.get(right)));
     }
-    tokens = Tokens.load(dataDir, ApiToken.loadOrCreate(dataDir), Optional.empty());
-    http = HttpApi.open(node.services(), tokens, ApiTestNode.loopback(0), new BodyMemory(1 << 20));
-    grpc =
-        GrpcApi.open(
-            node.services(), tokens, ApiTestNode.loopback(0), new BodyMemory(1 << 20), () -> true);
-  }
-
-  @AfterEach
-  void close() {
-    http.close();
-    grpc.close();
+    http = node.apis.http();
+    grpc = node.apis.grpc();
   }
 
   private static List<Route> routes() throws IOException {
@@ -118,27 +104,23 @@ final class RightsIT {
   @Test
   void callRefusesTokensWithoutItsRight() throws Exception {
     ManagedChannel channel =
-        NettyChannelBuilder.forTarget("dns:///" + grpc.address()).usePlaintext().build();
-    try {
-      for (MethodDescriptor<?, ?> method : NodeServiceGrpc.getServiceDescriptor().getMethods()) {
-        Right needed = CallRights.ofCall(method.getBareMethodName());
-        for (Right held : Right.values()) {
-          boolean suffices =
-              held == needed
-                  || held == Right.OPERATE
-                  || (held == Right.SUBMIT && "GetStatus".equals(method.getBareMethodName()));
-          // A permitted subscription would not end.
-          if (!suffices || method.getType() == MethodDescriptor.MethodType.UNARY) {
-            Status status = call(channel, method, held);
-            assertThat(String.valueOf(status.getDescription()).startsWith("MISSING_RIGHT: "))
-                .as("%s with %s: %s", method.getBareMethodName(), held, status)
-                .isEqualTo(!suffices);
-            assertThat(status.getCode() == Status.Code.PERMISSION_DENIED).isEqualTo(!suffices);
-          }
+        node.apis.channel(NettyChannelBuilder.forTarget("dns:///" + grpc.address()));
+    for (MethodDescriptor<?, ?> method : NodeServiceGrpc.getServiceDescriptor().getMethods()) {
+      Right needed = CallRights.ofCall(method.getBareMethodName());
+      for (Right held : Right.values()) {
+        boolean suffices =
+            held == needed
+                || held == Right.OPERATE
+                || (held == Right.SUBMIT && "GetStatus".equals(method.getBareMethodName()));
+        // A permitted subscription would not end.
+        if (!suffices || method.getType() == MethodDescriptor.MethodType.UNARY) {
+          Status status = call(channel, method, held);
+          assertThat(String.valueOf(status.getDescription()).startsWith("MISSING_RIGHT: "))
+              .as("%s with %s: %s", method.getBareMethodName(), held, status)
+              .isEqualTo(!suffices);
+          assertThat(status.getCode() == Status.Code.PERMISSION_DENIED).isEqualTo(!suffices);
         }
       }
-    } finally {
-      channel.shutdownNow();
     }
   }
 
@@ -148,10 +130,7 @@ final class RightsIT {
     ClientCall<byte[], byte[]> call =
         channel.newCall(method.toBuilder(bytes, bytes).build(), CallOptions.DEFAULT);
     CompletableFuture<Status> end = new CompletableFuture<>();
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-        "Bearer " + secrets.get(held));
+
     call.start(
         new ClientCall.Listener<>() {
           @Override
@@ -159,7 +138,7 @@ final class RightsIT {
             end.complete(status);
           }
         },
-        headers);
+        Bearer.headers(requireNonNull(secrets.get(held))));
     call.request(1);
     call.sendMessage(new byte[0]);
     call.halfClose();
@@ -195,7 +174,7 @@ final class RightsIT {
     assertThat(page.post("/peers/refresh", "{}").statusCode()).isEqualTo(403);
 
     TokenFile.remove(file, "read");
-    tokens.refresh();
+    node.apis.tokens().refresh();
     http.endRevoked();
     assertThat(page.get("/status").statusCode()).isEqualTo(401);
   }
@@ -205,7 +184,7 @@ final class RightsIT {
     try (RawHttp stream = stream(Right.READ);
         RawHttp other = stream(Right.OPERATE)) {
       TokenFile.remove(file, "read");
-      tokens.refresh();
+      node.apis.tokens().refresh();
       http.endRevoked();
 
       stream.rest();
@@ -215,13 +194,9 @@ final class RightsIT {
   }
 
   private RawHttp stream(Right held) throws IOException {
-    RawHttp stream = new RawHttp(http.port());
-    stream.send(
-        "GET /api/v1/transactions/stream HTTP/1.1\r\nHost: 127.0.0.1:"
-            + http.port()
-            + "\r\nConnection: close\r\nAuthorization: Bearer "
-            + secrets.get(held)
-            + "\r\n\r\n");
+    String line = "GET /api/v1/transactions/stream HTTP/1.1";
+    RawHttp stream =
+        node.apis.begin(http, requireNonNull(secrets.get(held)), line, "Connection: close");
     stream.lineFrom(":");
     return stream;
   }

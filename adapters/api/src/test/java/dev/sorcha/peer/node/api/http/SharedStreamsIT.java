@@ -5,11 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.api.ApiTestNode;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.auth.Tokens;
-import dev.sorcha.peer.node.api.grpc.GrpcApi;
-import dev.sorcha.peer.node.api.service.BodyMemory;
-import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
 import dev.sorcha.peer.wire.node.v1.ListSubscribersRequest;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
@@ -17,79 +12,30 @@ import dev.sorcha.peer.wire.node.v1.ReleaseRequest;
 import dev.sorcha.peer.wire.node.v1.Sharing;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeResponse;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests workers of one subscriber over both APIs. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class SharedStreamsIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi http;
-  private GrpcApi grpc;
-  private ManagedChannel channel;
-  private NodeServiceGrpc.NodeServiceBlockingStub client;
-
-  @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    Tokens tokens = node.tokens(token);
-    http =
-        new HttpApi(
-            node.services(),
-            tokens,
-            ApiTestNode.loopback(0),
-            new BodyMemory(1 << 20),
-            Duration.ofMillis(100));
-    grpc =
-        GrpcApi.open(
-            node.services(), tokens, ApiTestNode.loopback(0), new BodyMemory(1 << 20), () -> true);
-    channel = NettyChannelBuilder.forTarget("127.0.0.1:" + grpc.port()).usePlaintext().build();
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-        "Bearer " + token.text());
-    client =
-        NodeServiceGrpc.newBlockingStub(channel)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
-  }
-
-  @AfterEach
-  void close() {
-    channel.shutdownNow();
-    grpc.close();
-    http.close();
-  }
+  private final HttpApi http = node.apis.http(ApiTestNode.loopback(0), Duration.ofMillis(100));
+  private final NodeServiceGrpc.NodeServiceBlockingStub client =
+      NodeServiceGrpc.newBlockingStub(node.apis.operatorChannel(node.apis.grpc()));
 
   private RawHttp stream(String query) throws IOException {
-    RawHttp stream = new RawHttp(http.port());
-    stream.send(
-        "GET /api/v1/transactions/stream?"
-            + query
-            + " HTTP/1.1\r\nHost: 127.0.0.1:"
-            + http.port()
-            + "\r\nAuthorization: Bearer "
-            + token.text()
-            + "\r\n\r\n");
-    return stream;
+    String line = "GET /api/v1/transactions/stream?" + query + " HTTP/1.1";
+    return node.apis.begin(http, node.apis.token(), line);
   }
 
   private String post(String path, String body) throws Exception {
-    return ApiClient.at(http.uri()).withToken(token.text()).post(path, body).body();
+    return node.apis.client(http).post(path, body).body();
   }
 
   @Test

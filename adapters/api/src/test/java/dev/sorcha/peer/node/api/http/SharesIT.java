@@ -7,11 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiTestNode;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
-import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.Gap;
@@ -34,9 +33,6 @@ import dev.sorcha.peer.wire.node.v1.ResumeSubscriberRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeMessagesRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -49,13 +45,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
@@ -94,28 +88,17 @@ final class SharesIT {
   private ManagedChannel channel;
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
+  void open() throws IOException {
     for (var entry : RIGHTS.entrySet()) {
       TokenFile.add(
-          dataDir.resolve(TokenFile.NAME),
+          node.apis.tokenFile(),
           Grant.of(entry.getKey(), entry.getValue(), tokenOf(entry.getKey())));
     }
-    Tokens tokens = Tokens.load(dataDir, ApiToken.loadOrCreate(dataDir), Optional.empty());
     BodyMemory memory = new BodyMemory(10 << 20);
-    http = HttpApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory);
-    grpc = GrpcApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory, () -> true);
-    channel = NettyChannelBuilder.forTarget("127.0.0.1:" + grpc.port()).usePlaintext().build();
+    http = node.apis.http(memory);
+    grpc = node.apis.grpc(memory);
+    channel = node.apis.channel(grpc);
     node.deliver(ORDER);
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    for (RawHttp stream : streams) {
-      stream.close();
-    }
-    channel.shutdownNow();
-    grpc.close();
-    http.close();
   }
 
   private static String tokenOf(String application) {
@@ -158,22 +141,14 @@ final class SharesIT {
 
   /** Opens a stream of messages, and returns its status line. */
   private String stream(String application, String query) throws IOException {
-    streams.add(new RawHttp(http.port()));
-    streams
-        .getLast()
-        .send(
-            "GET /api/v1/messages/stream?%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\n\r\n"
-                .formatted(query, http.port(), tokenOf(application)));
+    String line = "GET /api/v1/messages/stream?" + query + " HTTP/1.1";
+    streams.add(node.apis.begin(http, tokenOf(application), line));
     return streams.getLast().line();
   }
 
   private NodeServiceGrpc.NodeServiceBlockingStub stub(String application) {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-        "Bearer " + tokenOf(application));
     return NodeServiceGrpc.newBlockingStub(channel)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+        .withInterceptors(Bearer.of(tokenOf(application)));
   }
 
   @Test

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.Feed;
 import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
@@ -17,21 +15,17 @@ import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.BufferedReader;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -41,16 +35,12 @@ final class SuspendedSubscriberIT {
 
   @AutoClose private final ApiTestNode node = new ApiTestNode(StoreConfig.DEFAULT.withMaxRows(3));
   private final Subscriptions subscriptions = node.services().subscriptions();
-  private ApiToken token;
-  private HttpApi api;
+  private final ApiClient client = node.apis.client(node.apis.http());
   private long since;
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
-    token = ApiToken.loadOrCreate(dataDir);
-    api =
-        HttpApi.open(
-            node.services(), node.tokens(token), ApiTestNode.loopback(0), new BodyMemory(1 << 20));
+  void suspend() {
+
     subscriptions.begin(ShareOwner.EMBEDDED, "app", OptionalLong.of(0)).close();
     for (int i = 1; i <= 6; i++) {
       node.deliver(("t" + i).getBytes(UTF_8));
@@ -67,33 +57,24 @@ final class SuspendedSubscriberIT {
             .since();
   }
 
-  @AfterEach
-  void close() {
-    api.close();
-  }
-
-  private ApiClient client() {
-    return ApiClient.at(api.uri()).withToken(token.text());
-  }
-
   private HttpResponse<String> resume(String name) throws Exception {
-    return client().post("/api/v1/subscribers/" + name + "/resume", "");
+    return client.post("/api/v1/subscribers/" + name + "/resume", "");
   }
 
   @Test
   void isRefusedAndShownWithItsGap() throws Exception {
-    HttpResponse<String> refused = client().get("/api/v1/transactions/stream?subscriber=app");
+    HttpResponse<String> refused = client.get("/api/v1/transactions/stream?subscriber=app");
     assertThat(refused.statusCode()).isEqualTo(409);
     assertThat(refused.body())
         .contains("\"code\":\"SUBSCRIBER_SUSPENDED\"", "Of the sequences 1 to 3 some are missing");
-    assertThat(client().get("/api/v1/subscribers").body())
+    assertThat(client.get("/api/v1/subscribers").body())
         .contains("\"suspended\":true,\"gap\":{\"after\":0,\"through\":3,\"since\":" + since + "}");
-    assertThat(client().get("/api/v1/status").body()).contains("\"suspendedSubscribers\":1");
+    assertThat(client.get("/api/v1/status").body()).contains("\"suspendedSubscribers\":1");
   }
 
   @Test
   void storageShowsWhatRetentionReallyCovers() throws Exception {
-    JsonNode storage = JsonMapper.shared().readTree(client().get("/api/v1/storage").body());
+    JsonNode storage = JsonMapper.shared().readTree(client.get("/api/v1/storage").body());
 
     JsonNode retention = storage.get("retention");
     assertThat(retention.get("transactions").asLong()).isEqualTo(3);
@@ -136,14 +117,14 @@ final class SuspendedSubscriberIT {
                 + since
                 + "}}");
     HttpResponse<InputStream> stream =
-        client().get("/api/v1/transactions/stream?subscriber=app", BodyHandlers.ofInputStream());
+        client.get("/api/v1/transactions/stream?subscriber=app", BodyHandlers.ofInputStream());
     assertThat(stream.statusCode()).isEqualTo(200);
     try (BufferedReader lines = new BufferedReader(new InputStreamReader(stream.body(), UTF_8))) {
       assertThat(lines.lines().filter(line -> line.startsWith("id:")).findFirst())
           .contains("id: 4");
     }
-    assertThat(client().get("/api/v1/status").body()).contains("\"suspendedSubscribers\":0");
-    assertThat(client().get("/api/v1/subscribers").body()).contains("\"through\":3");
+    assertThat(client.get("/api/v1/status").body()).contains("\"suspendedSubscribers\":0");
+    assertThat(client.get("/api/v1/subscribers").body()).contains("\"through\":3");
   }
 
   @Test
@@ -188,7 +169,7 @@ final class SuspendedSubscriberIT {
     node.deliver("t7".getBytes(UTF_8));
     node.awaitPrunedBefore(5);
 
-    assertThat(client().get("/api/v1/transactions/stream?subscriber=later&after=0").body())
+    assertThat(client.get("/api/v1/transactions/stream?subscriber=later&after=0").body())
         .contains("SUBSCRIBER_SUSPENDED");
   }
 }

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.node.api.Answers;
 import dev.sorcha.peer.node.api.ApiTestNode;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.node.api.RawHttp;
-import dev.sorcha.peer.node.api.auth.ApiToken;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
-import dev.sorcha.peer.node.api.auth.Tokens;
 import dev.sorcha.peer.node.api.grpc.GrpcApi;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.reading.Feed;
@@ -45,15 +45,10 @@ import dev.sorcha.peer.wire.node.v1.SubscribeMessagesRequest;
 import dev.sorcha.peer.wire.node.v1.SubscribeMessagesResponse;
 import dev.sorcha.peer.wire.node.v1.SubscribeRequest;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -65,20 +60,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,30 +85,21 @@ final class TopicsIT {
   private static final String SHOP_TOKEN = TokenFile.newToken();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private String token;
+  private String token = node.apis.token();
   private HttpApi http;
   private GrpcApi grpc;
   private ManagedChannel channel;
 
   @BeforeEach
-  void open(@TempDir Path dataDir) throws IOException {
+  void open() throws IOException {
     TokenFile.add(
-        dataDir.resolve(TokenFile.NAME),
-        Grant.of("shop", "publish:orders,read:stock.*", SHOP_TOKEN));
-    ApiToken own = ApiToken.loadOrCreate(dataDir);
-    Tokens tokens = Tokens.load(dataDir, own, Optional.empty());
-    BodyMemory memory = new BodyMemory(10 << 20);
-    token = own.text();
-    http = HttpApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory);
-    grpc = GrpcApi.open(node.services(), tokens, ApiTestNode.loopback(0), memory, () -> true);
-    channel = NettyChannelBuilder.forTarget("127.0.0.1:" + grpc.port()).usePlaintext().build();
-  }
+        node.apis.tokenFile(), Grant.of("shop", "publish:orders,read:stock.*", SHOP_TOKEN));
 
-  @AfterEach
-  void close() {
-    channel.shutdownNow();
-    grpc.close();
-    http.close();
+    BodyMemory memory = new BodyMemory(10 << 20);
+
+    http = node.apis.http(memory);
+    grpc = node.apis.grpc(memory);
+    channel = node.apis.channel(grpc);
   }
 
   private HttpResponse<String> send(String path, byte @Nullable [] body, String... headers)
@@ -149,18 +131,11 @@ final class TopicsIT {
   }
 
   private RawHttp stream(String route) throws IOException {
-    RawHttp stream = new RawHttp(http.port());
-    stream.send(
-        "GET /api/v1%s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\n\r\n"
-            .formatted(route, http.port(), token));
-    return stream;
+    return node.apis.begin(http, token, "GET /api/v1" + route + " HTTP/1.1");
   }
 
   private <S extends io.grpc.stub.AbstractStub<S>> S withToken(S stub) {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-    return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    return stub.withInterceptors(Bearer.of(token));
   }
 
   private static byte[] envelope(EnvelopeSigner signer, String network, long number, String text) {
@@ -653,27 +628,9 @@ final class TopicsIT {
   @Test
   void streamEndsAtItsFirstRefusalAndPublishesNothingAfterIt() throws Exception {
     publish("orders", "zero", "Idempotency-Key", "used");
-    List<PublishResponse> responses = new CopyOnWriteArrayList<>();
-    CompletableFuture<Status> end = new CompletableFuture<>();
+    Answers<PublishResponse> responses = new Answers<>();
     StreamObserver<PublishRequest> stream =
-        withToken(NodeServiceGrpc.newStub(channel))
-            .publishStream(
-                new StreamObserver<>() {
-                  @Override
-                  public void onNext(PublishResponse response) {
-                    responses.add(response);
-                  }
-
-                  @Override
-                  public void onError(Throwable failure) {
-                    end.complete(Status.fromThrowable(failure));
-                  }
-
-                  @Override
-                  public void onCompleted() {
-                    end.complete(Status.OK);
-                  }
-                });
+        withToken(NodeServiceGrpc.newStub(channel)).publishStream(responses);
 
     for (String key : List.of("one", "used", "three")) {
       stream.onNext(
@@ -684,8 +641,8 @@ final class TopicsIT {
               .build());
     }
 
-    assertThat(end.get().getDescription()).startsWith("KEY_REUSED");
-    assertThat(responses).extracting(PublishResponse::getFirstNumber).containsExactly(2L);
+    assertThat(responses.end().getDescription()).startsWith("KEY_REUSED");
+    assertThat(responses.all).extracting(PublishResponse::getFirstNumber).containsExactly(2L);
     assertThat(publish("orders", "last").path("firstNumber").asLong()).isEqualTo(3);
     MessageGroup group =
         withToken(NodeServiceGrpc.newBlockingStub(channel))
@@ -911,7 +868,8 @@ final class TopicsIT {
       try (Feed feed =
           restarted
               .services()
-              .subscriptions().read(ShareOwner.EMBEDDED, restarted.services().messages(), query)
+              .subscriptions()
+              .read(ShareOwner.EMBEDDED, restarted.services().messages(), query)
               .feed()) {
         assertThat(
                 feed.next(Duration.ofSeconds(30)).getFirst().message().orElseThrow().firstNumber())

@@ -6,57 +6,30 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.ApiSamples;
 import dev.sorcha.peer.node.api.ApiTestNode;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.facts.Trail;
-import dev.sorcha.peer.support.ApiClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class TraceRouteIT {
 
   private static final Instant AT = Instant.ofEpochMilli(1_000).plusNanos(250_000);
 
-  @TempDir Path folder;
   @AutoClose private final ApiTestNode node = new ApiTestNode();
-  private ApiToken token;
-  private HttpApi api;
-
-  @BeforeEach
-  void open() throws Exception {
-    token = ApiToken.loadOrCreate(folder);
-    api =
-        new HttpApi(
-            node.services(),
-            node.tokens(token),
-            ApiTestNode.loopback(0),
-            new BodyMemory(1 << 20),
-            Duration.ofMillis(200));
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
-  }
+  private final HttpApi api = node.apis.http(ApiTestNode.loopback(0), Duration.ofMillis(200));
 
   private String get(String hash) throws Exception {
     return get(hash, "trace");
   }
 
   private String get(String hash, String what) throws Exception {
-    ApiClient client = ApiClient.at(api.uri()).withToken(token.text());
-    return client.get("/api/v1/transactions/" + hash + "/" + what).body();
+    return node.apis.client(api).get("/api/v1/transactions/" + hash + "/" + what).body();
   }
 
   private static Trail.Step step(long millis, Trail.What what, String detail) {

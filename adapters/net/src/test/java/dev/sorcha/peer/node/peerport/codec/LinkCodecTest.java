@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.peerport.codec;
 
+import static dev.sorcha.peer.node.peerport.codec.LinkMessages.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +25,6 @@ import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.tls.TrustRules;
-import dev.sorcha.peer.wire.communication.MessageType;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import dev.sorcha.peer.wire.discovery.PeerCapabilities;
 import dev.sorcha.peer.wire.link.AskReach;
@@ -333,12 +333,5 @@ final class LinkCodecTest {
     assertThatThrownBy(() -> LinkCodec.decode(message, SELF))
         .isInstanceOfSatisfying(
             MalformedMessageException.class, bad -> assertThat(bad.offence()).isEmpty());
-  }
-
-  private static PeerMessage message(ByteString payload) {
-    return PeerMessage.newBuilder()
-        .setMessageType(MessageType.LINK_FRAME)
-        .setPayload(payload)
-        .build();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.peerport.TwoPorts;
+import dev.sorcha.peer.support.TestTls;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,13 +15,10 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,14 +34,7 @@ final class RequestHostIT {
   void requestNamesTheDialledAddressAsItsHost() throws Exception {
     NodeIdentity identity =
         NodeIdentity.loadOrCreate(Files.createDirectory(folder.resolve("server")));
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setKeyEntry(
-        "node", identity.key(), new char[0], new Certificate[] {identity.certificate()});
-    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-    keys.init(store, new char[0]);
-    SSLContext tls = SSLContext.getInstance("TLSv1.3");
-    tls.init(keys.getKeyManagers(), null, null);
+    SSLContext tls = TestTls.presenting(identity.key(), identity.certificate());
     try (TwoPorts ports = new TwoPorts(folder);
         ServerSocket server =
             tls.getServerSocketFactory()
