@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,7 +20,7 @@ final class AcknowledgerTest {
   private static final int MAX_DEFERRED = 3;
 
   private final List<Object> sent = new CopyOnWriteArrayList<>();
-  private final Retrier retrier = new Retrier(LONG);
+  @AutoClose private final Retrier retrier = new Retrier(LONG);
   private final Transport transport =
       (Transport)
           Proxy.newProxyInstance(
@@ -43,11 +43,6 @@ final class AcknowledgerTest {
     assertThat(acknowledge(2)).isNotDone();
     assertThat(acknowledge(3)).isNotDone();
     assertThat(sent).containsExactly(1L);
-  }
-
-  @AfterEach
-  void close() {
-    retrier.close();
   }
 
   @Test

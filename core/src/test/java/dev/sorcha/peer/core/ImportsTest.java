@@ -51,11 +51,7 @@ final class ImportsTest {
   }
 
   private static List<Report.Imported> told(List<Effect> written) {
-    return only(Effect.Tell.class, written).stream()
-        .map(Effect.Tell::report)
-        .filter(Report.Imported.class::isInstance)
-        .map(Report.Imported.class::cast)
-        .toList();
+    return Samples.reports(Report.Imported.class, written);
   }
 
   /** The answer to a peer that reads the delivery log. */

@@ -47,9 +47,7 @@ final class LimitedPeersTest {
   }
 
   private List<Response> responses() {
-    return only(Effect.Respond.class, node.written()).stream()
-        .map(Effect.Respond::response)
-        .toList();
+    return Samples.responses(node.written());
   }
 
   private List<Request> callsTo(PeerId peer) {

@@ -7,6 +7,7 @@ import static dev.sorcha.peer.core.Samples.has;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
+import static dev.sorcha.peer.core.Samples.responses;
 import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,10 +62,6 @@ final class LinkedPeersTest {
     TestNode node = new TestNode(NodeConfig.defaults(info(500)).withRoles(roles));
     node.starts(StoredState.EMPTY);
     return node;
-  }
-
-  private static List<Response> responses(List<Effect> effects) {
-    return only(Effect.Respond.class, effects).stream().map(Effect.Respond::response).toList();
   }
 
   private static List<Effect.Call> pings(List<Effect> effects) {

@@ -7,6 +7,7 @@ import static dev.sorcha.peer.core.Samples.has;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
+import static dev.sorcha.peer.core.Samples.responses;
 import static dev.sorcha.peer.core.Samples.tx;
 import static dev.sorcha.peer.core.Samples.txOf;
 import static dev.sorcha.peer.core.TestNode.announce;
@@ -54,10 +55,6 @@ final class PeerCoreTest {
 
   private final TestNode node = TestNode.alone();
   private final Transaction t = tx("t");
-
-  private static List<Response> responses(List<Effect> effects) {
-    return only(Effect.Respond.class, effects).stream().map(Effect.Respond::response).toList();
-  }
 
   private static List<Request> callsTo(PeerId peer, List<Effect> effects) {
     return only(Effect.Call.class, effects).stream()

@@ -55,11 +55,7 @@ final class RefillTest {
   }
 
   private List<Report.Refilled> told(List<Effect> written) {
-    return only(Effect.Tell.class, written).stream()
-        .map(Effect.Tell::report)
-        .filter(Report.Refilled.class::isInstance)
-        .map(Report.Refilled.class::cast)
-        .toList();
+    return Samples.reports(Report.Refilled.class, written);
   }
 
   @Test

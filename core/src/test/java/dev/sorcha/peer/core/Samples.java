@@ -1,10 +1,12 @@
 package dev.sorcha.peer.core;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Peers, transactions and effects for tests. */
@@ -93,13 +96,28 @@ public final class Samples {
     return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
+  /** The changes of one kind that the store is asked to save. */
+  public static <C extends Change> List<C> changes(Class<C> kind, List<Effect> effects) {
+    return ofKind(kind, only(Effect.Save.class, effects).stream().map(Effect.Save::change));
+  }
+
+  /** The reports of one kind to applications. */
+  public static <R> List<R> reports(Class<R> kind, List<Effect> effects) {
+    return ofKind(kind, only(Effect.Tell.class, effects).stream().map(Effect.Tell::report));
+  }
+
+  /** The responses to calls of peers. */
+  public static List<Response> responses(List<Effect> effects) {
+    return only(Effect.Respond.class, effects).stream().map(Effect.Respond::response).toList();
+  }
+
   /** The published events of one kind. */
   public static <E extends NodeEvent> List<E> events(Class<E> kind, List<Effect> effects) {
-    return only(Effect.Publish.class, effects).stream()
-        .map(Effect.Publish::event)
-        .filter(kind::isInstance)
-        .map(kind::cast)
-        .toList();
+    return ofKind(kind, only(Effect.Publish.class, effects).stream().map(Effect.Publish::event));
+  }
+
+  private static <T> List<T> ofKind(Class<T> kind, Stream<?> all) {
+    return all.filter(kind::isInstance).map(kind::cast).toList();
   }
 
   /** The query for one page by a reader with a recent cursor, which names no limits or patterns. */

@@ -126,10 +126,6 @@ final class SoleHubTest {
   }
 
   private <R> List<R> reports(Class<R> type) {
-    return only(Effect.Tell.class, effects).stream()
-        .map(Effect.Tell::report)
-        .filter(type::isInstance)
-        .map(type::cast)
-        .toList();
+    return Samples.reports(type, effects);
   }
 }

@@ -140,11 +140,7 @@ final class TraceHopsTest {
   // Asking.
 
   private List<Report.Traced> told(List<Effect> written) {
-    return only(Effect.Tell.class, written).stream()
-        .map(Effect.Tell::report)
-        .filter(Report.Traced.class::isInstance)
-        .map(Report.Traced.class::cast)
-        .toList();
+    return Samples.reports(Report.Traced.class, written);
   }
 
   private void tells(PeerId from, HopState state, Instant at, Instant now, Optional<PeerId> by) {

@@ -37,7 +37,7 @@ final class UnsavedBodiesTest {
 
     List<Effect> effects = freeDisk();
 
-    assertThat(kept(effects)).containsExactly(failed);
+    assertThat(Samples.changes(Change.Keep.class, effects)).containsExactly(failed);
     assertThat(Samples.events(NodeEvent.TransactionsMissed.class, effects)).isEmpty();
   }
 
@@ -69,7 +69,7 @@ final class UnsavedBodiesTest {
   private Change.Keep failToSave(Transaction body) {
     announce(body);
     node.answers(hub, new Response.Found(new Request.Get(body.id()), body));
-    Change.Keep change = kept(node.written()).getFirst();
+    Change.Keep change = Samples.changes(Change.Keep.class, node.written()).getFirst();
     node.happens(new Input.SaveFailed(change, "disk full"));
     return change;
   }
@@ -78,13 +78,5 @@ final class UnsavedBodiesTest {
     node.written();
     node.happens(new Input.StorageChanged(true));
     return node.written();
-  }
-
-  private static List<Change.Keep> kept(List<Effect> effects) {
-    return only(Effect.Save.class, effects).stream()
-        .map(Effect.Save::change)
-        .filter(Change.Keep.class::isInstance)
-        .map(Change.Keep.class::cast)
-        .toList();
   }
 }

@@ -3,7 +3,6 @@ package dev.sorcha.peer.core;
 import static dev.sorcha.peer.core.Samples.events;
 import static dev.sorcha.peer.core.Samples.has;
 import static dev.sorcha.peer.core.Samples.info;
-import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,11 +54,7 @@ final class UrgentTest {
   }
 
   private List<Change.Keep> kept() {
-    return only(Effect.Save.class, node.written()).stream()
-        .map(Effect.Save::change)
-        .filter(Change.Keep.class::isInstance)
-        .map(Change.Keep.class::cast)
-        .toList();
+    return Samples.changes(Change.Keep.class, node.written());
   }
 
   private List<List<TxId>> acks() {

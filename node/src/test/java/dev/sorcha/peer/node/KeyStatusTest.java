@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,7 @@ final class KeyStatusTest {
   private final BlockingQueue<Delivery> committed = new LinkedBlockingQueue<>();
   private final List<Delivery> arrived = new ArrayList<>();
   private final Path folder;
-  private final TransactionStore store;
+  @AutoClose private final TransactionStore store;
   private SecuritySettings security = SecuritySettings.DEFAULT;
   private Instant now = Instant.now();
   private NetworkSetup setup;
@@ -67,11 +67,6 @@ final class KeyStatusTest {
             _ -> {},
             committed::addAll);
     restart();
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   private void restart() throws Exception {

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -69,19 +68,13 @@ final class ClientIT {
     return started;
   }
 
-  private static byte[] random(int sizeBytes, long seed) {
-    byte[] bytes = new byte[sizeBytes];
-    new Random(seed).nextBytes(bytes);
-    return bytes;
-  }
-
   private static <T> T get(CompletionStage<T> answer) throws Exception {
     return answer.toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
   @Test
   void submittedTransactionIsDeliveredWithItsBytes() throws Exception {
-    byte[] large = random(3 << 20, 1);
+    byte[] large = RandomBytes.of(3 << 20, 1);
     Receipt small = get(client.submit("order 1".getBytes(UTF_8)));
     Receipt again = get(client.submit("order 1".getBytes(UTF_8)));
     Receipt other = get(client.submit(large));
@@ -127,7 +120,7 @@ final class ClientIT {
   void namedSubscriberResumesAfterItsLastAcknowledgement() throws Exception {
     NamedSubscriber orders = client.subscriber("orders");
     for (int i = 0; i < 600; i++) {
-      client.submit(random(10, i));
+      client.submit(RandomBytes.of(10, i));
     }
     Collected first = new Collected(Long.MAX_VALUE);
     orders.deliveriesAfter(0).subscribe(first);

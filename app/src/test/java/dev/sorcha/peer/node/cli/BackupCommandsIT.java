@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.cli.terminal.Console;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.config.AddressSettings;
+import dev.sorcha.peer.support.Folders;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -16,8 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,16 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupCommandsIT {
 
   @TempDir Path root;
-  private LocalNodes nodes;
+  @AutoClose private LocalNodes nodes;
 
   @BeforeEach
   void begin() {
     nodes = new LocalNodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   private PeerNode start(String name) throws Exception {
@@ -53,9 +48,7 @@ final class BackupCommandsIT {
   }
 
   private CommandRun succeeds(String node, String... command) {
-    CommandRun run = nodes.run(node, command);
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    return run;
+    return nodes.run(node, command).succeeded();
   }
 
   private String file(String name) {
@@ -63,14 +56,7 @@ final class BackupCommandsIT {
   }
 
   private void copy(String from, String to) throws Exception {
-    try (Stream<Path> files = Files.walk(root.resolve(from))) {
-      for (Path each : files.toList()) {
-        Files.copy(
-            each,
-            root.resolve(to).resolve(root.resolve(from).relativize(each)),
-            StandardCopyOption.COPY_ATTRIBUTES);
-      }
-    }
+    Folders.copy(root.resolve(from), root.resolve(to), StandardCopyOption.COPY_ATTRIBUTES);
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,7 +12,7 @@ final class ChangeKeyCommandTest {
 
   private static final String QUEUE = "/api/v1/queue";
 
-  private final FakeNode node;
+  @AutoClose private final FakeNode node;
   private final AtomicInteger changes = new AtomicInteger();
 
   ChangeKeyCommandTest(@TempDir Path folder) throws Exception {
@@ -23,11 +23,6 @@ final class ChangeKeyCommandTest {
           changes.incrementAndGet();
           FakeNode.json(exchange, 200, "{\"schema\":\"key-change/v1\",\"id\":\"c0ffee\"}");
         });
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   private static String outbox(int waiting) {

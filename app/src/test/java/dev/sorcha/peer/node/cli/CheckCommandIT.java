@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ final class CheckCommandIT {
   private static final String SEGMENT = "tx_queue.db.log/0000000000000000001.log";
 
   @TempDir Path root;
-  private LocalNodes nodes;
+  @AutoClose private LocalNodes nodes;
   private PeerNode node;
 
   @BeforeEach
@@ -51,11 +51,6 @@ final class CheckCommandIT {
     for (String text : new String[] {"one", "two", "three"}) {
       node.submit(Transaction.of(text.getBytes(StandardCharsets.UTF_8))).get(60, TimeUnit.SECONDS);
     }
-  }
-
-  @AfterEach
-  void stop() {
-    nodes.close();
   }
 
   private Map<Path, TxId> files() throws IOException {

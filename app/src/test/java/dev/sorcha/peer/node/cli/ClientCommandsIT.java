@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,16 +40,11 @@ final class ClientCommandsIT {
   private static final Duration SOON = Duration.ofSeconds(30);
 
   @TempDir private Path folder = Path.of("");
-  private FakeNode node;
+  @AutoClose private FakeNode node;
 
   @BeforeEach
   void start() throws IOException {
     node = new FakeNode(Files.createDirectory(folder.resolve("node")));
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.sorcha.peer.node.cli.terminal.Console;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -7,12 +9,19 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Output and exit code of a command. */
 public record CommandRun(int exitCode, ByteArrayOutputStream output, String err) {
 
   public static CommandRun of(String... arguments) {
     return withInput("", arguments);
+  }
+
+  /** Runs a command for the node of a data folder. */
+  public static CommandRun in(Object dataDir, String... arguments) {
+    Stream<String> folder = Stream.of("--data-dir", dataDir.toString());
+    return of(Stream.concat(Stream.of(arguments), folder).toArray(String[]::new));
   }
 
   static CommandRun withInput(String input, String... arguments) {
@@ -45,6 +54,12 @@ public record CommandRun(int exitCode, ByteArrayOutputStream output, String err)
       code = Cli.run(console, arguments);
     }
     return new CommandRun(code, out, err.toString(StandardCharsets.UTF_8));
+  }
+
+  /** Asserts that the command has exited with 0. */
+  public CommandRun succeeded() {
+    assertThat(exitCode).as(err).isZero();
+    return this;
   }
 
   byte[] outBytes() {

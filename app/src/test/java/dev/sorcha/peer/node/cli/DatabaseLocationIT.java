@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,16 +30,11 @@ final class DatabaseLocationIT {
   private static final String OUTSIDE = "data/tx_queue.db";
 
   @TempDir Path root;
-  private LocalNodes nodes;
+  @AutoClose private LocalNodes nodes;
 
   @BeforeEach
   void begin() {
     nodes = new LocalNodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   private PeerNode start(String name) throws Exception {
@@ -57,9 +52,7 @@ final class DatabaseLocationIT {
   }
 
   private CommandRun succeeds(String node, String... command) {
-    CommandRun run = nodes.run(node, command);
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    return run;
+    return nodes.run(node, command).succeeded();
   }
 
   private String file(String name) {

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ExchangeIT {
 
   @TempDir Path root;
-  private LocalNodes nodes;
+  @AutoClose private LocalNodes nodes;
   private PeerNode harbour;
   private PeerNode island;
 
@@ -52,11 +52,6 @@ final class ExchangeIT {
     nodes = new LocalNodes(root);
     harbour = start("harbour");
     island = start("island");
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   private PeerNode start(String name) throws StartException {

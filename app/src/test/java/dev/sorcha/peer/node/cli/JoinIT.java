@@ -415,9 +415,7 @@ final class JoinIT {
   }
 
   private String done(String node, String... arguments) {
-    CommandRun run = nodes.run(node, arguments);
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    return run.out();
+    return nodes.run(node, arguments).succeeded().out();
   }
 
   @ParameterizedTest

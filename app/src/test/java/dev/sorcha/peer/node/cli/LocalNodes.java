@@ -48,10 +48,7 @@ final class LocalNodes implements AutoCloseable {
 
   /** Runs a command for one of the nodes. */
   CommandRun run(String name, String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.add("--data-dir");
-    all.add(root.resolve(name).toString());
-    return CommandRun.of(all.toArray(String[]::new));
+    return CommandRun.in(root.resolve(name), arguments);
   }
 
   /** Returns the body at this address of a telemetry listener. */

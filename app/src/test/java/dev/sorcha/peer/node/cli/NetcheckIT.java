@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,16 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class NetcheckIT {
 
   @TempDir private Path root = Path.of("");
-  private LocalNodes nodes = new LocalNodes(root);
+  @AutoClose private LocalNodes nodes = new LocalNodes(root);
 
   @BeforeEach
   void begin() {
     nodes = new LocalNodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   @Test

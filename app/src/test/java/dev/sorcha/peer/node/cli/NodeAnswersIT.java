@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,16 +33,11 @@ final class NodeAnswersIT {
   private static final String HASH = TxId.hash(new byte[] {1}).hex();
 
   @TempDir private Path folder = Path.of("");
-  private FakeNode node;
+  @AutoClose private FakeNode node;
 
   @BeforeEach
   void start() throws IOException {
     node = new FakeNode(folder);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   private CommandRun run(String... command) {

@@ -10,9 +10,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class NodeCommandsIT {
 
   @TempDir private Path folder = Path.of("");
-  private FakeNode node;
+  @AutoClose private FakeNode node;
   private Instant nextCheck = Instant.EPOCH;
   private String linked = "";
   private String failing = "";
@@ -60,11 +59,6 @@ final class NodeCommandsIT {
                 + now.minusSeconds(90_000).toEpochMilli()
                 + ",\"lastSeen\":"
                 + now.minusSeconds(95).toEpochMilli());
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   @Test
@@ -424,8 +418,6 @@ final class NodeCommandsIT {
   }
 
   private CommandRun run(String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--data-dir", node.folder()));
-    return CommandRun.of(all.toArray(String[]::new));
+    return CommandRun.in(node.folder(), arguments);
   }
 }

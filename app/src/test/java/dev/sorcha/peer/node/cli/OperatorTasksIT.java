@@ -25,7 +25,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ final class OperatorTasksIT {
   private static final Duration SOON = Duration.ofSeconds(60);
 
   private Path root;
-  private LocalNodes nodes;
+  @AutoClose private LocalNodes nodes;
   private PeerNode shop;
 
   @BeforeEach
@@ -51,11 +51,6 @@ final class OperatorTasksIT {
     nodes = new LocalNodes(root);
     ok("network create trade --name shop");
     shop = nodes.start("shop", _ -> {});
-  }
-
-  @AfterEach
-  void stop() {
-    nodes.close();
   }
 
   @Test

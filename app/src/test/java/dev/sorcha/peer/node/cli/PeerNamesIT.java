@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,16 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 final class PeerNamesIT {
 
-  private FakeNode node;
+  @AutoClose private FakeNode node;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     node = new FakeNode(folder);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   @Test

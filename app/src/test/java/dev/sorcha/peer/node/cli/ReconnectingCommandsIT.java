@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,16 +28,11 @@ final class ReconnectingCommandsIT {
   private static final HttpHandler HANG_UP = _ -> {};
   private static final HttpHandler BAD_GATEWAY = exchange -> FakeNode.json(exchange, 502, "<html>");
 
-  private FakeNode node;
+  @AutoClose private FakeNode node;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     node = new FakeNode(folder);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   @Test

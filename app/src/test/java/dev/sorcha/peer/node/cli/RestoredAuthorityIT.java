@@ -8,7 +8,7 @@ import dev.sorcha.peer.node.network.Invitation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +21,7 @@ final class RestoredAuthorityIT {
   private static final String WARNING = "names given after the backup may be unknown";
 
   private final Path root;
-  private final LocalNodes nodes;
+  @AutoClose private final LocalNodes nodes;
   private PeerNode hub;
 
   RestoredAuthorityIT(@TempDir Path root) throws Exception {
@@ -29,11 +29,6 @@ final class RestoredAuthorityIT {
     nodes = new LocalNodes(root);
     succeeds("hub", "network", "create", "acme");
     hub = start("hub");
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   @Test
@@ -108,9 +103,7 @@ final class RestoredAuthorityIT {
   }
 
   private CommandRun succeeds(String node, String... command) {
-    CommandRun run = nodes.run(node, command);
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    return run;
+    return nodes.run(node, command).succeeded();
   }
 
   private String file(String name) {

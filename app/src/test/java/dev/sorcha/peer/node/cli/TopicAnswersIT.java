@@ -20,7 +20,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,16 +37,11 @@ final class TopicAnswersIT {
 
   private static final String PUBLISHED = "{\"envelope\":\"e\",\"firstNumber\":1,\"count\":1}";
 
-  private FakeNode node;
+  @AutoClose private FakeNode node;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     node = new FakeNode(folder);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   private CommandRun run(String input, String command) {

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ import tools.jackson.databind.JsonNode;
 final class TopicCommandsIT {
 
   private Path root;
-  private LocalNodes nodes;
+  @AutoClose private LocalNodes nodes;
   private PeerNode node;
 
   @BeforeEach
@@ -47,11 +47,6 @@ final class TopicCommandsIT {
     root = folder;
     nodes = new LocalNodes(root);
     node = nodes.start("one", _ -> {});
-  }
-
-  @AfterEach
-  void stop() {
-    nodes.close();
   }
 
   private CommandRun run(String... arguments) {

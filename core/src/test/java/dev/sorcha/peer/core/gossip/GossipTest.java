@@ -8,21 +8,20 @@ import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
 import static dev.sorcha.peer.core.Samples.tx;
 import static dev.sorcha.peer.core.Samples.txOf;
+import static dev.sorcha.peer.core.gossip.Streams.announce;
+import static dev.sorcha.peer.core.gossip.Streams.effects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
-import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LoadFor;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
-import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -51,15 +50,6 @@ final class GossipTest {
   private final Gossip gossip = new Gossip(config, () -> known, new SplittableRandom(1));
   private Instant now = START;
   private Effects out = effects();
-
-  /** Every peer has a stream whose number is the peer's. */
-  private static Effects effects() {
-    return new Effects(peer -> new Router.Route.Stream(linkOf(peer), Dialect.OURS));
-  }
-
-  private static LinkId linkOf(PeerId peer) {
-    return new LinkId(Integer.parseInt(peer.hex().substring(56), 16));
-  }
 
   private void up(PeerId... peers) {
     for (PeerId peer : peers) {
@@ -104,27 +94,15 @@ final class GossipTest {
   }
 
   private List<Frame> framesTo(PeerId peer) {
-    return framesTo(peer, written());
-  }
-
-  private static List<Frame> framesTo(PeerId peer, List<Effect> written) {
-    return only(Effect.Send.class, written).stream()
-        .filter(send -> send.link().equals(linkOf(peer)))
-        .map(Effect.Send::frame)
-        .toList();
+    return Streams.framesTo(peer, written());
   }
 
   /** Peers that are being asked for the transaction. */
   private List<PeerId> asked(TxId id) {
     List<Effect> written = written();
     return List.of(A, B, C, D).stream()
-        .filter(peer -> framesTo(peer, written).contains(new Frame.Get(List.of(id))))
+        .filter(peer -> Streams.framesTo(peer, written).contains(new Frame.Get(List.of(id))))
         .toList();
-  }
-
-  private static Frame.Announce announce(boolean own, Transaction... transactions) {
-    return new Frame.Announce(
-        List.of(transactions).stream().map(transaction -> has(transaction)).toList(), own);
   }
 
   // Transactions that this node has caught up on.
@@ -140,8 +118,8 @@ final class GossipTest {
     serves(A, overdue);
 
     List<Effect> written = written();
-    assertThat(framesTo(B, written)).isEmpty();
-    assertThat(framesTo(C, written)).containsExactly(announce(false, overdue));
+    assertThat(Streams.framesTo(B, written)).isEmpty();
+    assertThat(Streams.framesTo(C, written)).containsExactly(announce(false, overdue));
   }
 
   @Test
@@ -204,8 +182,8 @@ final class GossipTest {
     up(A, B);
     accepted(t);
     List<Effect> written = written();
-    assertThat(framesTo(A, written)).containsExactly(announce(true, t));
-    assertThat(framesTo(B, written)).containsExactly(announce(true, t));
+    assertThat(Streams.framesTo(A, written)).containsExactly(announce(true, t));
+    assertThat(Streams.framesTo(B, written)).containsExactly(announce(true, t));
     assertThat(gossip.server().onGet(A, List.of(t.id()), out)).containsExactly(t.id());
     assertThat(framesTo(A)).containsExactly(new Frame.Body(t.id(), t));
   }
@@ -258,9 +236,9 @@ final class GossipTest {
     announcesAsItsOwn(A, t);
     accepted(t);
     List<Effect> written = written();
-    assertThat(framesTo(A, written)).contains(new Frame.Stored(List.of(t.id())));
-    assertThat(framesTo(A, written)).doesNotContain(new Frame.Get(List.of(t.id())));
-    assertThat(framesTo(B, written)).containsExactly(announce(true, t));
+    assertThat(Streams.framesTo(A, written)).contains(new Frame.Stored(List.of(t.id())));
+    assertThat(Streams.framesTo(A, written)).doesNotContain(new Frame.Get(List.of(t.id())));
+    assertThat(Streams.framesTo(B, written)).containsExactly(announce(true, t));
   }
 
   // Announcements.
@@ -272,8 +250,8 @@ final class GossipTest {
     announces(A, t);
     announces(B, t);
     List<Effect> written = written();
-    assertThat(framesTo(A, written)).containsExactly(new Frame.Get(List.of(t.id())));
-    assertThat(framesTo(B, written)).isEmpty();
+    assertThat(Streams.framesTo(A, written)).containsExactly(new Frame.Get(List.of(t.id())));
+    assertThat(Streams.framesTo(B, written)).isEmpty();
     assertThat(only(Effect.Schedule.class, written))
         .extracting(Effect.Schedule::timer)
         .contains(new Timer.PullExpired(t.id(), A), new Timer.PullsSwept());
@@ -344,7 +322,7 @@ final class GossipTest {
     Announcement huge = new Announcement(id(1), config.maxTransactionBytes() + 1L);
     gossip.onAnnounce(A, List.of(huge), false, now, out);
     List<Effect> written = written();
-    assertThat(framesTo(A, written)).isEmpty();
+    assertThat(Streams.framesTo(A, written)).isEmpty();
     assertThat(events(NodeEvent.AnnouncementIgnored.class, written)).hasSize(1);
   }
 
@@ -358,8 +336,8 @@ final class GossipTest {
     assertThat(gossip.announcements().takeLarge()).isEmpty();
     verified(large.id());
     List<Effect> written = written();
-    assertThat(framesTo(A, written)).containsExactly(new Frame.Stored(List.of(large.id())));
-    assertThat(framesTo(B, written)).isEmpty();
+    assertThat(Streams.framesTo(A, written)).containsExactly(new Frame.Stored(List.of(large.id())));
+    assertThat(Streams.framesTo(B, written)).isEmpty();
   }
 
   @Test
@@ -394,8 +372,8 @@ final class GossipTest {
     List<Effect> written = written();
     assertThat(only(Effect.Save.class, written))
         .containsExactly(new Effect.Save(new Change.Keep(t, A)));
-    assertThat(framesTo(B, written)).containsExactly(announce(false, t));
-    assertThat(framesTo(A, written)).isEmpty();
+    assertThat(Streams.framesTo(B, written)).containsExactly(announce(false, t));
+    assertThat(Streams.framesTo(A, written)).isEmpty();
     assertThat(gossip.holdings().isSeen(t.id())).isFalse();
     assertThat(gossip.server().onGet(B, List.of(t.id()), out)).containsExactly(t.id());
     kept(t.id());
@@ -413,8 +391,9 @@ final class GossipTest {
     assertThat(framesTo(A)).isEmpty();
     kept(t.id());
     List<Effect> written = written();
-    assertThat(framesTo(A, written)).containsExactly(new Frame.Stored(List.of(t.id()), List.of(1)));
-    assertThat(framesTo(B, written)).isEmpty();
+    assertThat(Streams.framesTo(A, written))
+        .containsExactly(new Frame.Stored(List.of(t.id()), List.of(1)));
+    assertThat(Streams.framesTo(B, written)).isEmpty();
     announcesAsItsOwn(B, t);
     verified(t.id());
     assertThat(framesTo(B)).containsExactly(new Frame.Stored(List.of(t.id())));
@@ -467,7 +446,7 @@ final class GossipTest {
     assertThat(serves(A, t)).isEqualTo(BodyVerdict.UNSOLICITED);
     List<Effect> written = written();
     assertThat(only(Effect.Save.class, written)).isEmpty();
-    assertThat(framesTo(A, written)).containsExactly(new Frame.Get(List.of(t.id())));
+    assertThat(Streams.framesTo(A, written)).containsExactly(new Frame.Get(List.of(t.id())));
     assertThat(serves(A, t)).isEqualTo(BodyVerdict.NEW);
   }
 
@@ -632,7 +611,7 @@ final class GossipTest {
     gossip.server().onLoaded(t.id(), Optional.empty(), new LoadFor.Peer(A), out);
     gossip.server().onLoaded(t.id(), Optional.empty(), call, out);
     List<Effect> written = written();
-    assertThat(framesTo(A, written)).containsExactly(new Frame.NotFound(List.of(t.id())));
+    assertThat(Streams.framesTo(A, written)).containsExactly(new Frame.NotFound(List.of(t.id())));
     assertThat(only(Effect.Respond.class, written))
         .containsExactly(new Effect.Respond(CALLER, new Response.NotFound(get)));
   }
@@ -663,7 +642,7 @@ final class GossipTest {
     }
     List<Effect> written = written();
     assertThat(only(Effect.Load.class, written)).hasSize(256);
-    assertThat(framesTo(A, written)).isEmpty();
+    assertThat(Streams.framesTo(A, written)).isEmpty();
     int served = 0;
     int reading = 256;
     while (reading > 0) {
@@ -687,13 +666,13 @@ final class GossipTest {
     written();
 
     gossip.server().onLoadedForSharing(t, new LoadFor.Peer(A), out);
-    assertThat(framesTo(A, written())).isEmpty();
+    assertThat(Streams.framesTo(A, written())).isEmpty();
     gossip.server().onLoadedForSharing(t, new LoadFor.Peer(A), out);
-    assertThat(framesTo(A, written())).containsExactly(body, body);
+    assertThat(Streams.framesTo(A, written())).containsExactly(body, body);
 
     gossip.server().onLoadedForSharing(t, new LoadFor.Peer(B), out);
     gossip.server().onLoadFailed(t.id(), new LoadFor.Peer(B), out);
-    assertThat(framesTo(B, written())).containsOnlyOnce(body);
+    assertThat(Streams.framesTo(B, written())).containsOnlyOnce(body);
   }
 
   @Test
@@ -727,10 +706,10 @@ final class GossipTest {
       gossip.server().onGet(A, List.of(t.id()), out);
     }
     gossip.onBatchEnded(now, out);
-    assertThat(framesTo(A, written())).isEmpty();
+    assertThat(Streams.framesTo(A, written())).isEmpty();
     gossip.server().onGet(A, List.of(t.id()), out);
     gossip.onBatchEnded(now, out);
-    assertThat(framesTo(A, written())).containsExactly(new Frame.NotFound(List.of(t.id())));
+    assertThat(Streams.framesTo(A, written())).containsExactly(new Frame.NotFound(List.of(t.id())));
   }
 
   @Test
@@ -766,7 +745,7 @@ final class GossipTest {
     PeerId curious =
         IntStream.rangeClosed(1, 40)
             .mapToObj(i -> peer(i))
-            .filter(peer -> framesTo(peer, first).isEmpty())
+            .filter(peer -> Streams.framesTo(peer, first).isEmpty())
             .findFirst()
             .orElseThrow();
     gossip.server().onGet(curious, List.of(t.id()), out);
@@ -775,7 +754,7 @@ final class GossipTest {
     known = 40;
     gossip.onRoundDue(now, out);
     List<Effect> second = written();
-    assertThat(framesTo(curious, second)).isEmpty();
+    assertThat(Streams.framesTo(curious, second)).isEmpty();
     assertThat(only(Effect.Send.class, second)).hasSize(31);
   }
 

@@ -5,16 +5,15 @@ import static dev.sorcha.peer.core.Samples.has;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
 import static dev.sorcha.peer.core.Samples.tx;
+import static dev.sorcha.peer.core.gossip.Streams.effects;
+import static dev.sorcha.peer.core.gossip.Streams.linkOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Announcement;
-import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.Pushed;
-import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -213,13 +212,5 @@ final class OffersTest {
         .filter(kind::isInstance)
         .map(kind::cast)
         .toList();
-  }
-
-  private static Effects effects() {
-    return new Effects(peer -> new Router.Route.Stream(linkOf(peer), Dialect.OURS));
-  }
-
-  private static LinkId linkOf(PeerId peer) {
-    return new LinkId(Integer.parseInt(peer.hex().substring(56), 16));
   }
 }

@@ -7,20 +7,20 @@ import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
 import static dev.sorcha.peer.core.Samples.tx;
 import static dev.sorcha.peer.core.Samples.txOf;
+import static dev.sorcha.peer.core.gossip.Streams.announce;
+import static dev.sorcha.peer.core.gossip.Streams.effects;
+import static dev.sorcha.peer.core.gossip.Streams.framesTo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.Samples;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
-import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Pushed;
-import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -48,14 +48,6 @@ final class PushTest {
 
   private Instant now = START;
   private Effects out = effects();
-
-  private static Effects effects() {
-    return new Effects(peer -> new Router.Route.Stream(linkOf(peer), Dialect.OURS));
-  }
-
-  private static LinkId linkOf(PeerId peer) {
-    return new LinkId(Integer.parseInt(peer.hex().substring(56), 16));
-  }
 
   /** Current peers come up and grant credit. */
   private void up(PeerId... peers) {
@@ -92,21 +84,9 @@ final class PushTest {
     return written;
   }
 
-  private static List<Frame> framesTo(PeerId peer, List<Effect> written) {
-    return only(Effect.Send.class, written).stream()
-        .filter(send -> send.link().equals(linkOf(peer)))
-        .map(Effect.Send::frame)
-        .toList();
-  }
-
   private static Frame.Push push(boolean own, int hops, Transaction... bodies) {
     return new Frame.Push(
         List.of(bodies).stream().map(body -> new Pushed(body.id(), body, hops, 0)).toList(), own);
-  }
-
-  private static Frame.Announce announce(boolean own, Transaction... transactions) {
-    return new Frame.Announce(
-        List.of(transactions).stream().map(transaction -> has(transaction)).toList(), own);
   }
 
   private static Frame.Get get(Transaction... transactions) {

@@ -1,11 +1,9 @@
 package dev.sorcha.peer.core.outbox;
 
-import static dev.sorcha.peer.core.Samples.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.Samples;
 import dev.sorcha.peer.core.boundary.Change;
-import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.OutboxAccount;
@@ -51,11 +49,7 @@ final class BatchTest {
   }
 
   private List<Report.Batch> answers() {
-    return only(Effect.Tell.class, bench.written()).stream()
-        .map(Effect.Tell::report)
-        .filter(Report.Batch.class::isInstance)
-        .map(Report.Batch.class::cast)
-        .toList();
+    return Samples.reports(Report.Batch.class, bench.written());
   }
 
   private Report.Batch answer() {

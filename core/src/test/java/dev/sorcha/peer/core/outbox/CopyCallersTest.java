@@ -1,11 +1,11 @@
 package dev.sorcha.peer.core.outbox;
 
 import static dev.sorcha.peer.core.Samples.effects;
-import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
 import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.Samples;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
@@ -36,11 +36,7 @@ final class CopyCallersTest {
   }
 
   private List<Report.Copies> told() {
-    return only(Effect.Tell.class, bench.written()).stream()
-        .map(Effect.Tell::report)
-        .filter(Report.Copies.class::isInstance)
-        .map(Report.Copies.class::cast)
-        .toList();
+    return Samples.reports(Report.Copies.class, bench.written());
   }
 
   private Report.Copies copies(boolean reached, PeerId... peers) {

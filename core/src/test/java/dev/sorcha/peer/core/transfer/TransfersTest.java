@@ -110,11 +110,7 @@ final class TransfersTest {
   }
 
   private List<Change.Large.Stage> staged() {
-    return only(Effect.Save.class, written).stream()
-        .map(Effect.Save::change)
-        .filter(Change.Large.Stage.class::isInstance)
-        .map(Change.Large.Stage.class::cast)
-        .toList();
+    return Samples.changes(Change.Large.Stage.class, written);
   }
 
   private boolean isKept() {

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,9 +151,7 @@ final class ClockStepsIT {
   }
 
   private CommandRun command(String name, String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--data-dir", root.resolve(name).toString()));
-    return CommandRun.of(all.toArray(String[]::new));
+    return CommandRun.in(root.resolve(name), arguments);
   }
 
   private PeerNode node(String name) {

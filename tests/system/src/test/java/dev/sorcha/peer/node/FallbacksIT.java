@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ final class FallbacksIT {
       Transaction.of("the first transaction".getBytes(StandardCharsets.UTF_8));
 
   @TempDir Path root;
-  private Nodes nodes;
+  @AutoClose private Nodes nodes;
 
   /** A running hub, and the settings of its stopped branch. */
   private record Site(PeerNode hub, NodeSettings branch) {}
@@ -39,11 +39,6 @@ final class FallbacksIT {
   @BeforeEach
   void begin() {
     nodes = new Nodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   @ParameterizedTest

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.seeds.Seeds;
+import dev.sorcha.peer.support.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class FlushKillIT {
     Path full = root.resolve("full");
     SubmitLog log = FullOutbox.fill(full, seed);
     for (int flush = 0; flush < flushes; flush++) {
-      Path data = copy(full, root.resolve("sender-" + flush));
+      Path data = Folders.copy(full, root.resolve("sender-" + flush));
       int[] killAfter = random.ints(kills, ENTRIES / 10, ENTRIES * 8 / 10).sorted().toArray();
       SubmitLog known = new SubmitLog();
       log.acknowledged().forEach(known::onAcknowledged);
@@ -151,15 +151,5 @@ final class FlushKillIT {
       assertThat(deliveries).hasSize(distinct.size());
       assertThat(distinct).isEqualTo(ids);
     }
-  }
-
-  private static Path copy(Path from, Path to) throws IOException {
-    // The store is closed, so the files are complete.
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
-    }
-    return to;
   }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,16 +39,11 @@ final class HostileAddressesIT {
   private static final Duration A_WHILE = Duration.ofSeconds(3);
 
   @TempDir Path root;
-  private Nodes nodes = new Nodes(Path.of(""));
+  @AutoClose private Nodes nodes = new Nodes(Path.of(""));
 
   @BeforeEach
   void begin() {
     nodes = new Nodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   private static void assertDialled(Trap victim, boolean expected) {

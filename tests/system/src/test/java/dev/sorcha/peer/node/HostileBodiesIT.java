@@ -21,7 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,16 +61,11 @@ final class HostileBodiesIT {
   private final Transaction wanted = Nodes.transaction(500, System.nanoTime());
 
   @TempDir Path root;
-  private Nodes nodes = new Nodes(Path.of(""));
+  @AutoClose private Nodes nodes = new Nodes(Path.of(""));
 
   @BeforeEach
   void begin() {
     nodes = new Nodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   /** Answers each request in the same way, and remembers it. */

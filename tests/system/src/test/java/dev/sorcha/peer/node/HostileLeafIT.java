@@ -28,7 +28,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,7 @@ final class HostileLeafIT implements HostilePeer.Script {
   @TempDir private Path root;
 
   private final Queue<Frame> heard = new ConcurrentLinkedQueue<>();
-  private Nodes nodes;
+  @AutoClose private Nodes nodes;
   private PeerNode hub;
   private TxId small;
   private TxId large;
@@ -70,11 +70,6 @@ final class HostileLeafIT implements HostilePeer.Script {
     large = publish("payroll", SALARY.repeat(60_000));
     unknown = publish("payroll", "unknown");
     price = publish("prices", "4.50");
-  }
-
-  @AfterEach
-  void stop() {
-    nodes.close();
   }
 
   @Override
@@ -220,10 +215,10 @@ final class HostileLeafIT implements HostilePeer.Script {
 
   private String atHub(String command) {
     Stream<String> folder = Stream.of("--data-dir", root.resolve("hub").toString());
-    CommandRun run =
-        CommandRun.of(Stream.concat(Stream.of(command.split(" ")), folder).toArray(String[]::new));
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    return run.out();
+    return CommandRun.of(
+            Stream.concat(Stream.of(command.split(" ")), folder).toArray(String[]::new))
+        .succeeded()
+        .out();
   }
 
   private PeerNode start(String name) throws StartException {

@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ final class LossAlertsIT {
   @TempDir private Path root;
 
   private final Map<String, Integer> telemetryPorts = new HashMap<>();
-  private Nodes nodes;
+  @AutoClose private Nodes nodes;
   private PeerNode hub;
   private PeerNode shop;
   private PeerNode depot;
@@ -61,11 +61,6 @@ final class LossAlertsIT {
     shop = join("shop");
     depot = join("depot");
     Nodes.awaitReachable(2, hub, shop, depot);
-  }
-
-  @AfterEach
-  void stopNetwork() {
-    nodes.close();
   }
 
   @Test
@@ -213,9 +208,7 @@ final class LossAlertsIT {
   }
 
   private String command(String node, String... arguments) {
-    CommandRun run = run(node, arguments);
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    return run.out();
+    return run(node, arguments).succeeded().out();
   }
 
   private CommandRun run(String node, String... arguments) {

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,17 +37,12 @@ final class MetricsExportIT {
       java.util.logging.Logger.getLogger("io.opentelemetry.exporter");
 
   @TempDir Path root;
-  private Nodes nodes;
+  @AutoClose private Nodes nodes;
 
   @BeforeEach
   void begin() {
     EXPORTS.setLevel(java.util.logging.Level.OFF);
     nodes = new Nodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   private PeerNode start(String name, Map<String, String> telemetry) throws StartException {

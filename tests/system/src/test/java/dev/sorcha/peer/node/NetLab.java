@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
 
 /** An Internet of network namespaces on this machine, created by {@code build/netlab/lab.sh}. */
 final class NetLab implements AutoCloseable {
@@ -32,8 +33,15 @@ final class NetLab implements AutoCloseable {
     run("down");
   }
 
+  /** Skips the test, with a line in its output, unless this machine can build the lab. */
+  static void assumeAvailable() {
+    Optional<String> missing = missing();
+    missing.ifPresent(reason -> System.out.println("the network lab is left out: " + reason));
+    Assumptions.assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
+  }
+
   /** Returns the missing requirement; empty if the lab can run. */
-  static Optional<String> missing() {
+  private static Optional<String> missing() {
     return "root".equals(System.getProperty("user.name"))
         ? Optional.empty()
         : Optional.of("network namespaces need root");

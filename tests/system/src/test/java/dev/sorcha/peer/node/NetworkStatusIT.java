@@ -122,11 +122,7 @@ final class NetworkStatusIT {
   }
 
   private CommandRun command(String node, String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--data-dir", root.resolve(node).toString()));
-    CommandRun run = CommandRun.of(all.toArray(String[]::new));
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    return run;
+    return CommandRun.in(root.resolve(node), arguments).succeeded();
   }
 
   private void join(String name) throws Exception {

@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,9 +36,7 @@ final class NetworksPageIT {
 
   @BeforeEach
   void lookForTheLab() {
-    Optional<String> missing = NetLab.missing();
-    missing.ifPresent(reason -> System.out.println("no commands are run: " + reason));
-    Assumptions.assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
+    NetLab.assumeAvailable();
   }
 
   @Test

@@ -10,10 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,9 +43,7 @@ final class PartitionLabIT {
 
   @BeforeEach
   void lookForTheLab() {
-    Optional<String> missing = NetLab.missing();
-    missing.ifPresent(reason -> System.out.println("no network is cut: " + reason));
-    Assumptions.assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
+    NetLab.assumeAvailable();
   }
 
   @Test

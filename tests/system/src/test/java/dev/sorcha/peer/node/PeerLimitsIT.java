@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ final class PeerLimitsIT {
       LimitsConfig.DEFAULT.withRequests(1_000_000).withBytes(1L << 40).withTransactions(1_000_000);
 
   @TempDir Path root;
-  private Nodes nodes = new Nodes(Path.of(""));
+  @AutoClose private Nodes nodes = new Nodes(Path.of(""));
 
   /** Ways to call a node. */
   enum Way {
@@ -50,11 +50,6 @@ final class PeerLimitsIT {
   @BeforeEach
   void begin() {
     nodes = new Nodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   private PeerNode node(String name, LimitsConfig limits) throws StartException {

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,16 +29,11 @@ import sorcha.peer.discovery.OriginalPeerDiscovery.RegisterPeerRequest;
 final class PeerNamingIT {
 
   @TempDir private Path root;
-  private Nodes nodes;
+  @AutoClose private Nodes nodes;
 
   @BeforeEach
   void open() {
     nodes = new Nodes(root);
-  }
-
-  @AfterEach
-  void close() {
-    nodes.close();
   }
 
   @ParameterizedTest

@@ -25,7 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class ProxiesIT {
 
   @TempDir Path root;
-  private Nodes nodes;
+  @AutoClose private Nodes nodes;
 
   /** The port of the server in front of the hub. */
   private int front;
@@ -51,11 +51,6 @@ final class ProxiesIT {
   void begin() throws IOException {
     nodes = new Nodes(root);
     front = Ports.unused();
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   @Test

@@ -7,7 +7,7 @@ import dev.sorcha.peer.node.store.backup.Restore;
 import dev.sorcha.peer.support.ReleasedData;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,16 +25,11 @@ class ReleasedDataIT {
   private static final int IN_OUTBOX = 10;
 
   @TempDir Path root;
-  private Nodes nodes;
+  @AutoClose private Nodes nodes;
 
   @BeforeEach
   void begin() {
     nodes = new Nodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   @ParameterizedTest

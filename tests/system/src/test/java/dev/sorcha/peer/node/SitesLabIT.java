@@ -12,8 +12,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,9 +35,7 @@ final class SitesLabIT {
 
   @BeforeEach
   void lookForTheLab() {
-    Optional<String> missing = NetLab.missing();
-    missing.ifPresent(reason -> System.out.println("no site is tried: " + reason));
-    Assumptions.assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
+    NetLab.assumeAvailable();
   }
 
   @Test

@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,8 +27,7 @@ final class ThinLineLabIT {
 
   @BeforeEach
   void lookForTheLab() {
-    Optional<String> missing = NetLab.missing();
-    Assumptions.assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
+    NetLab.assumeAvailable();
   }
 
   @Test

@@ -14,10 +14,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,9 +46,7 @@ final class TraceLabIT {
 
   @BeforeEach
   void lookForTheLab() {
-    Optional<String> missing = NetLab.missing();
-    missing.ifPresent(reason -> System.out.println("no network is cut: " + reason));
-    Assumptions.assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
+    NetLab.assumeAvailable();
   }
 
   @Test

@@ -12,7 +12,7 @@ import dev.sorcha.peer.node.peerport.proxy.WebProxy;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,16 +25,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class WebProxyIT {
 
   @TempDir Path root;
-  private Nodes nodes;
+  @AutoClose private Nodes nodes;
 
   @BeforeEach
   void begin() {
     nodes = new Nodes(root);
-  }
-
-  @AfterEach
-  void end() {
-    nodes.close();
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,16 +18,11 @@ final class UpnpIT {
   private static final InetAddress OUTSIDE = InetAddress.ofLiteral(UpnpRouter.OUTSIDE);
   private static final String HERE = "127.0.0.1";
 
-  private UpnpRouter router;
+  @AutoClose private UpnpRouter router;
 
   @BeforeEach
   void starts() throws Exception {
     router = new UpnpRouter();
-  }
-
-  @AfterEach
-  void stops() {
-    router.close();
   }
 
   private Upnp node() {

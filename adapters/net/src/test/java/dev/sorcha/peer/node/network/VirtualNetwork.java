@@ -11,6 +11,7 @@ import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.tls.TrustRules;
+import dev.sorcha.peer.support.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,14 +80,6 @@ final class VirtualNetwork {
       for (Node node : linked) {
         node.store.receive(all);
         node.member.maintain();
-      }
-    }
-  }
-
-  static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
       }
     }
   }
@@ -192,7 +185,7 @@ final class VirtualNetwork {
 
     Path backup() throws IOException {
       Path copy = Files.createTempDirectory(folder, "backup").resolve("data");
-      copy(dataDir, copy);
+      Folders.copy(dataDir, copy);
       return copy;
     }
 

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,17 +40,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ConnectorIT {
 
   @TempDir Path folder;
-  private TwoPorts ports;
+  @AutoClose private TwoPorts ports;
   private final List<String> tried = new CopyOnWriteArrayList<>();
 
   @BeforeEach
   void open() throws IOException {
     ports = new TwoPorts(folder);
-  }
-
-  @AfterEach
-  void close() {
-    ports.close();
   }
 
   /** Returns a carrier that leads to this port of loopback, or that stays silent. */

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,16 +42,11 @@ final class ProxyFailuresIT {
   private static final PeerAddress PEER = new PeerAddress("192.0.2.1", 5001);
 
   @TempDir Path folder;
-  private TwoPorts ports;
+  @AutoClose private TwoPorts ports;
 
   @BeforeEach
   void open() throws IOException {
     ports = new TwoPorts(folder);
-  }
-
-  @AfterEach
-  void close() {
-    ports.close();
   }
 
   private Failure failureThrough(WebProxy proxy) throws InterruptedException {

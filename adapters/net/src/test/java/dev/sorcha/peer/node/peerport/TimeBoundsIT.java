@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,16 +30,11 @@ final class TimeBoundsIT {
   private static final Duration BOUND = Duration.ofSeconds(30);
 
   @TempDir Path folder;
-  private TwoPorts ports;
+  @AutoClose private TwoPorts ports;
 
   @BeforeEach
   void open() throws Exception {
     ports = new TwoPorts(folder);
-  }
-
-  @AfterEach
-  void close() {
-    ports.close();
   }
 
   /** The system accepts TCP connections to it, but no TLS handshake begins. */

@@ -33,7 +33,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class MetricsTest {
@@ -45,6 +45,8 @@ final class MetricsTest {
   private static final PeerAddress BOOTSTRAP = new PeerAddress("192.0.2.9", 5001);
 
   private NodeStatus status = status(NetworkState.OFFLINE, 0);
+
+  @AutoClose
   private final Metrics metrics =
       new Metrics(
           "0.1.0",
@@ -77,11 +79,6 @@ final class MetricsTest {
                   Optional.of(Instant.ofEpochSecond(2_100_000_000)),
                   Optional.of(Duration.ofMillis(-1_500)),
                   7));
-
-  @AfterEach
-  void close() {
-    metrics.close();
-  }
 
   @Test
   void showsTheStore() {

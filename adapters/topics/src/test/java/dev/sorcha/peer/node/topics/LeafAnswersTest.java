@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +48,7 @@ final class LeafAnswersTest {
       new EnvelopeSigner(TestKeys.pair("stranger"), new KnownSignatures());
   private static final int MAX_STREAMS = 8;
 
-  private final IndexedNode node;
+  @AutoClose private final IndexedNode node;
   private final List<PeerId> woken = new ArrayList<>();
   private Optional<LeafRights> rights = Optional.of(LeafRights.parse("stock,to.shop.*", "sales"));
   private LogPosition cursor = LogPosition.NONE;
@@ -58,11 +58,6 @@ final class LeafAnswersTest {
         new IndexedNode(folder, new IndexLimits(MAX_STREAMS, IndexLimits.DEFAULT.maxCopiedBytes()));
     node.members.put(SHOP, new Origin(SHOP, "shop", Origin.Standing.MEMBER, true));
     node.topics.leaves().connect(_ -> rights, woken::add);
-  }
-
-  @AfterEach
-  void close() {
-    node.close();
   }
 
   @Test

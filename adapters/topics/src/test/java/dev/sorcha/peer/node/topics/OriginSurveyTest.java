@@ -14,21 +14,16 @@ import dev.sorcha.peer.node.topics.order.KeyValidity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which origins a node names as taking its space, or as left out by {@code key:valid}. */
 final class OriginSurveyTest {
-  private final IndexedNode node;
+  @AutoClose private final IndexedNode node;
 
   OriginSurveyTest(@TempDir Path folder) throws StoreException {
     node = new IndexedNode(folder, new IndexLimits(5, 2_000));
-  }
-
-  @AfterEach
-  void close() {
-    node.close();
   }
 
   @Test

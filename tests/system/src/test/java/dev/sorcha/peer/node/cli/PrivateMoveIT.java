@@ -77,11 +77,7 @@ final class PrivateMoveIT {
   }
 
   private String command(String node, String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--data-dir", root.resolve(node).toString()));
-    CommandRun run = CommandRun.of(all.toArray(String[]::new));
-    assertThat(run.exitCode()).as("%s: %s", String.join(" ", arguments), run.err()).isZero();
-    return run.out();
+    return CommandRun.in(root.resolve(node), arguments).succeeded().out();
   }
 
   private String idOf(String node) {

@@ -61,9 +61,7 @@ final class RsaMembersIT {
   }
 
   private CommandRun command(String node, String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--data-dir", root.resolve(node).toString()));
-    return CommandRun.of(all.toArray(String[]::new));
+    return CommandRun.in(root.resolve(node), arguments);
   }
 
   private String done(String node, String... arguments) {

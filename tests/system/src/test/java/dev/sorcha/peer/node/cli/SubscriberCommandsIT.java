@@ -7,7 +7,6 @@ import dev.sorcha.peer.node.NodeProcess;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -97,9 +96,7 @@ final class SubscriberCommandsIT {
   }
 
   private CommandRun run(String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--data-dir", root.toString()));
-    return CommandRun.of(all.toArray(String[]::new));
+    return CommandRun.in(root, arguments);
   }
 
   private static List<Long> sequences(CommandRun watched) {

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ final class HttpAttackIT {
   private static final String PING = "/sorcha.peer.discovery.PeerDiscovery/Ping";
 
   @TempDir Path root;
-  private PeerNode node;
+  @AutoClose private PeerNode node;
 
   @BeforeEach
   void begin() throws Exception {
@@ -54,11 +54,6 @@ final class HttpAttackIT {
                   changes.localListeners = false;
                 }),
             StartupLog.SILENT);
-  }
-
-  @AfterEach
-  void end() {
-    node.close();
   }
 
   private RawHttp2 attacker(PeerAddress at) throws Exception {

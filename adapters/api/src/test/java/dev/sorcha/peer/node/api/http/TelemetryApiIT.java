@@ -22,7 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,16 +70,11 @@ final class TelemetryApiIT {
   }
 
   private final SetHealth health = new SetHealth();
-  private TelemetryApi api;
+  @AutoClose private TelemetryApi api;
 
   @BeforeEach
   void open() throws IOException {
     api = TelemetryApi.open(ApiTestNode.loopback(0), () -> "# HELP x y\nx 1\n", health);
-  }
-
-  @AfterEach
-  void close() {
-    api.close();
   }
 
   @Test

@@ -124,6 +124,13 @@ final class LinkStreamTest {
     assertThat(core.reports.contains(new Input.SendQueueAdvanced(PEER))).isEqualTo(isPaced);
   }
 
+  private static LinkCodec codec() {
+    return new LinkCodec(
+        new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
+        TrustRules.open(""),
+        (_, _) -> {});
+  }
+
   private LinkStream linkOn(Stream stream) {
     return linkOn(stream, new NoCore());
   }
@@ -133,10 +140,7 @@ final class LinkStreamTest {
         new LinkId(1),
         PEER,
         core,
-        new LinkCodec(
-            new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
-            TrustRules.open(""),
-            (_, _) -> {}),
+        codec(),
         stream,
         new WireBytes(),
         new PeerMemory(1 << 20, () -> 0, System::nanoTime),
@@ -145,11 +149,7 @@ final class LinkStreamTest {
 
   @Test
   void linkThatOpensAfterARenewalGetsTheCertificateAfterItsHello() {
-    LinkCodec codec =
-        new LinkCodec(
-            new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
-            TrustRules.open(""),
-            (_, _) -> {});
+
     PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     PeerMessage certificate = LinkCodec.certificate(List.of());
     Stream stream = new Stream();
@@ -157,7 +157,7 @@ final class LinkStreamTest {
     LinkId id = links.nextId();
     links.showCertificate(certificate);
     links.add(
-        new LinkStream(id, PEER, new NoCore(), codec, stream, new WireBytes(), memory, _ -> {}));
+        new LinkStream(id, PEER, new NoCore(), codec(), stream, new WireBytes(), memory, _ -> {}));
 
     PeerInfo self = new PeerInfo(PEER, "", 0, List.of(), new Capabilities(true, true, 0));
     links.send(id, Dialect.OURS, new Frame.Hello(self, "test"));
@@ -172,25 +172,22 @@ final class LinkStreamTest {
 
   @Test
   void waitingAnnouncementsCountWithTheirObjects() {
-    LinkCodec codec =
-        new LinkCodec(
-            new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
-            TrustRules.open(""),
-            (_, _) -> {});
+
     PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link =
         new LinkStream(
             new LinkId(1),
             PEER,
             new NoCore(),
-            codec,
+            codec(),
             new Stream(),
             new WireBytes(),
             memory,
             _ -> {});
     List<Announcement> entries =
         IntStream.range(0, 1_000).mapToObj(i -> new Announcement(new TxId(i, 1, 2, 3), 9)).toList();
-    PeerMessage message = codec.encode(Dialect.OURS, new Frame.Announce(entries, false)).getFirst();
+    PeerMessage message =
+        codec().encode(Dialect.OURS, new Frame.Announce(entries, false)).getFirst();
 
     link.onMessage(message);
 
@@ -200,18 +197,14 @@ final class LinkStreamTest {
 
   @Test
   void linkThatGivesWayLeavesNoMessageForTheCore() {
-    LinkCodec codec =
-        new LinkCodec(
-            new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
-            TrustRules.open(""),
-            (_, _) -> {});
+
     NoCore core = new NoCore();
     PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link =
         new LinkStream(
-            new LinkId(1), PEER, core, codec, new Stream(), new WireBytes(), memory, _ -> {});
+            new LinkId(1), PEER, core, codec(), new Stream(), new WireBytes(), memory, _ -> {});
     Transaction body = Transaction.of(new byte[900_000]);
-    PeerMessage message = codec.encode(Dialect.OURS, new Frame.Body(body.id(), body)).getFirst();
+    PeerMessage message = codec().encode(Dialect.OURS, new Frame.Body(body.id(), body)).getFirst();
     link.onMessage(message);
     assertThat(core.frames).hasSize(1);
 
@@ -225,15 +218,11 @@ final class LinkStreamTest {
   void smallUnreadMessagesCountWithTheirObjects() {
     Stream stream = new Stream();
     stream.isDeaf = true;
-    LinkCodec codec =
-        new LinkCodec(
-            new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
-            TrustRules.open(""),
-            (_, _) -> {});
+
     PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link =
         new LinkStream(
-            new LinkId(1), PEER, new NoCore(), codec, stream, new WireBytes(), memory, _ -> {});
+            new LinkId(1), PEER, new NoCore(), codec(), stream, new WireBytes(), memory, _ -> {});
 
     IntStream.rangeClosed(0, 1_000).forEach(i -> link.send(Dialect.OURS, new Frame.Pong(i)));
 
@@ -244,14 +233,10 @@ final class LinkStreamTest {
   private LinkStream endedUnread(PeerMemory memory) {
     Stream stream = new Stream();
     stream.isDeaf = true;
-    LinkCodec codec =
-        new LinkCodec(
-            new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH)),
-            TrustRules.open(""),
-            (_, _) -> {});
+
     LinkStream link =
         new LinkStream(
-            new LinkId(1), PEER, new NoCore(), codec, stream, new WireBytes(), memory, _ -> {});
+            new LinkId(1), PEER, new NoCore(), codec(), stream, new WireBytes(), memory, _ -> {});
     link.onCallServed(() -> calls.add("disconnect"));
     Transaction body = Transaction.of(new byte[900_000]);
     link.send(Dialect.OURS, new Frame.Body(body.id(), body));

@@ -32,7 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,16 +49,11 @@ final class UnaryCallsIT {
   private static final Response.Pong PONG = new Response.Pong(PING, NetworkState.ONLINE);
 
   @TempDir Path folder;
-  private TwoPorts ports;
+  @AutoClose private TwoPorts ports;
 
   @BeforeEach
   void open() throws IOException {
     ports = new TwoPorts(folder);
-  }
-
-  @AfterEach
-  void close() {
-    ports.close();
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.store.check;
 
-import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,11 +13,13 @@ import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.CursorGuard;
 import dev.sorcha.peer.node.store.disk.DiskFiles;
+import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.engine.OpenStore;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.store.sequence.RestoredHistory;
 import dev.sorcha.peer.node.store.sequence.SequenceMark;
 import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.support.Folders;
 import dev.sorcha.peer.support.ReleasedData;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,7 +29,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,11 +146,7 @@ final class CursorRecoveryTest {
     try (OpenStore open = OpenStore.in(folder)) {
       open.subscribe("audit", 5).join();
       open.settle();
-      try (Stream<Path> files = Files.walk(folder)) {
-        for (Path file : files.skip(1).toList()) {
-          Files.copy(file, killed.resolve(folder.relativize(file)));
-        }
-      }
+      Folders.copy(folder, killed);
     }
     Path wal = killed.resolve(TransactionStore.QUEUE_FILE + "-wal");
     byte[] bytes = Files.readAllBytes(wal);

@@ -24,7 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,12 +46,8 @@ final class LowDiskTest {
   private final BlockingQueue<Input> answers = new LinkedBlockingQueue<>();
 
   @SuppressWarnings("NullAway.Init") // Each test opens it with its own limits.
+  @AutoClose
   private TransactionStore store;
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
 
   @Test
   void archiveRefusesNewTransactionsAndDeletesNone() throws Exception {

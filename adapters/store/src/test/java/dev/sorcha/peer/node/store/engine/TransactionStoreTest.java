@@ -25,6 +25,7 @@ import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.log.LogFiles;
 import dev.sorcha.peer.node.store.log.LogReads;
+import dev.sorcha.peer.support.Folders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -186,19 +186,11 @@ final class TransactionStoreTest {
       for (int i = 0; i < count; i++) {
         assertThat(open.next()).isInstanceOf(Input.Accepted.class);
       }
-      copy(crashed, copy);
+      Folders.copy(crashed, copy);
     }
 
     try (OpenStore open = OpenStore.in(copy)) {
       assertThat(open.storedState().outbox()).hasSize(count);
-    }
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.skip(1).toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
     }
   }
 

@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,7 @@ final class UnreadableBlockTest {
   private static final StoreConfig NO_SCRUB =
       SCRUB.withRepair(new RepairConfig(0, Duration.ofHours(1), Duration.ofMinutes(1)));
 
-  private final FaultyDisk disk = new FaultyDisk();
+  @AutoClose private final FaultyDisk disk = new FaultyDisk();
   @TempDir Path root;
   private Path folder;
 
@@ -68,11 +68,6 @@ final class UnreadableBlockTest {
         open.keep(body(i), ALICE);
       }
     }
-  }
-
-  @AfterEach
-  void closeDisk() {
-    disk.close();
   }
 
   private static Transaction body(int sequence) {

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,18 +29,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 final class PublicationHistoryTest {
   private Path folder;
-  private PublishingNode node;
+  @AutoClose private PublishingNode node;
   private int starts;
 
   @BeforeEach
   void open(@TempDir Path temporary) throws StoreException {
     folder = temporary;
     node = new PublishingNode(folder, "self", starts);
-  }
-
-  @AfterEach
-  void close() {
-    node.close();
   }
 
   private void restart(String... statements) throws Exception {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +24,7 @@ final class RetryWindowTest {
   private static final int MAX_KEYS = 8_192;
   private static final Duration WINDOW = Duration.ofMinutes(10);
 
-  private TransactionStore store;
+  @AutoClose private TransactionStore store;
   private RetryWindow window;
 
   @BeforeEach
@@ -37,11 +37,6 @@ final class RetryWindowTest {
             _ -> {},
             _ -> {});
     window = new RetryWindow(store.publications(), WINDOW, MAX_KEYS, 1);
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   private static RequestKey key(String application, String topic, int number) {
