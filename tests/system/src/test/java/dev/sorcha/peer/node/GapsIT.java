@@ -127,7 +127,6 @@ final class GapsIT {
   }
 
   private NodeServiceGrpc.NodeServiceBlockingStub grpc() throws IOException {
-
     channels.add(
         Grpc.newChannelBuilderForAddress(
                 "127.0.0.1", node.apiGrpcPort().orElseThrow(), InsecureChannelCredentials.create())

@@ -85,7 +85,6 @@ final class PartitionLabIT {
   }
 
   private boolean reaches(NetLab lab, String host, int peers) throws IOException {
-
     String status =
         lab.exec(
             host,

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.api.Bearer;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -59,7 +58,6 @@ final class StatedLimitsIT {
 
   private final List<InputStream> streams = new ArrayList<>();
   private NodeProcess node;
-  private String authorization;
 
   private List<Limit> limits() {
     return List.of(
@@ -145,7 +143,7 @@ final class StatedLimitsIT {
             "--config",
             config.toString());
     assertThat(node.isReady()).as(node.output()).isTrue();
-    authorization = "Bearer " + Files.readString(root.resolve("data/api.token")).strip();
+
     assertThat(post("/transactions", new byte[1])).isEqualTo(OK);
     assertThat(subscribe("judge")).isEqualTo(OK);
   }
@@ -205,8 +203,7 @@ final class StatedLimitsIT {
   }
 
   private String submitOverGrpc(int bytes) throws IOException {
-    Metadata token = new Metadata();
-    token.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization);
+
     ManagedChannel channel =
         Grpc.newChannelBuilder(
                 node.grpcApi().replaceFirst(".*//", ""), InsecureChannelCredentials.create())
@@ -214,7 +211,7 @@ final class StatedLimitsIT {
     try {
       var _ =
           NodeServiceGrpc.newBlockingStub(channel)
-              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
+              .withInterceptors(Bearer.of(node.token()))
               .submit(
                   SubmitRequest.newBuilder()
                       .setData(ByteString.copyFromUtf8("g".repeat(bytes)))
@@ -240,9 +237,7 @@ final class StatedLimitsIT {
   }
 
   private ApiClient client() throws IOException {
-    return ApiClient.at(node.api() + "/api/v1")
-        .withHeaders("Authorization", authorization)
-        .keepAlive();
+    return ApiClient.at(node.api() + "/api/v1").withToken(node.token()).keepAlive();
   }
 
   private String outcome(HttpRequest.Builder request) throws Exception {

@@ -133,7 +133,6 @@ record MemberCalls(Path dataDir, NodeIdentity identity) {
   }
 
   int restStatus(Program.Node node, String path) throws Exception {
-
     SSLContext context =
         TestTls.presenting(identity.key(), identity.certificate(), new OpenTrust(Optional.empty()));
     try (HttpClient http =

@@ -54,7 +54,6 @@ final class GrpcCalls implements AutoCloseable {
 
   /** Calls the local API. */
   void call(Program.Node node, String calls) throws Exception {
-
     channels.add(
         NettyChannelBuilder.forTarget(node.fact("apiGrpc"))
             .usePlaintext()

@@ -34,7 +34,6 @@ final class GrpcTlsIT {
 
   @BeforeEach
   void open() throws Exception {
-
     Binding binding =
         new Binding(
             InetAddress.ofLiteral("127.0.0.1"),

@@ -76,7 +76,6 @@ final class DisconnectIT {
 
   @BeforeEach
   void open() {
-
     Binding binding =
         new Binding(
             InetAddress.ofLiteral("127.0.0.1"),

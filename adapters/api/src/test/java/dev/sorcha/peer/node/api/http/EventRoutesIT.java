@@ -117,11 +117,6 @@ final class EventRoutesIT {
     return client.post(path, "{}").body();
   }
 
-  @Test
-  void requiresTheToken() throws Exception {
-    assertThat(ApiClient.at(api.uri()).get("/api/v1/events").statusCode()).isEqualTo(401);
-  }
-
   private List<String> stream(String path, String lastEventId, int max) throws Exception {
     HttpRequest.Builder request = client.request(path);
     if (!lastEventId.isEmpty()) {

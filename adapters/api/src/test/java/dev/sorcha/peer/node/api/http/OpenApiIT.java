@@ -99,7 +99,6 @@ final class OpenApiIT {
 
   @BeforeEach
   void fill() throws Exception {
-
     node.deliver("one".getBytes(UTF_8));
     node.answerPings();
     node.core.answer(

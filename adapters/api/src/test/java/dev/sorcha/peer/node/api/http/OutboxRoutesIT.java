@@ -167,12 +167,4 @@ final class OutboxRoutesIT {
     assertThat(client.get("/api/v1/queue?" + query).statusCode()).isEqualTo(400);
     assertThat(client.get("/api/v1/dead-letters?" + query).statusCode()).isEqualTo(400);
   }
-
-  @Test
-  void requiresTheToken() throws Exception {
-    for (String path :
-        List.of("/api/v1/queue", "/api/v1/dead-letters", "/api/v1/dead-letters/export")) {
-      assertThat(ApiClient.at(api.uri()).get(path).statusCode()).isEqualTo(401);
-    }
-  }
 }

@@ -50,7 +50,6 @@ final class RightsIT {
 
   @BeforeEach
   void open() throws IOException {
-
     for (Right right : Right.values()) {
       secrets.put(right, TokenFile.newToken());
       TokenFile.add(file, new Grant(right.word(), Set.of(right), secrets.get(right)));

@@ -40,7 +40,6 @@ final class SuspendedSubscriberIT {
 
   @BeforeEach
   void suspend() {
-
     subscriptions.begin(ShareOwner.EMBEDDED, "app", OptionalLong.of(0)).close();
     for (int i = 1; i <= 6; i++) {
       node.deliver(("t" + i).getBytes(UTF_8));

@@ -149,7 +149,6 @@ final class LinkStreamTest {
 
   @Test
   void linkThatOpensAfterARenewalGetsTheCertificateAfterItsHello() {
-
     PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     PeerMessage certificate = LinkCodec.certificate(List.of());
     Stream stream = new Stream();
@@ -172,7 +171,6 @@ final class LinkStreamTest {
 
   @Test
   void waitingAnnouncementsCountWithTheirObjects() {
-
     PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link =
         new LinkStream(
@@ -197,7 +195,6 @@ final class LinkStreamTest {
 
   @Test
   void linkThatGivesWayLeavesNoMessageForTheCore() {
-
     NoCore core = new NoCore();
     PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
     LinkStream link =
