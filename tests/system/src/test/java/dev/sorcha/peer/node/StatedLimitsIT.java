@@ -203,7 +203,6 @@ final class StatedLimitsIT {
   }
 
   private String submitOverGrpc(int bytes) throws IOException {
-
     ManagedChannel channel =
         Grpc.newChannelBuilder(
                 node.grpcApi().replaceFirst(".*//", ""), InsecureChannelCredentials.create())
