@@ -151,11 +151,12 @@ public final class LossSearches {
   /**
    * This node has read a log whose owner has passed the place of a loss.
    *
+   * @param keys all that the owner has had, because its log continues under a new one
    * @return whether that log has supplied all of it
    */
-  boolean recover(Loss loss, PeerId log) {
+  boolean recover(Loss loss, List<PeerId> keys) {
     List<Search> open = searches.stream().filter(it -> it.losses.contains(loss.id())).toList();
-    if (open.isEmpty() || !open.stream().allMatch(it -> it.isComplete(log))) {
+    if (open.isEmpty() || !open.stream().allMatch(it -> keys.stream().allMatch(it::isComplete))) {
       return false;
     }
     open.forEach(search -> search.losses.remove(loss.id()));

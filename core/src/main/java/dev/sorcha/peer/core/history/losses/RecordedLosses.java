@@ -79,8 +79,12 @@ public final class RecordedLosses {
         it -> it.withAwaited(it.awaited().stream().filter(other -> !other.equals(id)).toList()));
   }
 
-  /** This node has read a member's log, and that member has this cursor in the log of a source. */
-  public void recover(PeerId member, PeerId source, Cursor cursor) {
+  /**
+   * This node has read a member's log, and that member has this cursor in the log of a source.
+   *
+   * @param member its present and earlier keys
+   */
+  public void recover(List<PeerId> member, PeerId source, Cursor cursor) {
     for (RecordedLoss recorded : all()) {
       Loss loss = recorded.loss();
       if (loss.source().equals(source)

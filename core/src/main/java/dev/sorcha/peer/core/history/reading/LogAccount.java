@@ -334,10 +334,11 @@ final class LogAccount {
     }
     offer = Optional.empty();
     if (source.isMember()) {
-      cursors.of(peer).ifPresent(own -> state.losses().recover(peer, peer, own));
+      List<PeerId> keys = cursors.keysOf(peer).toList();
+      cursors.of(peer).ifPresent(own -> state.losses().recover(keys, peer, own));
       taken.entries().stream()
           .filter(CursorOffer.Entry::isAdoptable)
-          .forEach(it -> state.losses().recover(peer, it.log(), it.cursor()));
+          .forEach(it -> state.losses().recover(keys, it.log(), it.cursor()));
     }
     return taken.entries();
   }

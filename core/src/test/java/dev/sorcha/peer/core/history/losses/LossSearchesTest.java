@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -25,9 +26,9 @@ final class LossSearchesTest {
     searches.onShortfall(MEMORY, OptionalInstant.of(START), START.plusSeconds(60));
     searches.onLost(LOSS, START);
 
-    assertThat(searches.recover(LOSS, peer(1))).isFalse();
-    assertThat(searches.recover(LOSS, peer(2))).isFalse();
-    assertThat(searches.recover(LOSS, peer(3))).isTrue();
+    assertThat(searches.recover(LOSS, List.of(peer(1)))).isFalse();
+    assertThat(searches.recover(LOSS, List.of(peer(2)))).isFalse();
+    assertThat(searches.recover(LOSS, List.of(peer(3)))).isTrue();
   }
 
   @Test
@@ -37,7 +38,7 @@ final class LossSearchesTest {
     searches.onShortfall(MEMORY, OptionalInstant.of(START), START.plusSeconds(60));
     searches.onLost(LOSS, START.plusSeconds(60));
 
-    assertThat(searches.recover(LOSS, peer(1))).isTrue();
+    assertThat(searches.recover(LOSS, List.of(peer(1)))).isTrue();
   }
 
   private void expireASearchInTheFirstLog() {

@@ -370,6 +370,25 @@ final class LogReaderTest {
   }
 
   @Test
+  void logThatLacksALossDoesNotRecoverItUnderANewKey() {
+    link(HUB);
+    page(HUB, List.of(), List.of(BODY.id()));
+    pass(5);
+    reader.onPeerDown(HUB, now, out);
+
+    link(REKEYED_HUB);
+    var earlier = new Frame.History.SharedCursor(HUB, new LogPosition(1, 1), 0, Duration.ZERO);
+    reader.onCursors(
+        REKEYED_HUB, new Frame.History.Cursors(1, FOREVER, List.of(earlier), List.of()), now);
+    var details =
+        new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
+    send(REKEYED_HUB, 1, List.of(), List.of(), 1, 1, details);
+    pass(5);
+
+    assertThat(state.losses().all()).hasSize(1);
+  }
+
+  @Test
   void prunedTransactionThatAnotherNeighbourSuppliesIsNoLoss() {
     link(HUB);
     link(OTHER);
