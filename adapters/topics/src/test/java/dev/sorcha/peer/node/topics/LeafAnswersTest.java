@@ -81,6 +81,19 @@ final class LeafAnswersTest {
   }
 
   @Test
+  void leafMayRepairItsCopyOfAnEnvelopeThatWaitsHere() throws Exception {
+    node.store("stock", "1:2");
+    node.store(IndexedNode.NEW_KEY, node.header("sales", 1, 2, 0, 0));
+    node.store("sales", "1:2");
+    node.arrive(STRANGER, node.header("stock", 1, 2, 0, 0));
+    List<TxId> ids = storedIds();
+
+    assertThat(node.index().last()).as("positions").isZero();
+    assertThat(read().entries()).isEmpty();
+    assertThat(lookUp(ids).orElseThrow()).extracting(Announcement::id).isEqualTo(ids.subList(0, 2));
+  }
+
+  @Test
   void pageLeavesOutWhatTheMarksOfALeafCover() throws Exception {
     node.store("to.shop.a", "1:1");
     node.store("to.shop.b", "1:1");

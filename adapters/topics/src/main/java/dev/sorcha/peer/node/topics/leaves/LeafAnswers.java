@@ -18,6 +18,7 @@ import dev.sorcha.peer.node.topics.index.LeafRows;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
+import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -103,7 +104,10 @@ public final class LeafAnswers {
         && readers.takeListedBeforeGrant(leaf);
   }
 
-  /** A leaf may have the members' envelopes in its topics, and its own. */
+  /**
+   * A leaf may have the members' envelopes in its topics, and its own. That includes waiting ones,
+   * which no page lists, but which a leaf may need for a repair.
+   */
   private List<Announcement> permitted(Effect.LookUpForLeaf request, LeafRights rights)
       throws StoreException {
     Map<TxId, Announcement> found = new HashMap<>();
@@ -132,6 +136,13 @@ public final class LeafAnswers {
                     || (!MessageSelection.isOfStrangers(entry.listing())
                         && rights.mayReceive(entry.listing())))
             .ifPresent(entry -> found.put(id, new Announcement(id, entry.sizeBytes())));
+        if (stored.isEmpty() && inLog.contains(id)) {
+          waitingOf(id)
+              .filter(it ->
+                  it.stream().origin().equals(member)
+                      || (it.stream().isTrusted() && rights.mayReceive(it.stream().topic())))
+              .ifPresent(it -> found.put(id, new Announcement(id, it.row().sizeBytes())));
+        }
       }
     }
     return request.ids().stream().distinct().filter(found::containsKey).map(found::get).toList();
@@ -175,12 +186,15 @@ public final class LeafAnswers {
       return delivered.map(
           it -> new Input.OriginsFound.Entry(new Announcement(id, it.sizeBytes()), it.origin()));
     }
-    return waiting
-        .after(sequence - 1)
-        .filter(it -> it.row().id().equals(id))
+    return waitingOf(id)
         .map(it ->
             new Input.OriginsFound.Entry(
                 new Announcement(id, it.row().sizeBytes()), it.stream().origin()));
+  }
+
+  private Optional<VerifiedEnvelope> waitingOf(TxId id) throws StoreException {
+    long sequence = context.store().sequenceOf(id).orElse(0L);
+    return waiting.after(sequence - 1).filter(it -> it.row().id().equals(id));
   }
 
   private Optional<IndexEntry> entryOf(TxId id) throws StoreException {
