@@ -19,6 +19,7 @@ import dev.sorcha.peer.core.boundary.LeafPage;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.Statement;
@@ -149,6 +150,24 @@ final class HubTest {
 
     hub.sends(fullMemberUp(1), new Frame.Stored(List.of(own.id())));
     assertThat(events(NodeEvent.InCustody.class, hub.written())).hasSize(1);
+  }
+
+  @Test
+  void leafThatHasFetchedASubmissionFailsNoAttempt() {
+    PeerId leaf = leafUp(2);
+    Transaction own = tx("own");
+    hub.accepts(own);
+    hub.happens(new Input.Served(leaf, own.id()));
+    PeerId full = fullMemberUp(1);
+    hub.written();
+    hub.sends(full, new Frame.Condition(new NodeCondition(true, false, false, false)));
+
+    for (int second = 0; second < 60; second++) {
+      hub.passes(Duration.ofSeconds(1));
+      hub.sends(leaf, new Frame.Pong(0));
+      hub.fired(new Timer.ReannounceDue());
+      assertThat(events(NodeEvent.AttemptFailed.class, hub.written())).isEmpty();
+    }
   }
 
   @Test

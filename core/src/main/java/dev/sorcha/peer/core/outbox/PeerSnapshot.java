@@ -17,7 +17,7 @@ public interface PeerSnapshot {
   /**
    * Whether a peer's copy counts towards custody. That of a read-only peer does not: the network
    * refuses transactions from there, so the copy cannot replace this node's. It counts if all known
-   * peers are read-only, because there is no better one.
+   * peers are read-only, because there is no better one. That of a leaf never counts.
    */
   boolean countsForCustody(PeerId peer);
 

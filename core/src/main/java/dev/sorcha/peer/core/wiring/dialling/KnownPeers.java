@@ -77,7 +77,9 @@ public final class KnownPeers implements PeerSnapshot {
 
   @Override
   public boolean countsForCustody(PeerId peer) {
-    return canStore(peer) && (!isReadOnly(peer) || (peers() > 0 && onlyReadOnly));
+    return !members.isLeaf(peer)
+        && canStore(peer)
+        && (!isReadOnly(peer) || (peers() > 0 && onlyReadOnly));
   }
 
   @Override
