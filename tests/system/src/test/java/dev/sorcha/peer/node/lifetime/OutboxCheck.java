@@ -42,7 +42,7 @@ final class OutboxCheck {
   private static final class Peer {
     final PeerId id;
 
-    /** When its first hello arrived. */
+    /** When its first hello arrived, or the first since it may have been evicted. */
     long greetedAt = Holdings.NEVER;
 
     /** Its latest links that have brought a hello, some of which may have closed since. */
@@ -121,10 +121,10 @@ final class OutboxCheck {
               .ifPresent(peer -> endConditionWithItsLink(by, peer));
       case Input.FrameArrived(var link, var frame, _) ->
           Optional.ofNullable(by.links.get(link)).ifPresent(peer -> onFrame(by, peer, link, frame));
-      case Input.BytesRead read -> by.from(read.peer()).heardAt = now();
-      case Input.Received call -> by.from(call.from().id()).heardAt = now();
+      case Input.BytesRead read -> onHeard(by, by.from(read.peer()));
+      case Input.Received call -> onHeard(by, by.from(call.from().id()));
       case Input.Answered(var from, var response) -> {
-        by.from(from).heardAt = now();
+        onHeard(by, by.from(from));
         if (response instanceof Response.Ack ack && !ack.alreadyKnown() && !ack.willRequest()) {
           refusedAt.put(new Offer(by.run.node, from, ack.request().announcement().id()), now());
         }
@@ -141,8 +141,20 @@ final class OutboxCheck {
     }
   }
 
-  private void onFrame(Heard by, Peer peer, LinkId link, Frame frame) {
+  /** A peer that may have been evicted is as new, and counts only after its next hello. */
+  private void onHeard(Heard by, Peer peer) {
+    if (peer.heardAt <= ago(EVICTION) && !hasGreetedLink(by, peer)) {
+      peer.greetedAt = Holdings.NEVER;
+    }
     peer.heardAt = now();
+  }
+
+  private static boolean hasGreetedLink(Heard by, Peer peer) {
+    return peer.greetedLinks.stream().anyMatch(by.links::containsKey);
+  }
+
+  private void onFrame(Heard by, Peer peer, LinkId link, Frame frame) {
+    onHeard(by, peer);
     switch (frame) {
       case Frame.Hello _ -> {
         peer.greetedAt = Math.min(peer.greetedAt, now());
@@ -231,7 +243,7 @@ final class OutboxCheck {
     return peer.greetedAt < ago(REACTION)
         && peer.heardAt > ago(EVICTION)
         && peer.cannotStoreUntil < ago(REACTION)
-        && (checksAbsentPeers || peer.greetedLinks.stream().anyMatch(by.links::containsKey));
+        && (checksAbsentPeers || hasGreetedLink(by, peer));
   }
 
   /** Such a member has a minute from the first copy to fetch the transaction. */
