@@ -102,6 +102,8 @@ final class OutboxCheck {
     for (Effect effect : effects) {
       if (effect instanceof Effect.AskCopies ask) {
         by.askedForCopies.put(ask.call(), ask.ids());
+      } else if (effect instanceof Effect.Close close) {
+        onClosed(by, close.link());
       } else if (effect instanceof Effect.Save(Change.Release release)) {
         onReleased(by, world.ledger.tracked(release.id()));
       } else if (effect instanceof Effect.Publish(NodeEvent.AttemptFailed failed)) {
@@ -173,6 +175,16 @@ final class OutboxCheck {
               (reason == DeclineReason.BEHIND ? postponedAt : refusedAt)
                   .put(new Offer(by.run.node, peer.id, id), now()));
       default -> {}
+    }
+  }
+
+  /** A dead link that another has replaced may report its end later than that one. */
+  private void onClosed(Heard by, LinkId link) {
+    Peer peer = by.links.get(link);
+    if (peer != null
+        && peer.greetedLinks.stream()
+            .anyMatch(it -> !it.equals(link) && by.links.containsKey(it))) {
+      peer.greetedLinks.remove(link);
     }
   }
 
