@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -216,7 +217,10 @@ final class Application implements FeedReader.Listener {
     cursor = Math.min(cursor, last);
     warnedAt = Math.min(warnedAt, nanos);
     received.retainAll(node.history.latest.keySet());
-    gaps.removeIf(gap -> gap.after() > last);
+    // The node will use the later sequences again, and no earlier gap speaks of those.
+    List<Gap> earlier = gaps.stream().filter(it -> it.after() <= last).toList();
+    gaps.clear();
+    earlier.forEach(it -> gaps.add(new Gap(it.after(), Math.min(it.through(), last), it.cause())));
   }
 
   /** A gap stands for the newest deliveries only if the node really cannot hand them out. */
