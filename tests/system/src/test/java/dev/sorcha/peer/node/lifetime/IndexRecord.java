@@ -20,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The positions that one node has given to envelopes and to notices of gaps. The test looks after
@@ -97,6 +98,11 @@ final class IndexRecord {
 
   private int rollbacks;
   private boolean hasFoundDamage;
+
+  /** The process that was last observed, and when that was first done. */
+  private @Nullable NodeRun observed;
+
+  private long firstObservedAt = -1;
   private boolean mayBeDamaged;
   private boolean isRebuilding;
   private long checkedAt;
@@ -232,6 +238,13 @@ final class IndexRecord {
 
   /** Records and judges the positions that are new since the last call. */
   void observe(NodeRun run) {
+    if (run != observed) {
+      if (hasLostTheIdOfItsNewestEnvelope()) {
+        onIndexLost();
+      }
+      observed = run;
+      firstObservedAt = now();
+    }
     if (rollbacks > 0 && !hasFoundDamage && !run.topics.status().damage().isEmpty()) {
       // The damage that a fault did to the file can show at any later time.
       hasFoundDamage = true;
@@ -259,6 +272,27 @@ final class IndexRecord {
     if (Math.max(node.disturbedAt, hinderedAt) < calmSince) {
       savedUntil = calmSince;
     }
+  }
+
+  /**
+   * An index cannot tell such a log from another one, and so is rebuilt at the next start. Any of
+   * the envelopes from the last surely saved one on can be the newest in the file.
+   */
+  private boolean hasLostTheIdOfItsNewestEnvelope() {
+    for (Slot slot : slots.descendingMap().values()) {
+      if (slot.envelope.isPresent()) {
+        Tracked tracked = slot.envelope.get().tracked;
+        if (node.history.destroyedAt.getOrDefault(tracked.id(), -1L) > firstObservedAt
+            && world.holdings.copies(node, tracked).stream()
+                .allMatch(it -> it.isDestroyed() && it.forgottenAt != Holdings.NEVER)) {
+          return true;
+        }
+        if (slot.isStanding()) {
+          break;
+        }
+      }
+    }
+    return false;
   }
 
   void checkInvariants(NodeRun run) {
