@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -141,6 +142,39 @@ final class LateRepairTest {
               assertThat(application.deliveries.values()).last().isEqualTo("2");
             });
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  @Test
+  void idOfADamagedRecordSurvivesPowerCutsUntilTheRepair() {
+    Script.check(script -> {
+      Node node = script.start();
+      Node origin = script.start();
+      Tracked tracked = script.submit(origin, 3).get(1);
+      script.pass(Script.EXCHANGE);
+      script.stop(origin);
+      Path segment = node.disk.segments().getLast();
+      String id = Folders.text(tracked.id().toBytes());
+      node.disk.overwrite(segment, Folders.read(segment).replace(id, "\0".repeat(id.length())));
+      script.lifetime.world.ledger.destroyed(node, tracked);
+      crash(script, node, /* losesPower= */ false);
+
+      // Each cut takes a drawn part of what was not flushed.
+      for (int cut = 0; cut < 5; cut++) {
+        crash(script, node, /* losesPower= */ true);
+      }
+      script.restart(origin);
+      script.pass(Script.EXCHANGE);
+
+      assertThat(node.holds(tracked.id())).isTrue();
+      assertThat(node.running().orElseThrow().store.gaps().all()).isEmpty();
+    });
+  }
+
+  private static void crash(Script script, Node node, boolean losesPower) {
+    NodeRun run = node.running().orElseThrow();
+    run.kill(losesPower);
+    run.bury();
+    script.restart(node);
   }
 
   /** The number of transactions in each loss behind {@code history.lost}. */

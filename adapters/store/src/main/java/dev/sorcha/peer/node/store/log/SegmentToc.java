@@ -233,6 +233,16 @@ public final class SegmentToc {
     DiskFiles.force(DiskFiles.folderOf(file));
   }
 
+  /** Flushes the written items, because one of them has become the only copy of a record's ID. */
+  public void flush() {
+    try {
+      DiskFiles.force(file);
+      DiskFiles.force(DiskFiles.folderOf(file));
+    } catch (IOException e) {
+      onFailure(e);
+    }
+  }
+
   /** Logs the first of a series of failed writes. */
   void onFailure(IOException failure) {
     closeWriter();

@@ -226,6 +226,9 @@ public final class Repairs {
       }
       if (walk.at.part() instanceof Segment segment && !segment.equals(checked)) {
         segment.checkIndex();
+        if (transactions.isOpen(segment)) {
+          segment.toc().flush();
+        }
         checked = segment;
       }
       SegmentEntry entry = walk.at.entry();
