@@ -13,6 +13,9 @@ import java.util.Set;
 
 /** Checks the promises that take time, after all faults have ended and the network has settled. */
 final class Audit {
+  /** A transaction reaches the nodes that are linked to its holders within this time. */
+  private static final Duration SPREAD_TIME = Duration.ofSeconds(2);
+
   /** Nodes tell each other ages, which the time in transit makes inexact. */
   private static final Duration DATING_ERROR = Duration.ofSeconds(2);
 
@@ -159,7 +162,7 @@ final class Audit {
     lacking.forEach((tracked, cause) -> {
       if (looksComplete
           && tracked.acceptedAt >= node.history.joinedAt
-          && needsWarning(tracked, cause)) {
+          && needsWarning(node, tracked, cause)) {
         transcript.violated(
             Promise.STATUS_IS_TRUE,
             "%s shows no loss, but lacks %s; %s",
@@ -177,11 +180,37 @@ final class Audit {
     }
   }
 
-  private boolean needsWarning(Tracked tracked, Cause cause) {
+  private boolean needsWarning(Node node, Tracked tracked, Cause cause) {
     return cause != Cause.DEAD_LETTER
         && cause != Cause.AWAITS_A_LOST_ORIGIN
         && !isDestroyedAtItsOrigin(tracked)
-        && !isBackdatedAmongStrangers(tracked);
+        && !isBackdatedAmongStrangers(tracked)
+        && !(cause == Cause.OLDER_THAN_MEMORY && isPresumedAmongStrangers(node, tracked));
+  }
+
+  /**
+   * In a large open network, a node assumes that it has what spread while it was up to date. It was
+   * up to date with a neighbour that lacked the transaction too, and linked to each holder later.
+   */
+  private boolean isPresumedAmongStrangers(Node node, Tracked tracked) {
+    List<Holdings.Copy> copies = world.holdings.copies(tracked);
+    long spreadAt = copies.getFirst().storedAt;
+    return !world.scenario.isPrivate()
+        && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
+        && copies.stream()
+            .filter(Holdings.Copy::isHeld)
+            .noneMatch(
+                it -> world.network.areLinked(node, it.node, world.simulation.since(spreadAt)))
+        && world.everyNode.stream()
+            .filter(other -> firstStoredAt(other, tracked) > spreadAt + SPREAD_TIME.toNanos())
+            .anyMatch(
+                other -> world.contacts.met(node, other, spreadAt, firstStoredAt(other, tracked)));
+  }
+
+  private long firstStoredAt(Node node, Tracked tracked) {
+    return world.holdings.copies(node, tracked).stream()
+        .mapToLong(it -> it.storedAt)
+        .reduce(Holdings.NEVER, Math::min);
   }
 
   /**
@@ -227,7 +256,7 @@ final class Audit {
             Optional.ofNullable(node.history.latest.get(tracked.id()))
                 .flatMap(application::causeOfSkipping));
     if (cause.isEmpty()
-        || (needsWarning(tracked, cause.get()) && !application.hasOrWasWarned(tracked))) {
+        || (needsWarning(node, tracked, cause.get()) && !application.hasOrWasWarned(tracked))) {
       transcript.violated(
           Promise.REACHES_EVERYONE,
           "%s never gets %s, and has no %s; %s",
