@@ -185,7 +185,7 @@ final class Audit {
         && cause != Cause.AWAITS_A_LOST_ORIGIN
         && !isDestroyedAtItsOrigin(tracked)
         && !isBackdatedAmongStrangers(tracked)
-        && !(cause == Cause.OLDER_THAN_MEMORY && isPresumedAmongStrangers(node, tracked));
+        && !(isBeyondMemory(node, tracked, cause) && isPresumedAmongStrangers(node, tracked));
   }
 
   /**
@@ -198,13 +198,31 @@ final class Audit {
     return !world.scenario.isPrivate()
         && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
         && copies.stream()
-            .filter(Holdings.Copy::isHeld)
             .noneMatch(
                 it -> world.network.areLinked(node, it.node, world.simulation.since(spreadAt)))
         && world.everyNode.stream()
             .filter(other -> firstStoredAt(other, tracked) > spreadAt + SPREAD_TIME.toNanos())
             .anyMatch(
                 other -> world.contacts.met(node, other, spreadAt, firstStoredAt(other, tracked)));
+  }
+
+  /** A log does not even name a pruned transaction that its reader could no longer recognise. */
+  private boolean isBeyondMemory(Node node, Tracked tracked, Cause cause) {
+    return cause == Cause.OLDER_THAN_MEMORY
+        || (cause == Cause.PRUNED_BEFORE_FETCHING
+            && world.holdings.copies(tracked).stream()
+                .filter(Holdings.Copy::isPruned)
+                .allMatch(
+                    it -> world.lossCauses.isOlderThanMemory(node, tracked, firstRead(node, it))));
+  }
+
+  /** When a node first had time to read the place of a copy. */
+  private long firstRead(Node node, Holdings.Copy copy) {
+    long from = Math.max(copy.storedAt, node.history.restoredAt);
+    return world
+        .contacts
+        .firstExchange(node, copy.node, from, Holdings.NEVER)
+        .orElse(world.simulation.nanos());
   }
 
   private long firstStoredAt(Node node, Tracked tracked) {
