@@ -351,13 +351,22 @@ final class IndexRecord {
               judge(notice);
               slot.restates =
                   Optional.of(notice.cause())
-                      .filter(it ->
-                          isRebuilding
-                              || (it == Gap.Cause.DAMAGED && replacesAnAcknowledgedSlot(slot)));
+                      .filter(it -> isRebuilding || (it == Gap.Cause.DAMAGED && isReadAgain(slot)));
             });
       }
     }
     observedThrough = position;
+  }
+
+  /**
+   * A scan that went back for a repair may pass damage to envelopes that it had indexed intact.
+   * Each reader is then judged by their positions.
+   */
+  private boolean isReadAgain(Slot notice) {
+    return replacesAnAcknowledgedSlot(notice)
+        || world.messaging.signed().stream()
+            .filter(it -> world.holdings.wasDestroyed(node, it.tracked))
+            .allMatch(it -> latest.containsKey(it) || world.holdings.holds(node, it.tracked));
   }
 
   /** After a crash, the index reads its unsaved end again, and may find that damaged. */
