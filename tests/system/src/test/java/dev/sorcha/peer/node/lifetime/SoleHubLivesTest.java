@@ -44,6 +44,40 @@ final class SoleHubLivesTest {
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
 
+  @Test
+  void rebuildIsNoGapForAnUpToDateLeafThatThenChangesItsKey() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script ->
+                assertThatCode(() -> changeKeyAfterRebuild(script)).doesNotThrowAnyException());
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  private static void changeKeyAfterRebuild(Script script) throws Exception {
+    World world = script.lifetime.world;
+    var members =
+        new Members(
+            script.lifetime, () -> world.nodes.size() == 1 ? world.addLeaf() : world.add(false, 1));
+    var operators = new Operators(members);
+    Member office = members.machines.getFirst();
+    Member shop = operators.join(operators.inviteLeaf(office, "shop"));
+    script.publish(office.host, 1);
+    script.submit(office.host, world.scenario.ids());
+    script.skip(Duration.ofDays(1));
+    assertThat(office.host.holds(script.envelopes().getFirst().id())).as("pruned").isFalse();
+    script.stop(shop.host);
+    script.restartWithoutIndex(office.host);
+    script.pass(Script.EXCHANGE);
+
+    world.start(shop.host);
+    operators.changeKey(shop, false);
+    script.pass(Script.EVICTION);
+
+    assertThat(shop.host.running().orElseThrow().catchingUp().losses()).isEmpty();
+  }
+
   private static void missChangesOfKey(Script script) throws Exception {
     World world = script.lifetime.world;
     var members =

@@ -253,7 +253,13 @@ public final class IndexRun {
             ? OptionalLong.of(Math.min(scanner.cursor(), tables.waiting().firstSequence() - 1))
             : OptionalLong.empty();
     shared.leaves().wakeChanged();
-    return shared.leaves().review(shared.index(), settled, context.store().firstSequence() - 1);
+    return shared
+        .leaves()
+        .review(
+            shared.index(),
+            settled,
+            context.store().firstSequence() - 1,
+            key -> context.origins().apply(key).id());
   }
 
   /** Whether the index has caught up, and has a notice for every gap that it has found. */

@@ -209,7 +209,10 @@ final class LeafListing {
     List<String> patterns = interest.patterns();
     long waived =
         contact.isPresent()
-            ? readers.evidence().waivedNotice(request.leaf(), patterns, request.after())
+            ? readers
+                .evidence()
+                .waivedNotice(
+                    context.origins().apply(request.leaf()).id(), patterns, request.after())
             : 0;
     List<Announcement> entries = new ArrayList<>();
     List<TxId> pruned = new ArrayList<>();

@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The leaves that read this node's index: their rights, their cursors, and which of them wait for
@@ -176,8 +178,13 @@ public final class LeafReaders {
    * @param settledThrough the sequence up to which all envelopes and gaps have positions; empty if
    *     that is unknown
    * @param prunedThrough the last sequence that the log has pruned
+   * @param memberOf finds the ID of the member that has a key
    */
-  public long review(TopicIndex index, OptionalLong settledThrough, long prunedThrough)
+  public long review(
+      TopicIndex index,
+      OptionalLong settledThrough,
+      long prunedThrough,
+      UnaryOperator<PeerId> memberOf)
       throws StoreException {
     Map<PeerId, TopicBacklog> measured = new LinkedHashMap<>();
     long needed = Long.MAX_VALUE;
@@ -192,12 +199,14 @@ public final class LeafReaders {
         if (settledThrough.isPresent()
             && Math.max(lastNotice, backlog.prunedThrough()) <= cursor.getValue()) {
           long sequence = Math.min(settledThrough.getAsLong(), backlog.needsFrom() - 1);
-          evidence.onMeasured(leaf, new LeafProgress(patterns, cursor.getValue(), sequence, 0));
+          evidence.onMeasured(
+              memberOf.apply(leaf), new LeafProgress(patterns, cursor.getValue(), sequence, 0));
         }
       }
     }
     backlogs = Collections.unmodifiableMap(measured);
-    evidence.saveIfOutdated(cursors.keySet(), prunedThrough);
+    evidence.saveIfOutdated(
+        cursors.keySet().stream().map(memberOf).collect(Collectors.toSet()), prunedThrough);
     return needed;
   }
 }

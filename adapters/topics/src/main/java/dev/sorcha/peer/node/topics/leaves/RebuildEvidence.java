@@ -8,9 +8,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Keeps the {@link LeafProgress} of each leaf that has a cursor here. It is saved when pruning
- * approaches the saved one, which happens about twice in each period of retention. Only the
- * indexer's thread uses it after {@link #connect}.
+ * Keeps the {@link LeafProgress} of each leaf that has a cursor here, under the ID of the member,
+ * which outlasts a change of key. It is saved when pruning approaches the saved one, which happens
+ * about twice in each period of retention. Only the indexer's thread uses it after {@link
+ * #connect}.
  */
 public final class RebuildEvidence {
 
