@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -140,6 +141,55 @@ final class LateRepairTest {
 
               var application = script.lifetime.world.messaging.readersOf(node).getFirst();
               assertThat(application.deliveries.values()).last().isEqualTo("2");
+            });
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  @Test
+  void restartWhileASecondScanAwaitsARepairIsNoGapForWhatIsIndexedAndPruned() {
+    Duration cacheTtl = Duration.ofMinutes(10);
+    var ownOutlastOthers =
+        new Scenario(
+            0,
+            0,
+            true,
+            0,
+            240,
+            8_000,
+            cacheTtl,
+            Duration.ofDays(1),
+            1 << 20,
+            0,
+            Set.of(),
+            Set.of());
+    Transcript transcript =
+        Script.runWithTopics(
+            ownOutlastOthers,
+            Messaging.Bug.NONE,
+            script -> {
+              Node node = script.start();
+              Node other = script.start();
+              List<Tracked> own = script.submit(node, 2);
+              script.publish(other, 1);
+              script.submit(other, 100);
+              script.skip(cacheTtl.multipliedBy(3));
+              script.publish(other, 1);
+              assertThat(node.holds(script.envelopes().getFirst().id())).as("pruned").isFalse();
+              script.stop(other);
+              script.stop(node);
+              own.forEach(it -> script.damage(node, it));
+              script.restart(node);
+              script.pass(Script.EXCHANGE);
+              script.restart(node);
+              script.importOld(node, other, List.of(own.getLast()));
+              script.pass(Duration.ofSeconds(2));
+
+              script.restart(node);
+              script.pass(Script.EVICTION);
+
+              assertThat(node.running().orElseThrow().topics.index().resultNow().notices())
+                  .isEmpty();
+              script.restart(other);
             });
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }

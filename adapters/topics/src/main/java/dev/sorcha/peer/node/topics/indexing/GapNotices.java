@@ -34,7 +34,7 @@ final class GapNotices {
   private long scannedThrough;
 
   /** Whether the log is being read again for envelopes that have no row yet. */
-  private boolean seeksEnvelopes = true;
+  private boolean seeksEnvelopes;
 
   /** Where the log ended at the last notice about its end, and the store's count of gaps then. */
   private OptionalLong endNoticedAt;
@@ -55,6 +55,15 @@ final class GapNotices {
         .map(KnownGaps.Entry::gap)
         .filter(gap -> gap.after() < saved.indexedThrough())
         .forEach(this::noteDamage);
+    this.seeksEnvelopes = saved.rebuiltThrough() > 0 || !isAtDamage(saved.indexedThrough());
+  }
+
+  /** A second scan that has stopped there follows a repair, and so has had all intact envelopes. */
+  private boolean isAtDamage(long cursor) {
+    return store.gaps().all().stream()
+        .map(KnownGaps.Entry::gap)
+        .anyMatch(
+            it -> it.cause() == Gap.Cause.DAMAGED && it.after() <= cursor && cursor < it.through());
   }
 
   private void noteDamage(Gap gap) {
