@@ -188,9 +188,12 @@ public final class HistoryFile implements LogPages.Identity {
     return runs.slowPeriods();
   }
 
-  /** Notes that the wall clock has jumped before a position. Blocks for the disk. */
-  void saveClockStep(long position, Duration step, Instant now) {
-    write(() -> runs = runs.withClockStep(position, step, now));
+  /**
+   * Notes that the wall clock has jumped before a position, for listings at once and for the next
+   * write. Only the event loop may call it.
+   */
+  void noteClockStep(long position, Duration step, Instant now) {
+    runs = runs.withClockStep(position, step, now);
   }
 
   @Override

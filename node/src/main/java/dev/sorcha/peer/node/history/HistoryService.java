@@ -51,13 +51,15 @@ public final class HistoryService {
     steps
         .poll()
         .ifPresent(step -> {
-          long position = store.lastSequence();
-          background.execute(() -> file.saveClockStep(position, step, clock.wall().instant()));
+          file.noteClockStep(store.lastSequence(), step, clock.wall().instant());
+          background.execute(file::write);
         });
   }
 
-  /** Never blocks. */
+  /** Runs on the event loop, and never blocks. */
   public void handle(Effect.OfHistory effect) {
+    // A page that missed a step would move its reader's cursor past records that only look old.
+    checkClock();
     switch (effect) {
       case Effect.ListLog request -> store.pages().list(request, file, sink);
       case Effect.LoadLogBodies request -> store.pages().load(request, leaves::onLoaded);

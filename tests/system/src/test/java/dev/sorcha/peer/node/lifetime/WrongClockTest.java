@@ -54,6 +54,22 @@ final class WrongClockTest {
   }
 
   @Test
+  void readerThatAsksRightAfterAClockWasCorrectedGetsWhatWasStoredBefore() {
+    Script.check(script -> {
+      Node holder = script.start();
+      Node sender = script.start();
+      script.bootWithClock(holder, Duration.ofHours(-10));
+      List<Tracked> backlog = script.submit(sender, 50);
+      script.pass(Script.EXCHANGE);
+      script.connectOnly(holder);
+      script.pass(Script.EVICTION.plusMillis(300));
+      holder.clock.setBootError(script.lifetime.world.simulation.nanos(), Duration.ZERO);
+      script.expectInOrder(script.start(), backlog);
+      script.connectAll();
+    });
+  }
+
+  @Test
   void readerWithoutACursorGetsABacklogThatWasFetchedAfterARunningClockWasCorrected() {
     Script.check(script -> {
       Node reader = script.startWithRetention(4);
