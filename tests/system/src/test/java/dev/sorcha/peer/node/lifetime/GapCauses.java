@@ -34,6 +34,9 @@ final class GapCauses {
   /** The time between a report and the end of the next save of the cursors. */
   private static final Duration SAVE_DELAY = Duration.ofSeconds(3);
 
+  /** A page gives the age of a record, which therefore looks younger by the page's way. */
+  private static final Duration TRANSIT = Duration.ofMillis(50);
+
   /** A report whose cause was found, with the node's last sequence and the time. */
   private record Justified(Node node, Node log, long sequence, long at) {}
 
@@ -256,7 +259,7 @@ final class GapCauses {
   /** Whether the log or the node no longer reaches back to a record, which is a possible gap. */
   private boolean isBeyondComparing(Node node, Copy copy) {
     return concerns(copy, node)
-        && !predates(copy, node)
+        && (!predates(copy, node) || node.history.joinedAt - copy.storedAt < TRANSIT.toNanos())
         && (copy.forgottenAt != Holdings.NEVER
             || world.lossCauses.hasStoredSince(node, copy.tracked, now(), COMPARED)
             || world.lossCauses.isMisdated(node, copy)
