@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
 import dev.sorcha.peer.core.trace.TraceConfig;
+import dev.sorcha.peer.core.transfer.TransferConfig;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
@@ -41,6 +42,7 @@ public record NodeConfig(
     AddressConfig address,
     TraceConfig trace,
     HistoryConfig history,
+    TransferConfig transfer,
     boolean pinsKeys,
     int listenPort,
     PriorityTopics priority)
@@ -82,6 +84,7 @@ public record NodeConfig(
         AddressConfig.DEFAULT,
         TraceConfig.DEFAULT,
         HistoryConfig.DEFAULT,
+        TransferConfig.DEFAULT,
         /* pinsKeys= */ true,
         self.port(),
         PriorityTopics.NONE);

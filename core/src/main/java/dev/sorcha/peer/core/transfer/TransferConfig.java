@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.transfer;
 
 import dev.sorcha.peer.core.model.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
 /**
@@ -33,6 +34,7 @@ import java.time.Duration;
  * @param waiting limit for chunks waiting to be read; default 4,096
  * @param waitingPerPeer the same per peer; default 64, the limit of one frame
  */
+@RecordBuilder
 public record TransferConfig(
     int atOnce,
     int known,
@@ -49,7 +51,8 @@ public record TransferConfig(
     int lists,
     int inMemory,
     int waiting,
-    int waitingPerPeer) {
+    int waitingPerPeer)
+    implements TransferConfigBuilder.With {
 
   /** The defaults. */
   public static final TransferConfig DEFAULT =

@@ -20,6 +20,7 @@ import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
+import dev.sorcha.peer.core.transfer.TransferConfig;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.RetentionSettings;
 import dev.sorcha.peer.node.facts.Gap;
@@ -216,6 +217,7 @@ public final class Engine {
             .withServes(settings.retention().archive())
             .withWantsFullHistory(settings.retention().fetchesHistory())
             .withRecent(recent()),
+        TransferConfig.DEFAULT,
         true,
         port,
         new PriorityTopics(settings.topics().priority()));

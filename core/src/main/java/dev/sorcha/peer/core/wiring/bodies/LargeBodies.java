@@ -27,7 +27,6 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.transfer.ChunkServer;
 import dev.sorcha.peer.core.transfer.ChunkTransports;
-import dev.sorcha.peer.core.transfer.TransferConfig;
 import dev.sorcha.peer.core.transfer.Transfers;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,9 +68,8 @@ public final class LargeBodies {
     this.directory = directory;
     this.links = links;
     this.transfers =
-        new Transfers(
-            TransferConfig.DEFAULT, config.gossip().maxTransactionBytes(), this::wayTo, line);
-    this.server = new ChunkServer(TransferConfig.DEFAULT);
+        new Transfers(config.transfer(), config.gossip().maxTransactionBytes(), this::wayTo, line);
+    this.server = new ChunkServer(config.transfer());
   }
 
   /**

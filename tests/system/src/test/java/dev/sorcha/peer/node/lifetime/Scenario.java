@@ -287,14 +287,17 @@ record Scenario(
     if (ids == REAL_IDS) {
       return config;
     }
-    return config.withHistory(
-        config
-            .history()
-            .withMaxPages(pagesPerRequest())
-            .withSilence(Duration.ofSeconds(5))
-            .withStallTimeout(Duration.ofSeconds(10))
-            .withRetryDelay(Duration.ofSeconds(2))
-            .withCursorExchangeInterval(Duration.ofSeconds(10)));
+    // A transfer must get several attempts before the reader of a log gives its body up.
+    return config
+        .withTransfer(config.transfer().withRest(Duration.ofSeconds(2)))
+        .withHistory(
+            config
+                .history()
+                .withMaxPages(pagesPerRequest())
+                .withSilence(Duration.ofSeconds(5))
+                .withStallTimeout(Duration.ofSeconds(10))
+                .withRetryDelay(Duration.ofSeconds(2))
+                .withCursorExchangeInterval(Duration.ofSeconds(10)));
   }
 
   /** Scales down the limits of the store. */
