@@ -174,7 +174,14 @@ final class ReaderRecord {
     return owed()
         .filter(it -> node.history.hasStanding(it.tracked) && isSelectedAndLost(it))
         .filter(it -> !index.hasStanding(it) && !world.holdings.holds(node, it.tracked))
+        .filter(it -> cause != Gap.Cause.PRUNED || !isOnlyDamaged(it))
         .allMatch(it -> hasAll(it) || excuseForLacking(it).isPresent());
+  }
+
+  /** The scan has yet to repair such an envelope, or to give it a notice of its own. */
+  private boolean isOnlyDamaged(SignedEnvelope envelope) {
+    return world.holdings.copies(node, envelope.tracked).stream()
+        .allMatch(it -> it.pruning.isEmpty() && it.forgottenAt == Holdings.NEVER);
   }
 
   /**
