@@ -181,9 +181,22 @@ final class IndexedNode implements AutoCloseable, Neighbours {
     keep(seal(signer, header));
   }
 
+  /** Stores one envelope of the mill with several messages. */
+  void store(EnvelopeHeader header, int messages) {
+    keep(seal(MILL, header, messages));
+  }
+
   byte[] seal(EnvelopeSigner signer, EnvelopeHeader header) {
+    return seal(signer, header, 1);
+  }
+
+  private byte[] seal(EnvelopeSigner signer, EnvelopeHeader header, int messages) {
     var content = new MessageContent(ByteString.copyFromUtf8("#" + sealed++), Map.of());
-    return Envelope.seal("", header, List.of(new MessageBatch("", "", List.of(content))), signer)
+    return Envelope.seal(
+            "",
+            header,
+            List.of(new MessageBatch("", "", Collections.nCopies(messages, content))),
+            signer)
         .bytes();
   }
 

@@ -141,6 +141,20 @@ final class LeafAnswersTest {
   }
 
   @Test
+  void backlogOfANewLeafCountsAllMessagesOfItsFirstEnvelope() {
+    node.store(node.header("stock", 1, 1, 0, 0), 3);
+    node.work();
+    var leaf =
+        new LeafQuery(
+            TopicPatterns.digest(rights.orElseThrow().receive()), List.of(), Optional.empty());
+    node.topics.leaves().setCursors(Map.of(SHOP, read(Optional.of(leaf)).start()));
+    node.pass(2);
+
+    assertThat(List.copyOf(node.topics.leaves().backlogs().values()).getFirst().messages())
+        .isEqualTo(3);
+  }
+
+  @Test
   void backlogComesInPagesAndTheCursorSurvivesARestart() {
     for (int i = 1; i <= LeafPage.MAX + 5; i++) {
       node.store("stock", "1:" + i);

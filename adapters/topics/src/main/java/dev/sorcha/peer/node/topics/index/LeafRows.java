@@ -96,7 +96,7 @@ public final class LeafRows {
     while (!items.isEmpty()) {
       for (Item item : items) {
         if (isWantedTime.test(item.time())) {
-          return item.position() - 1;
+          return (item instanceof Stored(var entry) ? entry.first() : item.position()) - 1;
         }
       }
       items = items(patterns, List.of(), items.getLast().position(), end, millis, SEARCH_PAGE);
