@@ -90,12 +90,13 @@ final class Audit {
             node,
             entry.sequence,
             tracked);
-      } else if (world.nodes.stream()
-          .filter(it -> !it.isLeaf)
-          .filter(it ->
-              (world.scenario.mustLink(it, node) && it.hasRouteTo(node))
-                  || world.network.areLinked(it, node, Scenario.READER_WAIT))
-          .anyMatch(it -> it.holds(tracked.id()))) {
+      } else if (!node.history.unlisted.contains(tracked.id())
+          && world.nodes.stream()
+              .filter(it -> !it.isLeaf)
+              .filter(it ->
+                  (world.scenario.mustLink(it, node) && it.hasRouteTo(node))
+                      || world.network.areLinked(it, node, Scenario.READER_WAIT))
+              .anyMatch(it -> it.holds(tracked.id()))) {
         transcript.violated(
             Promise.DAMAGE_IS_REPAIRED,
             "%s still lacks %d, %s, which a peer has",

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.disk.FaultyDisk;
 import dev.sorcha.peer.node.store.disk.PageCache;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -8,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,17 @@ final class Disk {
 
   List<Path> segments() {
     return Folders.list(folder.resolve(TransactionStore.QUEUE_FILE + ".log"), ".log");
+  }
+
+  /** Returns those of the IDs that a table of contents has. */
+  List<TxId> listedAmong(Collection<TxId> ids) {
+    if (ids.isEmpty()) {
+      return List.of();
+    }
+    StringBuilder tables = new StringBuilder();
+    Folders.list(folder.resolve(TransactionStore.QUEUE_FILE + ".toc"), ".toc")
+        .forEach(it -> tables.append(Folders.read(it)));
+    return ids.stream().filter(id -> tables.indexOf(Folders.text(id.toBytes())) >= 0).toList();
   }
 
   List<Path> largeFiles() {

@@ -2,9 +2,11 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.model.TxId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ final class NodeHistory {
 
   /** When a fault last destroyed or damaged this node's copy of each transaction. */
   final Map<TxId, Long> destroyedAt = new HashMap<>();
+
+  /** The destroyed records whose items a power cut has then taken from the table of contents. */
+  final Set<TxId> unlisted = new HashSet<>();
 
   /** When an application or an operator last gave each transaction to this node. */
   final Map<TxId, Long> givenAt = new HashMap<>();

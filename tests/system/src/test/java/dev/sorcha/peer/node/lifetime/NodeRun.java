@@ -319,9 +319,16 @@ final class NodeRun implements SimulatedStore.Hardware {
       world.ledger.lostTail(node, unflushed, lostBytes);
       if (losesPower) {
         RandomGenerator random = world.random.split();
-        loseUnflushed = () -> noteLosses(node.disk.cutPower(lostBytes, random));
+        loseUnflushed = () -> cutPower(lostBytes, random);
       }
     }
+  }
+
+  private void cutPower(int lostBytes, RandomGenerator random) {
+    List<TxId> damaged = node.disk.listedAmong(node.history.destroyedAt.keySet());
+    noteLosses(node.disk.cutPower(lostBytes, random));
+    List<TxId> listed = node.disk.listedAmong(damaged);
+    damaged.stream().filter(id -> !listed.contains(id)).forEach(node.history.unlisted::add);
   }
 
   private void noteLosses(List<PageCache.Loss> losses) {
