@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.Nodes.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +10,7 @@ import dev.sorcha.peer.node.engine.Storage;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.RepairConfig;
 import dev.sorcha.peer.node.store.check.FolderCheck;
+import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.io.IOException;
 import java.nio.file.Files;

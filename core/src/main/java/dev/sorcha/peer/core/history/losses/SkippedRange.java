@@ -18,6 +18,8 @@ import java.util.function.Predicate;
 public record SkippedRange(PeerId log, LogPosition through, Instant storedBy, Optional<Copy> copy) {
 
   /**
+   * The originals of late copies.
+   *
    * @param through the last position of the originals; 0 if the log does not know it, as for
    *     imports
    * @param firstSeen when the newest of the records reached the network

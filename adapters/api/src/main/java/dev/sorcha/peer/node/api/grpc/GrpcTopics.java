@@ -146,7 +146,9 @@ final class GrpcTopics {
           grant.requireRead(query.selection().topics());
           query.subscriber().ifPresent(name -> grant.requireRead(services.subscribers(), name));
           try (Feed feed =
-              services.subscriptions().read(grant.shareOwner(), services.messages(), query)
+              services
+                  .subscriptions()
+                  .read(grant.shareOwner(), services.messages(), query)
                   .feed()) {
             GapWatch gaps = new GapWatch(feed, request.getGaps());
             while (true) {

@@ -54,7 +54,6 @@ public final class TransactionStore implements AutoCloseable {
   /** Name of the database beside the log, in the data folder unless the operator chose a path. */
   public static final String QUEUE_FILE = FileNames.QUEUE;
 
-
   /** The maximum number of deliveries per call: half a megabyte of records. */
   public static final int MAX_DELIVERIES = 4_096;
 

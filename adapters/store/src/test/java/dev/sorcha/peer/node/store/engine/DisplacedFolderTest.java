@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.store.engine;
 
-import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.store.engine.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.engine.OpenStore.SOON;
 import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
@@ -10,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
+import dev.sorcha.peer.node.store.disk.FileNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

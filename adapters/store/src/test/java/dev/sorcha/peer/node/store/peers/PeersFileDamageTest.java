@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.store.peers;
 
-import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.store.engine.OpenStore.ALICE;
 import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static dev.sorcha.peer.node.store.peers.KeptPeers.departed;
@@ -15,9 +14,9 @@ import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.engine.LogLines;
 import dev.sorcha.peer.node.store.engine.OpenStore;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.store.peers;
 
-import dev.sorcha.peer.node.store.disk.FileNames;
 import static dev.sorcha.peer.node.store.peers.KeptPeers.departed;
 import static dev.sorcha.peer.node.store.peers.KeptPeers.heardOf;
 import static dev.sorcha.peer.node.store.peers.KeptPeers.id;
@@ -21,10 +20,10 @@ import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.engine.LogLines;
 import dev.sorcha.peer.node.store.engine.OpenStore;
 import dev.sorcha.peer.node.store.engine.StoreWriter;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.store.sql.BestEffortFile;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Schema;
