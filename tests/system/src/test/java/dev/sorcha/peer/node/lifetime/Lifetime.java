@@ -292,6 +292,7 @@ final class Lifetime {
       world.simulation.run(CALM.dividedBy(2));
     }
     awaitOutboxes();
+    awaitHolesAtHubs();
     // The notice of a gap travels with the next delivery.
     workload.submit(1);
     if (world.nodes.stream().anyMatch(it -> it.isLeaf)) {
@@ -310,6 +311,19 @@ final class Lifetime {
         i++) {
       applications.forEach(Application::read);
       world.simulation.run(TICK);
+    }
+  }
+
+  /**
+   * Leaves get nothing that waits at their hubs. A hub asks about a hole every 30 seconds, and the
+   * first answer does not count if a comparison with the origin is still running.
+   */
+  private void awaitHolesAtHubs() {
+    if (world.nodes.stream().anyMatch(it -> it.isLeaf)) {
+      world.simulation.runUntil(
+          () ->
+              world.runningFullMembers().stream().allMatch(it -> it.topics.status().waiting() == 0),
+          Duration.ofMinutes(1));
     }
   }
 }
