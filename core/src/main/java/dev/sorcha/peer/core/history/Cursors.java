@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.history.losses.GapRule;
 import dev.sorcha.peer.core.history.losses.SkippedRange;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Times;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,9 @@ public final class Cursors {
 
   /** Limit for each table among strangers. */
   private static final int MAX_STRANGER_ROWS = 1_000;
+
+  /** Neighbours pass the same losses on, so this is far more than they usually have together. */
+  private static final int MAX_HEARD_LOSSES = 4 * Loss.MAX;
 
   private final PeerId self;
   private final HistoryConfig config;
@@ -43,7 +47,13 @@ public final class Cursors {
 
   final LinkedHashMap<PeerId, Long> copiedThrough = new LinkedHashMap<>();
 
-  /** The limit for each of these tables; at most {@link CatchUpState#MAX_ROWS}. */
+  /**
+   * A loss at the end of a log is on every page. The records that it stands for are older than its
+   * first report, so a cursor that has covered it once does so again.
+   */
+  private final LinkedHashMap<Loss, Instant> firstHeardAt = new LinkedHashMap<>();
+
+  /** The limit for each table of cursors; at most {@link CatchUpState#MAX_ROWS}. */
   private int maxRows = MAX_STRANGER_ROWS;
 
   Cursors(
@@ -176,9 +186,13 @@ public final class Cursors {
 
   /** Whether this node has dealt with the part of a log in which a neighbour has a loss. */
   public boolean covers(Loss loss, Instant reportedAt) {
+    Instant heardAt = firstHeardAt.merge(loss.at(0), reportedAt, Times::earlier);
+    if (firstHeardAt.size() > MAX_HEARD_LOSSES) {
+      firstHeardAt.pollFirstEntry();
+    }
     return state.losses().contains(loss)
         || state.hubs().refutes(loss)
-        || covers(new SkippedRange(loss.source(), loss.through(), reportedAt));
+        || covers(new SkippedRange(loss.source(), loss.through(), heardAt));
   }
 
   private boolean covers(SkippedRange range) {

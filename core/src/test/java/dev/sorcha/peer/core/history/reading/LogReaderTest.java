@@ -22,6 +22,7 @@ import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LookupFor;
+import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
@@ -582,6 +583,32 @@ final class LogReaderTest {
     page(HUB, List.of(), List.of());
 
     assertThat(state.cursors().of(OTHER).orElseThrow().position()).isEqualTo(new LogPosition(1, 0));
+  }
+
+  @Test
+  void lossThatACursorHasCoveredStaysCoveredWhenItIsListedAgain() {
+    var loss = new Loss(7, OTHER, new LogPosition(9, 5), 3, 1);
+    var details =
+        new PageDetails(
+            1, true, List.of(), Duration.ZERO, List.of(), List.of(loss), Optional.empty());
+    link(HUB);
+    send(HUB, 0, List.of(), List.of(), 0, 0, details);
+    pass(1);
+    link(OTHER);
+    var end =
+        new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
+    send(OTHER, 0, List.of(), List.of(), 10, 10, end);
+    pass(1);
+    reader.onPeerDown(OTHER, now, out);
+    reader.onPeerDown(HUB, now, out);
+    pass(40);
+    assertThat(losses()).as("at first").isEmpty();
+
+    link(HUB);
+    send(HUB, 0, List.of(), List.of(), 0, 0, details);
+    pass(40);
+
+    assertThat(losses()).isEmpty();
   }
 
   @Test
