@@ -38,7 +38,7 @@ final class LifetimeTest {
    * Together, these lives reach every {@link Situation}. If a change ends that, take further seeds
    * from the report of {@code ./verify --lives}.
    */
-  private static final int[] FIXED_SEEDS = {9, 3, 12, 8, 7, 810_000_012};
+  private static final int[] FIXED_SEEDS = {9, 3, 12, 8, 7, 810_000_012, 872_000_097};
 
   @Test
   @Tag("random")
