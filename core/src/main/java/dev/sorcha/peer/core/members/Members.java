@@ -91,7 +91,7 @@ public final class Members {
     for (int i = 0; i < removed.size() && present.filter(removed::containsKey).isPresent(); i++) {
       present = present.map(removed::get).flatMap(Removal::successor);
     }
-    return present.filter(it -> !removed.containsKey(it));
+    return present.filter(it -> !isRemoved(it));
   }
 
   /** Whether this peer has shown a certificate of a trusted authority. */
