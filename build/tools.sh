@@ -63,7 +63,7 @@ unpack_program() {
   cd "$tools" || return
   apt-get download -q "$1" || { apt-get update -q && apt-get download -q "$1"; } || return
   dpkg-deb --fsys-tarfile "$1"_*.deb | tar -x --wildcards "./usr/*bin/$2" || return
-  if ldd usr/*bin/"$2" | grep -q 'not found'; then
+  if ldd usr/*bin/"$2" | grep 'not found'; then
     install_libraries "$1"_*.deb || return
   fi
   rm -- "$1"_*.deb
