@@ -25,6 +25,8 @@ public final class GapRule {
   private GapRule() {}
 
   /**
+   * Decides what a range that a peer has skipped means for this node.
+   *
    * @param cursors gives this node's cursors in a log, its own or vouched for
    * @param joinPosition the last position that predates this node; 0 if none is known to
    * @param presumedUntil the end of the time in which no cursor was kept, as among strangers or
