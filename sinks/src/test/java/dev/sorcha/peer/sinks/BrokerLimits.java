@@ -1,0 +1,84 @@
+package dev.sorcha.peer.sinks;
+
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** What a {@link StrictBroker} grants. Without changes, that is all that MQTT 5 allows. */
+final class BrokerLimits {
+
+  /** The session expiry that means never. */
+  static final long FOREVER = 0xffff_ffffL;
+
+  int window = 65_535;
+  int receiveMaximum = 65_535;
+  long sessionSeconds = FOREVER;
+  int topicLevels = 65_536;
+  int packetBytes = 256 << 20;
+  boolean announcesPacketBytes = true;
+  int queue = 1_000_000;
+  int grantedQos = 1;
+  boolean hasSubscriptionIds = true;
+  Predicate<String> isDenied = _ -> false;
+  UnaryOperator<String> renaming = UnaryOperator.identity();
+
+  /** Sends a client at most so many unacknowledged messages, without telling it. */
+  BrokerLimits window(int messages) {
+    window = messages;
+    return this;
+  }
+
+  /** Announces that a client may send at most so many unacknowledged messages. */
+  BrokerLimits receiveMaximum(int messages) {
+    receiveMaximum = messages;
+    return this;
+  }
+
+  /** Shortens longer sessions, and announces that. With 0, they end with their connections. */
+  BrokerLimits sessionSeconds(long seconds) {
+    sessionSeconds = seconds;
+    return this;
+  }
+
+  /** Answers a topic with more levels with DISCONNECT 0x90. */
+  BrokerLimits topicLevels(int levels) {
+    topicLevels = levels;
+    return this;
+  }
+
+  /** Answers a larger packet with DISCONNECT 0x95. It is a violation if the limit is announced. */
+  BrokerLimits packetBytes(int bytes, boolean isAnnounced) {
+    packetBytes = bytes;
+    announcesPacketBytes = isAnnounced;
+    return this;
+  }
+
+  /** Answers a message in such a topic with DISCONNECT 0x87. */
+  BrokerLimits denying(Predicate<String> topics) {
+    isDenied = topics;
+    return this;
+  }
+
+  /** Drops the oldest message of a session when more than so many wait to be sent. */
+  BrokerLimits queue(int messages) {
+    queue = messages;
+    return this;
+  }
+
+  /** Grants subscriptions at most this QoS. */
+  BrokerLimits grantedQos(int qos) {
+    grantedQos = qos;
+    return this;
+  }
+
+  /** Announces that subscriptions cannot have identifiers. */
+  BrokerLimits withoutSubscriptionIds() {
+    hasSubscriptionIds = false;
+    return this;
+  }
+
+  /** Turns the dots of topics and filters into slashes, as RabbitMQ does. */
+  BrokerLimits dotsToSlashes() {
+    renaming = name -> name.replace('.', '/');
+    return this;
+  }
+}
