@@ -51,6 +51,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -263,6 +264,15 @@ final class IndexedNode implements AutoCloseable, Neighbours {
       if (i <= 5 || i == seconds || indexer.step() == 0 || indexer.isWanted()) {
         work();
       }
+    }
+  }
+
+  /** Lets a second pass, and the indexer work only until a condition holds. */
+  void tickUntil(BooleanSupplier condition) {
+    skip(Duration.ofSeconds(1));
+    while (!condition.getAsBoolean()) {
+      var _ = awaitStore();
+      var _ = indexer.step();
     }
   }
 

@@ -260,6 +260,23 @@ final class MessageOrderTest {
   }
 
   @Test
+  void pruningThatOvertakesTheScanAfterAnAdmissionIsAGap() throws Exception {
+    int envelopes = 600;
+    for (int number = 1; number <= envelopes; number++) {
+      node.store(NEW_KEY, node.header("orders", 7, number, 0, 0));
+    }
+    node.pass(2);
+    long last = node.index().last();
+    admitNewKey();
+
+    node.tickUntil(() -> node.index().last() > last);
+    node.pruneLogThrough(envelopes - 1);
+    node.pass(2);
+
+    assertThat(node.index().notices()).hasSize(1);
+  }
+
+  @Test
   void strangerCannotMoveAMembersNumbers() throws Exception {
     node.arrive("1:1");
     node.arrive(NEW_KEY, node.header("stock", 2, 1, 1, 900));

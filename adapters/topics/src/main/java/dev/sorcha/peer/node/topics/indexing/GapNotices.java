@@ -91,6 +91,11 @@ final class GapNotices {
         && gapsAtEndNotice == store.addedGaps();
   }
 
+  /** The log is read again for envelopes that are no longer a stranger's. */
+  void onAdopting() {
+    seeksEnvelopes = true;
+  }
+
   /** The scan has got this far. A gap there does not wait for a later transaction. */
   void onScanned(long cursor) {
     if (cursor < scannedThrough) {

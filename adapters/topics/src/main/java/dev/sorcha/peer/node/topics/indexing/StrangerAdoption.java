@@ -40,6 +40,7 @@ final class StrangerAdoption {
     for (StreamTable.Stranger stranger : strangers) {
       if (forgetAdmitted(stranger.key())) {
         scanner.rewind(stranger.firstSequence() - 1);
+        notices.onAdopting();
         if (stranger.firstSequence() < context.store().firstSequence()) {
           notices.add(Gap.Cause.PRUNED);
         }
