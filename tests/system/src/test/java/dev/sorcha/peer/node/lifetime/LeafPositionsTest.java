@@ -217,6 +217,25 @@ final class LeafPositionsTest {
     });
   }
 
+  @Test
+  void whatASlowClockDatedBeforeTheGrantIsAGapIfItIsPrunedWithEarlierMessages() {
+    live((script, hub, shop) -> {
+      script.publish(hub, "orders", 0);
+      script.pass(Script.EXCHANGE);
+      script.stop(shop);
+      receive(script, shop, "stock,orders");
+      script.bootWithClock(hub, DAY.multipliedBy(-400));
+      script.publish(hub, "orders", 0);
+      script.correctClock(hub);
+      script.submit(hub, 600);
+      prune(script, hub);
+      script.restart(shop);
+      script.pass(Script.EVICTION);
+
+      expect(script, shop, 1);
+    });
+  }
+
   /** The index learns of pruning up to a second after the log. */
   @Test
   void whatWasPrunedJustBeforeTheGrantIsNoGap() {

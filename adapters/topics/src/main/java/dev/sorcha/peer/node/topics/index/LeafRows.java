@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The queries that serve leaves. Their cost follows a leaf's topics, and not the other traffic. */
@@ -90,12 +90,12 @@ public final class LeafRows {
    * The position before the first item that has this time or a later one, and that passes a test;
    * {@code end} if there is none.
    */
-  public long before(List<String> patterns, long millis, LongPredicate isWantedTime, long end)
+  public long before(List<String> patterns, long millis, Predicate<Item> isWanted, long end)
       throws StoreException {
     List<Item> items = items(patterns, List.of(), 0, end, millis, 1);
     while (!items.isEmpty()) {
       for (Item item : items) {
-        if (isWantedTime.test(item.time())) {
+        if (isWanted.test(item)) {
           return (item instanceof Stored(var entry) ? entry.first() : item.position()) - 1;
         }
       }

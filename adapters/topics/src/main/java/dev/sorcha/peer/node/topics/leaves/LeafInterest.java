@@ -54,7 +54,7 @@ record LeafInterest(
   }
 
   private long timeOf(LeafRows.Item item) {
-    return slowPeriods.correct(item.time());
+    return slowPeriods.timeOf(item);
   }
 
   /** When a topic or pattern was added; 0 if the leaf has always had it, or if that is unknown. */

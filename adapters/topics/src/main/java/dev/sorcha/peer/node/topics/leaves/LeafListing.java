@@ -161,7 +161,7 @@ final class LeafListing {
   private long before(List<String> patterns, long time, long end) throws StoreException {
     SlowPeriods slow = readers.slowPeriods();
     return rows.before(
-        patterns, slow.earliestDateFrom(time), date -> slow.correct(date) >= time, end);
+        patterns, slow.earliestDateFrom(time), item -> slow.timeOf(item) >= time, end);
   }
 
   /** Each query ends at a mark, so that the topics which the leaf has read cost no time. */

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics.leaves;
 
+import dev.sorcha.peer.node.topics.index.LeafRows;
 import java.util.List;
 
 /**
@@ -33,6 +34,21 @@ public record SlowPeriods(List<Period> all) {
       }
     }
     return corrected;
+  }
+
+  /**
+   * When an item arrived. A row of pruned envelopes has only the latest of their dates, so it may
+   * also stand for any earlier date of a slow period.
+   */
+  long timeOf(LeafRows.Item item) {
+    long date = item.time();
+    if (item instanceof LeafRows.Stored) {
+      return correct(date);
+    }
+    return all.stream()
+        .filter(it -> it.from() <= date)
+        .mapToLong(it -> Math.min(date, it.until()) + it.lag())
+        .reduce(date, Math::max);
   }
 
   /** The earliest date that is corrected to a time or to a later one. */
