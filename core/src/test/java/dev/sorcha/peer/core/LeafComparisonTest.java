@@ -482,7 +482,8 @@ final class LeafComparisonTest {
             leaf,
             targets.stream()
                 .map(it -> new Comparison.Lack(it.end(), delivered, true, notBefore))
-                .toList())
+                .toList(),
+            Duration.ZERO)
         : new Comparison.AskEnds("", 0);
   }
 

@@ -1,7 +1,10 @@
 package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerId;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The steps in which a hub and a leaf compare the leaf's own streams. No question or answer names
@@ -83,15 +86,38 @@ public final class Comparison {
     }
   }
 
-  /** The incomplete streams, and the ID under which the leaf's messages are delivered. */
-  public record Lacks(PeerId origin, List<Lack> lacks) implements Result {
+  /**
+   * The incomplete streams, and the ID under which the leaf's messages are delivered.
+   *
+   * @param indexAge how far back the index knows what the hub has had; negative if the clock has
+   *     been set back to before that
+   */
+  public record Lacks(PeerId origin, List<Lack> lacks, Duration indexAge) implements Result {
     public Lacks {
       lacks = List.copyOf(lacks);
     }
   }
 
-  /** Asks for an {@link Offer} after a position of the leaf's index, which is 0 at first. */
-  public record AskOffer(Lack lack, long after) implements Question {}
+  /**
+   * How far back a hub knows what it has had. It could not tell an older envelope that it lacks
+   * from one that it has delivered and forgotten.
+   *
+   * @param sentAt the hub's clock
+   */
+  public record AgeLimit(Duration maxAge, Instant sentAt) {
+
+    /** The oldest wanted date. If the two clocks differ, the earlier one excludes less. */
+    public Instant oldestAt(Instant now) {
+      return (now.isBefore(sentAt) ? now : sentAt).minus(maxAge);
+    }
+  }
+
+  /**
+   * Asks for an {@link Offer} after a position of the leaf's index, which is 0 at first.
+   *
+   * @param limit empty if the hub has forgotten nothing
+   */
+  public record AskOffer(Lack lack, long after, Optional<AgeLimit> limit) implements Question {}
 
   /**
    * Envelopes that the hub lacks, oldest first.

@@ -656,7 +656,8 @@ public enum FindingCode {
       "Messages of a leaf could not be recovered",
       "A leaf has published messages that neither this node nor a linked member has. The leaf has"
           + " pruned them, has given them up as dead letters, or may no longer publish in their"
-          + " topic. The finding ends when they arrive, or after a day.",
+          + " topic. Or they are so old that this node cannot tell whether it has had them. The"
+          + " finding ends when they arrive, or after a day.",
       "connect a member that has them, or import its export. Otherwise, check the leaf's rights and"
           + " its dead letters",
       List.of()),

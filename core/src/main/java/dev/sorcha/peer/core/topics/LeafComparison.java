@@ -5,9 +5,11 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
+import dev.sorcha.peer.core.history.Ages;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,6 +55,8 @@ final class LeafComparison {
 
   private record OpenQuestion(Frame.History.Compare frame, Instant dueAt) {}
 
+  private record NextOffer(Comparison.Lack lack, long after) {}
+
   private final PeerId leaf;
   private final LeafComparisons.Hub hub;
   private final LongSupplier questionNumbers;
@@ -67,8 +71,9 @@ final class LeafComparison {
   private Optional<Comparison.Lacks> lacks = Optional.empty();
   private OptionalInstant arrivingUntil = OptionalInstant.NONE;
   private OptionalInstant unchangedSince = OptionalInstant.NONE;
+  private OptionalInstant indexedSince = OptionalInstant.NONE;
   private boolean hasReadLogs;
-  private final ArrayDeque<Comparison.AskOffer> unasked = new ArrayDeque<>();
+  private final ArrayDeque<NextOffer> unasked = new ArrayDeque<>();
 
   /** The envelopes of the last offer that are neither stored nor known to be unobtainable. */
   private final Set<TxId> awaited = new LinkedHashSet<>();
@@ -110,12 +115,21 @@ final class LeafComparison {
     if (!awaited.isEmpty()) {
       step = awaited.stream().anyMatch(hub::isFetching) ? step : Step.FAILED;
     } else if (!unasked.isEmpty()) {
-      ask(unasked.remove(), now, out);
+      NextOffer next = unasked.remove();
+      ask(new Comparison.AskOffer(next.lack(), next.after(), ageLimit(now)), now, out);
     } else if (isPriorityPass) {
       endPage();
     } else {
       step = Step.REPORT;
     }
+  }
+
+  /** The hub knows what it has had as far back as either its index or its memory of IDs goes. */
+  private Optional<Comparison.AgeLimit> ageLimit(Instant now) {
+    return hub.memoryAge(now)
+        .filter(_ -> !indexedSince.isAfter(now))
+        .map(age -> Times.longer(age, Ages.of(indexedSince, now)))
+        .map(age -> new Comparison.AgeLimit(age, now));
   }
 
   private void ask(Comparison.Question question, Instant now, Effects out) {
@@ -134,12 +148,13 @@ final class LeafComparison {
 
   private void onLacks(Comparison.Lacks found, Instant now) {
     // What the leaf's outbox or a member is still delivering needs no offer.
-    boolean isUnchanged = lacks.equals(Optional.of(found));
+    boolean isUnchanged = lacks.filter(it -> it.lacks().equals(found.lacks())).isPresent();
     if (step == Step.CHECK && lacks.filter(it -> !held(it).equals(held(found))).isPresent()) {
       arrivingUntil = OptionalInstant.of(now.plus(MAX_BURST_PAUSE));
     }
     unchangedSince = isUnchanged ? unchangedSince : OptionalInstant.of(now);
     lacks = Optional.of(found);
+    indexedSince = OptionalInstant.of(now.minus(found.indexAge()));
     if (found.lacks().isEmpty() || step == Step.REPORT) {
       endPage();
     } else if (isUnchanged && !arrivingUntil.isAfter(now) && !mayComeWithBacklog(now)) {
@@ -147,7 +162,7 @@ final class LeafComparison {
       unasked.clear();
       found.lacks().stream()
           .filter(lack -> hub.rightsOf(leaf).mayPublish(lack.end().topic()))
-          .forEach(lack -> unasked.add(new Comparison.AskOffer(lack, 0)));
+          .forEach(lack -> unasked.add(new NextOffer(lack, 0)));
     }
   }
 
@@ -184,7 +199,7 @@ final class LeafComparison {
     } else if (question instanceof Comparison.AskOffer asked
         && frame.answer() instanceof Comparison.Offer offer) {
       if (offer.nextAfter() > 0) {
-        unasked.addFirst(new Comparison.AskOffer(asked.lack(), offer.nextAfter()));
+        unasked.addFirst(new NextOffer(asked.lack(), offer.nextAfter()));
       }
       List<Announcement> wanted =
           offer.envelopes().stream()

@@ -47,6 +47,9 @@ public final class LeafComparisons {
     /** Requests envelopes through {@link LeafIntake}, and returns those that it may take. */
     List<TxId> fetch(PeerId leaf, List<Announcement> envelopes, Instant now, Effects out);
 
+    /** How far back the log recognises IDs; empty if it has forgotten none, or cannot tell. */
+    Optional<Duration> memoryAge(Instant now);
+
     boolean isFetching(TxId id);
 
     boolean isStored(TxId id);

@@ -118,8 +118,10 @@ public final class WireSize {
           case Frame.History.StreamsPassed(_, var passed) -> NUMBER * (1 + passed.size());
           case Frame.History.Compare(_, Comparison.AskEnds ask) ->
               2 * NUMBER + ask.afterTopic().length();
-          case Frame.History.Compare(_, Comparison.AskOffer(var lack, _)) ->
-              end(lack.end()) + 3 * NUMBER * (1 + lack.unwanted().size());
+          case Frame.History.Compare(_, Comparison.AskOffer(var lack, _, var limit)) ->
+              end(lack.end())
+                  + 3 * NUMBER * (1 + lack.unwanted().size())
+                  + (limit.isPresent() ? 2 * NUMBER : 0);
           case Frame.History.Compared(_, Comparison.Ends(var ends, var next)) ->
               NUMBER + next.length() + ends.stream().mapToInt(WireSize::end).sum();
           case Frame.History.Compared(_, Comparison.Offer offer) ->

@@ -17,6 +17,7 @@ import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.indexing.IndexLimits;
+import dev.sorcha.peer.node.topics.leaves.SlowPeriods;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,9 +40,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 final class StreamComparisonTest {
   private static final PeerId MILL = IndexedNode.MILL.id();
+  private static final Duration DAY = Duration.ofDays(1);
 
   private final IndexedNode hub;
   private final IndexedNode leaf;
+  private Optional<Comparison.AgeLimit> limit = Optional.empty();
 
   StreamComparisonTest(@TempDir Path ofHub, @TempDir Path ofLeaf) throws StoreException {
     hub = new IndexedNode(ofHub, IndexLimits.DEFAULT);
@@ -128,6 +131,36 @@ final class StreamComparisonTest {
     connect(hub);
 
     assertThat(ends("").ends()).isEmpty();
+  }
+
+  /** The hub remembers one day. The clocks are in days after the date of the envelope. */
+  @ParameterizedTest
+  @CsvSource({"0, 0, 1:2", "2, 2, ''", "0, 9, 1:2", "9, 0, 1:2"})
+  void envelopeIsTooOldOnlyIfItIsByBothClocks(int leafsClock, int hubsClock, String offered)
+      throws Exception {
+    hub.arrive("1:1");
+    leaf.arrive("1:1 1:2");
+    Instant date = Instant.now();
+    leaf.wallMillis = date.plus(DAY.multipliedBy(leafsClock)).toEpochMilli();
+    limit = Optional.of(new Comparison.AgeLimit(DAY, date.plus(DAY.multipliedBy(hubsClock))));
+
+    assertThat(String.join(" ", offered(0))).isEqualTo(offered);
+  }
+
+  @Test
+  void envelopeOfASlowClockIsAsOldAsItsCorrectedDate() throws Exception {
+    hub.arrive("1:1");
+    leaf.arrive("1:1 1:2");
+    Duration lag = DAY.multipliedBy(9);
+    var period = new SlowPeriods.Period(leaf.born, System.currentTimeMillis(), lag.toMillis());
+    Instant corrected = Instant.now().plus(lag);
+    leaf.wallMillis = corrected.toEpochMilli();
+    limit = Optional.of(new Comparison.AgeLimit(DAY, corrected));
+    assertThat(offered(0)).isEmpty();
+
+    leaf.topics.leaves().connectSlowPeriods(() -> new SlowPeriods(List.of(period)));
+
+    assertThat(offered(0)).containsExactly("1:2");
   }
 
   @Test
@@ -252,7 +285,7 @@ final class StreamComparisonTest {
         ((Comparison.Lacks) perform(hub, new Comparison.FindLacks(targets, false))).lacks()) {
       long after = 0;
       do {
-        var offer = (Comparison.Offer) perform(leaf, new Comparison.AskOffer(lack, after));
+        var offer = (Comparison.Offer) perform(leaf, new Comparison.AskOffer(lack, after, limit));
         assertThat(offer.envelopes()).hasSizeLessThanOrEqualTo(Comparison.MAX_OFFERED);
         offer.envelopes().forEach(it -> offered.add(names.get(it.id())));
         after = offer.nextAfter();

@@ -137,7 +137,7 @@ public final class CatchUp {
             reconcile::coverage);
     this.server = new LogServer(config.history(), served, state);
     this.leaves = new LeafReads(gossip, large, state);
-    this.recovery = new LeafRecovery(config, streams, members, gossip, reader, line);
+    this.recovery = new LeafRecovery(config, streams, members, gossip, reader, state, line);
     this.inquiries = recovery.inquiries();
     this.questions = new StreamQuestions(members::isPresent, members::mayReceive);
     this.hints =

@@ -5,8 +5,10 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
+import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.reading.LogReader;
 import dev.sorcha.peer.core.link.Streams;
 import dev.sorcha.peer.core.members.Members;
@@ -38,6 +40,7 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   private final Streams streams;
   private final Members members;
   private final Gossip gossip;
+  private final HistoryState state;
   private final Inquiries inquiries;
   private final LeafComparisons comparisons = new LeafComparisons(this);
   private final HubQuestions questions;
@@ -48,11 +51,13 @@ public final class LeafRecovery implements LeafComparisons.Hub {
       Members members,
       Gossip gossip,
       LogReader reader,
+      HistoryState state,
       LineActivity line) {
     this.config = config;
     this.streams = streams;
     this.members = members;
     this.gossip = gossip;
+    this.state = state;
     this.inquiries =
         new Inquiries(config.history(), reader, line, streams::answersStreams, this::linkedLeafOf);
     this.questions = new HubQuestions(config.self().id());
@@ -154,6 +159,15 @@ public final class LeafRecovery implements LeafComparisons.Hub {
       gossip.onAnnounce(leaf, List.of(what), wantsCustody, now, out);
     }
     return ids;
+  }
+
+  @Override
+  public Optional<Duration> memoryAge(Instant now) {
+    LogMemory memory = state.memory();
+    return memory
+        .horizon()
+        .filter(it -> memory.forgottenThrough() > 0 && !it.stored().isAfter(now))
+        .map(it -> Duration.between(it.stored(), now));
   }
 
   @Override

@@ -102,6 +102,27 @@ final class LeafRecoveryTest {
     });
   }
 
+  /** The import leaves the log with a sale whose successor the hub has had and forgotten. */
+  @Test
+  void hubWithANewIndexDoesNotFetchASaleThatItHasForgotten() {
+    live((script, hub, other, shop) -> {
+      Tracked first = script.envelopes().getLast();
+      script.publish(shop, 1);
+      Tracked second = script.envelopes().getLast();
+      script.pass(Script.EXCHANGE);
+      script.submit(hub, 600);
+      script.pass(Script.EXCHANGE);
+      script.importOld(hub, shop, List.of(first));
+
+      script.restartWithoutIndex(hub);
+      script.pass(Duration.ofMinutes(1));
+
+      assertThat(shop.holds(second.id())).isTrue();
+      assertThat(hub.holds(first.id())).isTrue();
+      assertThat(hub.holds(second.id())).isFalse();
+    });
+  }
+
   @Test
   void hubRepairsAnIndexedSaleFromTheShopThatLinksLater() {
     live((script, hub, other, shop) -> {

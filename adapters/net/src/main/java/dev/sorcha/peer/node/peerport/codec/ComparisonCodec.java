@@ -9,8 +9,10 @@ import dev.sorcha.peer.wire.link.CompareStreams;
 import dev.sorcha.peer.wire.link.StreamEnd;
 import dev.sorcha.peer.wire.link.StreamRange;
 import dev.sorcha.peer.wire.link.StreamsCompared;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Converts the frames with which a hub and a leaf compare the leaf's streams. */
 final class ComparisonCodec {
@@ -22,12 +24,16 @@ final class ComparisonCodec {
     switch (frame.question()) {
       case Comparison.AskEnds(var afterTopic, var digest) ->
           message.setAfterTopic(afterTopic).setDigest(digest);
-      case Comparison.AskOffer(var lack, var after) -> {
+      case Comparison.AskOffer(var lack, var after, var limit) -> {
         message
             .setLacking(encode(lack.end()))
             .setFromStart(lack.fromStart())
             .setNotBefore(lack.notBefore())
             .setAfterPosition(after);
+        limit.ifPresent(it ->
+            message
+                .setMaxAge(it.maxAge().toMillis())
+                .setSentAt(Math.max(0, it.sentAt().toEpochMilli())));
         for (Comparison.Range range : lack.unwanted()) {
           message.addUnwanted(
               StreamRange.newBuilder()
@@ -81,9 +87,17 @@ final class ComparisonCodec {
     var lack =
         new Comparison.Lack(
             decode(message.getLacking()), unwanted, message.getFromStart(), message.getNotBefore());
+    Optional<Comparison.AgeLimit> limit =
+        message.hasMaxAge()
+            ? Optional.of(
+                new Comparison.AgeLimit(
+                    LogCodec.age(message.getMaxAge()),
+                    Instant.ofEpochMilli(sequence("sent_at", message.getSentAt()))))
+            : Optional.empty();
     return new History.Compare(
         message.getQuestion(),
-        new Comparison.AskOffer(lack, sequence("after_position", message.getAfterPosition())));
+        new Comparison.AskOffer(
+            lack, sequence("after_position", message.getAfterPosition()), limit));
   }
 
   static History decode(StreamsCompared message) throws MalformedMessageException {

@@ -80,7 +80,9 @@ final class LinkCodecTest {
                       List.of(new Comparison.Range(-2, 1, 3)),
                       true,
                       5),
-                  6)),
+                  6,
+                  Optional.of(
+                      new Comparison.AgeLimit(Duration.ofMillis(7), Instant.ofEpochMilli(8))))),
           new Frame.History.Compared(
               1, new Comparison.Ends(List.of(new Comparison.End("sales", -2, 9, 1, 4)), "sales")),
           new Frame.History.AskHints(3, Optional.empty()),

@@ -9,6 +9,7 @@ import dev.sorcha.peer.node.topics.index.LeafRows;
 import dev.sorcha.peer.node.topics.index.StreamTable;
 import dev.sorcha.peer.node.topics.order.RecoveryRule;
 import dev.sorcha.peer.node.topics.order.StreamKey;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,11 +22,13 @@ final class OwnOffers {
   private final TopicContext context;
   private final StreamTable streams;
   private final LeafRows rows;
+  private final LeafReaders readers;
 
-  OwnOffers(TopicContext context, StreamTable streams, LeafRows rows) {
+  OwnOffers(TopicContext context, StreamTable streams, LeafRows rows, LeafReaders readers) {
     this.context = context;
     this.streams = streams;
     this.rows = rows;
+    this.readers = readers;
   }
 
   Comparison.Ends ends(Comparison.AskEnds question) throws StoreException {
@@ -47,6 +50,10 @@ final class OwnOffers {
       after =
           rows.beforeEpochs(stream, lack.unwanted().stream().map(Comparison.Range::epoch).toList());
     }
+    Instant now = context.wallClock().instant();
+    long oldest =
+        question.limit().map(it -> it.oldestAt(now).toEpochMilli()).orElse(Long.MIN_VALUE);
+    SlowPeriods slow = readers.slowPeriods();
     List<Announcement> offered = new ArrayList<>();
     for (int examined = 0; examined < MAX_EXAMINED; examined += Comparison.MAX_OFFERED) {
       List<IndexEntry> entries = rows.ofStream(stream, after, Comparison.MAX_OFFERED);
@@ -55,7 +62,9 @@ final class OwnOffers {
           return new Comparison.Offer(offered, after);
         }
         after = entry.last();
-        if (RecoveryRule.isWanted(lack, entry.epoch(), entry.firstNumber(), entry.receivedAt())
+        long publishedAt = slow.correct(entry.receivedAt());
+        if (publishedAt >= oldest
+            && RecoveryRule.isWanted(lack, entry.epoch(), entry.firstNumber(), publishedAt)
             && !context.store().publications().isDeadOrDiscarded(entry.hash())) {
           offered.add(new Announcement(entry.hash(), entry.sizeBytes()));
         }

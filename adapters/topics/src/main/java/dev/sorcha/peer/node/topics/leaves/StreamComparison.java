@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.node.topics.order.OriginStream;
 import dev.sorcha.peer.node.topics.order.RecoveryRule;
 import dev.sorcha.peer.node.topics.order.StreamKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ public final class StreamComparison {
     this.context = context;
     this.streams = streams;
     this.readers = readers;
-    this.offers = new OwnOffers(context, streams, rows);
+    this.offers = new OwnOffers(context, streams, rows, readers);
     this.knownSince = knownSince;
   }
 
@@ -101,6 +102,7 @@ public final class StreamComparison {
                     context.nanos().getAsLong()));
       }
     }
-    return new Comparison.Lacks(origin.id(), lacks);
+    Duration indexAge = Duration.ofMillis(context.wallClock().millis() - knownSince);
+    return new Comparison.Lacks(origin.id(), lacks, indexAge);
   }
 }
