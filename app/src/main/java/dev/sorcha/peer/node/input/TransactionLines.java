@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Reads a text in which each line is a transaction.
@@ -63,9 +64,9 @@ public final class TransactionLines {
     }
 
     /**
-     * Whether the buffered start of the text is UTF-16 without a byte order mark: it has no control
-     * characters in that encoding, and has a line feed or only Latin letters. Both need zero bytes,
-     * so no ordinary text in UTF-8 qualifies.
+     * Whether the buffered start of the text is UTF-16 without a byte order mark. It has no control
+     * characters in that encoding, and has a line feed or only Latin letters. A stray zero byte can
+     * fake all that, so the rest must also be implausible as UTF-8.
      */
     boolean isUnmarked(Charset utf16) {
       CharBuffer text = CharBuffer.allocate(count);
@@ -76,7 +77,24 @@ public final class TransactionLines {
       return text.length() > 1
           && text.charAt(0) != 0xfeff
           && text.chars().allMatch(it -> !Character.isISOControl(it) || Character.isWhitespace(it))
-          && (text.chars().anyMatch(it -> it == '\n') || text.chars().allMatch(it -> it <= 0xff));
+          && (text.chars().anyMatch(it -> it == '\n') || text.chars().allMatch(it -> it <= 0xff))
+          && (isMostlyAlphabetic(text) || (zeroBytes() > 1 && !isUtf8()));
+    }
+
+    /** In the alphabets from Latin to Thai, the upper byte of a letter is a control character. */
+    private static boolean isMostlyAlphabetic(CharBuffer text) {
+      return 2 * text.chars().filter(it -> it < 0x1000).count() > text.length();
+    }
+
+    private long zeroBytes() {
+      return IntStream.range(0, count).filter(at -> buf[at] == 0).count();
+    }
+
+    private boolean isUtf8() {
+      return !StandardCharsets.UTF_8
+          .newDecoder()
+          .decode(ByteBuffer.wrap(buf, 0, count), CharBuffer.allocate(count), false)
+          .isError();
     }
 
     boolean hasTransaction() {
