@@ -8,8 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,6 +38,11 @@ final class SettingsFile {
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)(?::-([^}]*))?}");
 
+  /** A space that looks like the ordinary one, where YAML needs that one. */
+  private static final Pattern OTHER_SPACE = Pattern.compile("(?:^[ -]*|: *)([\\p{Zs}&&[^ ]])");
+
+  private static final Pattern QUOTE_OR_COMMENT = Pattern.compile("'[^']*'|\"[^\"]*\"|(^| )#.*");
+
   private static final YAMLMapper YAML =
       YAMLMapper.builder()
           .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
@@ -45,6 +54,9 @@ final class SettingsFile {
 
   /** The line of each key, by its path joined with dots. */
   private final Map<String, Integer> lines = new HashMap<>();
+
+  /** The description of each line's {@link #OTHER_SPACE}. */
+  private final NavigableMap<Integer, String> otherSpaces = new TreeMap<>();
 
   SettingsFile(Path path) {
     this.path = path;
@@ -66,6 +78,7 @@ final class SettingsFile {
     } catch (IOException unreadable) {
       throw new ConfigException("", "cannot be read: " + unreadable);
     }
+    findOtherSpaces(text.lines().toList());
     findKeys(text, environment);
     try (JsonParser parser = new Expanding(YAML.createParser(text), environment)) {
       Settings settings = YAML.readValue(parser, Settings.class);
@@ -106,10 +119,33 @@ final class SettingsFile {
     while (!key.isEmpty() && !lines.containsKey(key)) {
       key = key.substring(0, Math.max(0, key.lastIndexOf('.')));
     }
+    // Such a space can turn the first line of a section into the section's value.
+    Map.Entry<Integer, String> space =
+        otherSpaces.ceilingEntry(key.isEmpty() ? 1 : lines.getOrDefault(key, 1));
+    if (space != null && (key.isEmpty() || space.getKey() <= lines.getOrDefault(key, 1) + 1)) {
+      return path + ":" + space.getKey() + ": " + space.getValue();
+    }
     return path
         + (lines.containsKey(key) ? ":" + lines.get(key) : "")
         + ": "
         + mistake.getMessage();
+  }
+
+  /** The line is not quoted, because it may have a secret. */
+  private void findOtherSpaces(List<String> text) {
+    for (int i = 0; i < text.size(); i++) {
+      String syntax =
+          QUOTE_OR_COMMENT.matcher(text.get(i)).replaceAll(it -> "x".repeat(it.group().length()));
+      Matcher space = OTHER_SPACE.matcher(syntax);
+      if (space.find()) {
+        int character = space.group(1).charAt(0);
+        String name = Character.getName(character).toLowerCase(Locale.ROOT);
+        otherSpaces.put(
+            i + 1,
+            "the %s \\u%04x in column %d (expected: an ordinary space)"
+                .formatted(name, character, space.end()));
+      }
+    }
   }
 
   /** Notes the line of each key, and checks the syntax and the variables. */

@@ -94,6 +94,31 @@ final class SettingsFileTest {
         .hasMessageContaining("save it as UTF-8");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "after: 1~token:_hunter2~subscriber: a | 2",
+        "after: 1~token:_hunter2 | 2",
+        "token:_hunter2 | 1",
+        "subscriber: a~file:~__folder: b | 3",
+        "subscriber: a~mqtt:~  from-broker:~  -_filters: a | 4",
+        "subscriber: a~file: {folder:_b} | 2"
+      })
+  void noBreakSpaceIsNamedWithItsLine(String text, int line) throws Exception {
+    assertThat(mistake(text.replace('_', '\u00a0')))
+        .contains("sink.yaml:" + line + ": ", "\\u00a0", "(expected: an ordinary space)")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void noBreakSpaceInATextOrACommentIsNoMistake() throws Exception {
+    String text = "# note:\u00a0a\ntoken: 'a:\u00a0b'\n";
+
+    assertThat(read(text).token()).isEqualTo("a:\u00a0b");
+    assertThat(mistake(text + "afte: 1")).contains("3: afte: unknown key");
+  }
+
   @Test
   void variablesAreInsertedIntoTexts() throws Exception {
     Settings settings =
