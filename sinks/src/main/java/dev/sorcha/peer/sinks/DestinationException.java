@@ -9,8 +9,10 @@ final class DestinationException extends IOException {
   enum Kind {
     /** The destination would fail for any transaction. */
     OUTAGE,
-    /** The destination works, but does not take one of the transactions of this write. */
+    /** The destination does not take one of the transactions of this write, or perhaps any. */
     REFUSED,
+    /** One of the transactions exceeds a limit, which says nothing about the others. */
+    UNFIT,
     /** The destination wants no more transactions. */
     GONE
   }
@@ -29,6 +31,10 @@ final class DestinationException extends IOException {
 
   static DestinationException refused(String message) {
     return new DestinationException(Kind.REFUSED, message, Duration.ZERO);
+  }
+
+  static DestinationException unfit(String message) {
+    return new DestinationException(Kind.UNFIT, message, Duration.ZERO);
   }
 
   Kind kind() {

@@ -9,7 +9,6 @@ import dev.sorcha.peer.sinks.DestinationException.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,12 +24,8 @@ import org.slf4j.LoggerFactory;
  * written. While the sink fails it reads nothing, and tries again after growing pauses.
  *
  * <p>If the destination refuses a batch, its transactions are written singly, so that those before
- * the refused one arrive. That one is repeated for ever, or rejected after a number of refusals.
- *
- * <p>A destination that refuses everything, as some do after a wrong secret, says nothing about the
- * transactions. So only a few are rejected in a row. The next one is repeated until it is written,
- * and meanwhile the node reports the subscriber as stuck. Envelopes are outside that limit, because
- * any member may publish, and a working destination may refuse them all.
+ * the refused one arrive. The {@link RejectionPolicy} decides whether that one is repeated or
+ * rejected.
  */
 final class Forwarder {
 
@@ -42,8 +37,7 @@ final class Forwarder {
   private final SinkFilter selection;
   private final OptionalLong after;
   private final Sink.Opener opener;
-  private final OptionalInt maxAttempts;
-  private final int maxRejections;
+  private final RejectionPolicy policy;
   private final Secrets secrets;
   private final WrittenRuns runs = new WrittenRuns();
   private final Backoff backoff = new Backoff();
@@ -58,36 +52,25 @@ final class Forwarder {
   /** The last sequence of the newest batch that the destination refused. */
   private long singlyThrough;
 
-  private String refusedHash = "";
-  private int refusals;
-
-  /** The rejections since the last transaction that was written. */
-  private int rejections;
-
   private long count;
   private long reported = System.nanoTime();
 
   /**
    * @param after where a new subscriber begins; empty for the next transaction
-   * @param maxAttempts the number of refusals after which a transaction is rejected; empty for
-   *     never
-   * @param maxRejections the limit of rejections in a row
    */
   Forwarder(
       NamedSubscriber subscriber,
       SinkFilter selection,
       OptionalLong after,
       Sink.Opener opener,
-      OptionalInt maxAttempts,
-      int maxRejections,
+      RejectionPolicy policy,
       Secrets secrets) {
     this.subscriber =
         subscriber.onGap(gap -> LOG.warn("messages may be missing: {}", Item.json(gap)));
     this.selection = selection;
     this.after = after;
     this.opener = opener;
-    this.maxAttempts = maxAttempts;
-    this.maxRejections = maxRejections;
+    this.policy = policy;
     this.secrets = secrets;
   }
 
@@ -113,7 +96,9 @@ final class Forwarder {
         if (failure.kind() == Kind.GONE) {
           throw failure;
         }
-        pause("the sink failed", failure, failure.retryAfter());
+        if (!policy.clearsDestination(this::isDue)) {
+          pause("the sink failed", failure, failure.retryAfter());
+        }
       } catch (Exception failure) {
         pause("the sink failed", failure, Duration.ZERO);
       }
@@ -212,8 +197,12 @@ final class Forwarder {
     written = extended;
     openGap = batch.openGap();
     count += batch.items().size();
-    rejections = 0;
+    policy.onWritten(batch.deliveries());
     backoff.reset().ifPresent(seconds -> LOG.info("writing again after {} s", seconds));
+  }
+
+  private boolean isDue(Delivery later) {
+    return !selection.rejects(later) && !written.has(later) && !runs.has(later);
   }
 
   /** This says nothing about the destination, so it does not count as a rejection in a row. */
@@ -234,7 +223,7 @@ final class Forwarder {
 
   /** Counts a refusal against its transaction. An outage neither counts nor resets the count. */
   private boolean isLastAttempt(List<Delivery> tried, DestinationException failure) {
-    if (failure.kind() != Kind.REFUSED) {
+    if (failure.kind() != Kind.REFUSED && failure.kind() != Kind.UNFIT) {
       return false;
     }
     singlyThrough = Math.max(singlyThrough, tried.getLast().sequence());
@@ -244,24 +233,7 @@ final class Forwarder {
           "the destination refuses an envelope, which carries the messages of a topic; set"
               + " 'skip-envelopes: true' to leave envelopes out");
     }
-    if (tried.size() > 1 || maxAttempts.isEmpty()) {
-      return false;
-    }
-    String hash = tried.getFirst().hash();
-    refusals = hash.equals(refusedHash) ? refusals + 1 : 1;
-    refusedHash = hash;
-    if (tried.getFirst().isEnvelope()) {
-      return refusals >= maxAttempts.getAsInt();
-    }
-    if (rejections == maxRejections && refusals == maxAttempts.getAsInt()) {
-      LOG.error(
-          "rejected {} transactions in a row, so the destination may be broken; {} is"
-              + " retried instead. Check the destination and its credentials. If the transactions"
-              + " are really invalid, raise max-consecutive-rejections",
-          rejections,
-          Item.name(tried.getFirst()));
-    }
-    return rejections < maxRejections && refusals >= maxAttempts.getAsInt();
+    return tried.size() == 1 && policy.isLastAttempt(tried.getFirst(), failure.kind());
   }
 
   /**
@@ -272,10 +244,10 @@ final class Forwarder {
     String reason = secrets.describe(refusal).replaceAll("\\p{Cc}", " ");
     recordRejection(delivery, reason);
     LOG.warn(
-        "rejected {} with sequence {} after {} attempts: {}",
+        "rejected {} with sequence {} at attempt {}: {}",
         Item.name(delivery),
         delivery.sequence(),
-        refusals,
+        policy.refusals(),
         reason);
     try {
       await(subscriber.acknowledge(delivery));
@@ -283,9 +255,7 @@ final class Forwarder {
       // The node sends it again, and the next refusal rejects it again.
       return;
     }
-    if (!delivery.isEnvelope()) {
-      rejections++;
-    }
+    policy.onRejected(delivery, refusal.kind());
     acknowledged = Math.max(acknowledged, delivery.sequence());
     // The next transaction that is written carries the gap of this one.
     openGap = Batch.of(List.of(delivery), Written.NONE, openGap).items().getFirst().gap();

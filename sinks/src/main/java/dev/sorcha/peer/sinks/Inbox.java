@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import dev.sorcha.peer.client.Delivery;
+import dev.sorcha.peer.client.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -74,6 +75,31 @@ final class Inbox implements Flow.Subscriber<Delivery>, AutoCloseable {
   synchronized void fail(Throwable why) {
     failure = failure.or(() -> Optional.of(why));
     notifyAll();
+  }
+
+  /** Returns this inbox for a reader of topics. */
+  Flow.Subscriber<Message> forMessages() {
+    return new Flow.Subscriber<>() {
+      @Override
+      public void onSubscribe(Flow.Subscription begun) {
+        Inbox.this.onSubscribe(begun);
+      }
+
+      @Override
+      public void onNext(Message message) {
+        Inbox.this.onNext(Delivery.of(message));
+      }
+
+      @Override
+      public void onError(Throwable refusal) {
+        Inbox.this.onError(refusal);
+      }
+
+      @Override
+      public void onComplete() {
+        Inbox.this.onComplete();
+      }
+    };
   }
 
   @Override

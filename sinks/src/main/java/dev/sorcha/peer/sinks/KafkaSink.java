@@ -133,12 +133,14 @@ final class KafkaSink implements Sink {
     } catch (KafkaException failure) {
       // The error of a record becomes that of the Kafka transaction, or its cause.
       for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-        if (cause instanceof RecordTooLargeException
-            || cause instanceof RecordBatchTooLargeException
-            || cause instanceof InvalidRecordException) {
+        boolean isTooLarge =
+            cause instanceof RecordTooLargeException
+                || cause instanceof RecordBatchTooLargeException;
+        if (isTooLarge || cause instanceof InvalidRecordException) {
           String which =
               transactions.size() == 1 ? transactions.getFirst().name() : "a transaction";
-          throw DestinationException.refused("Kafka refused " + which + ": " + cause.getMessage());
+          String text = "Kafka refused " + which + ": " + cause.getMessage();
+          throw isTooLarge ? DestinationException.unfit(text) : DestinationException.refused(text);
         }
       }
       throw failure;

@@ -67,8 +67,7 @@ final class Main {
                         settings.selection(),
                         settings.start(),
                         opener.get(),
-                        settings.rejectAfter(),
-                        settings.rejectionLimit(),
+                        settings.rejectionPolicy(client, opener.get()),
                         secrets));
         List<MqttImporter> importers = settings.importers(client, secrets);
         settings.warnings().forEach(warning -> log.warn(file.describe(warning)));

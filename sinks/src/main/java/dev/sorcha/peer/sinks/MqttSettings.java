@@ -52,19 +52,22 @@ record MqttSettings(
 
   @Override
   public Sink.Opener opener(String subscriber, boolean readsTopics) throws ConfigException {
-    String text = require(toBroker, "mqtt.to-broker", "a topic such as fleet/{origin}/{name}");
-    if (!readsTopics) {
+    if (toBroker != null && !readsTopics) {
       throw new ConfigException("mqtt.to-broker", "needs 'topics', which selects the messages");
     }
-    MqttTemplate template =
-        MqttTemplate.parse(text)
-            .orElseThrow(() ->
-                invalid(
-                    "mqtt.to-broker",
-                    "a topic such as fleet/{origin}/{name} with a fixed first level and no"
-                        + " wildcard, in which {origin}, {topic} and a final {name} are levels"));
+    MqttTemplate template = template();
     MqttBroker broker = broker();
     return () -> new MqttSink(broker, clientId(subscriber), template);
+  }
+
+  MqttTemplate template() throws ConfigException {
+    String text = require(toBroker, "mqtt.to-broker", "a topic such as fleet/{origin}/{name}");
+    return MqttTemplate.parse(text)
+        .orElseThrow(() ->
+            invalid(
+                "mqtt.to-broker",
+                "a topic such as fleet/{origin}/{name} with a fixed first level and no"
+                    + " wildcard, in which {origin}, {topic} and a final {name} are levels"));
   }
 
   /** Returns an importer for each route. None of them runs yet. */

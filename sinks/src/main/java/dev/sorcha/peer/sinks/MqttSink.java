@@ -4,16 +4,20 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
 import dev.sorcha.peer.client.Message;
+import dev.sorcha.peer.sinks.DestinationException.Kind;
 import io.reactivex.Flowable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,10 @@ import java.util.concurrent.TimeoutException;
 /**
  * Publishes messages at an MQTT broker with QoS 1. The node keeps the cursor, so the connection has
  * no lasting session, and a write fails as soon as it breaks.
+ *
+ * <p>A broker may refuse a message with a DISCONNECT, which does not name the message, and may be
+ * about the login instead. So it counts against a message only if that was the first and only one
+ * of its connection.
  */
 final class MqttSink implements Sink {
 
@@ -46,9 +54,17 @@ final class MqttSink implements Sink {
           Mqtt5PubAckReasonCode.TOPIC_NAME_INVALID,
           Mqtt5PubAckReasonCode.PAYLOAD_FORMAT_INVALID);
 
+  private static final Map<Mqtt5DisconnectReasonCode, Kind> DISCONNECTS =
+      Map.of(
+          Mqtt5DisconnectReasonCode.NOT_AUTHORIZED, Kind.REFUSED,
+          Mqtt5DisconnectReasonCode.TOPIC_NAME_INVALID, Kind.REFUSED,
+          Mqtt5DisconnectReasonCode.PAYLOAD_FORMAT_INVALID, Kind.REFUSED,
+          Mqtt5DisconnectReasonCode.PACKET_TOO_LARGE, Kind.UNFIT);
+
   private final MqttTemplate template;
   private final Mqtt5AsyncClient client;
   private final int maxPacketBytes;
+  private long published;
 
   MqttSink(MqttBroker broker, String clientId, MqttTemplate template)
       throws IOException, InterruptedException {
@@ -73,19 +89,24 @@ final class MqttSink implements Sink {
   public void write(List<Item> messages, Written after) throws IOException, InterruptedException {
     List<Mqtt5Publish> packets = new ArrayList<>();
     for (Item each : messages) {
-      packets.add(requireFits(packet(each)));
+      try {
+        packets.add(requireFits(packet(each)));
+      } catch (IllegalArgumentException invalid) {
+        throw DestinationException.unfit("MQTT cannot carry it: " + invalid.getMessage());
+      }
     }
+    published += packets.size();
     // Unlike separate calls, one flow keeps its order while it waits for the broker's quota.
     Future<List<Mqtt5PublishResult>> results =
         client.toRx().publish(Flowable.fromIterable(packets)).toList().toFuture();
     try {
       for (Mqtt5PublishResult result : results.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         if (result.getError().isPresent()) {
-          throw failure(result.getError().get());
+          throw failure(result.getError().get(), packets.size());
         }
       }
     } catch (ExecutionException failed) {
-      throw failure(failed);
+      throw failure(failed, packets.size());
     } catch (TimeoutException silent) {
       throw new IOException("the broker acknowledged no batch within " + TIMEOUT_SECONDS + " s");
     }
@@ -121,19 +142,35 @@ final class MqttSink implements Sink {
                         + it.getValue().toByteBuffer().remaining())
                 .sum();
     if (bytes > maxPacketBytes) {
-      throw DestinationException.refused(
+      throw DestinationException.unfit(
           "packet of %s bytes (the broker takes at most %s)".formatted(bytes, maxPacketBytes));
     }
     return packet;
   }
 
-  private static IOException failure(Throwable error) {
+  private IOException failure(Throwable error, int inFlight) {
     if (error instanceof Mqtt5PubAckException answered) {
       Mqtt5PubAckReasonCode code = answered.getMqttMessage().getReasonCode();
       String text = "the broker answered " + code;
       return REFUSALS.contains(code) ? DestinationException.refused(text) : new IOException(text);
     }
-    return new IOException("cannot publish at the broker: " + MqttBroker.reason(error));
+    String text = "cannot publish at the broker: " + MqttBroker.reason(error);
+    if (inFlight > 1) {
+      // A broker that closes its socket with the rest unread causes a reset, which can destroy its
+      // DISCONNECT. The messages then go singly, and that shows whether one of them is refused.
+      return DestinationException.refused(text);
+    }
+    return new DestinationException(
+        published == 1 ? meaningOfDisconnect(error) : Kind.OUTAGE, text, Duration.ZERO);
+  }
+
+  private static Kind meaningOfDisconnect(Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof Mqtt5DisconnectException ended) {
+        return DISCONNECTS.getOrDefault(ended.getMqttMessage().getReasonCode(), Kind.OUTAGE);
+      }
+    }
+    return Kind.OUTAGE;
   }
 
   @Override

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
  * Builds the MQTT topic of a message. The first level is fixed, and the only part that comes from a
  * header is the last, so a publisher can neither leave the prefix nor pose as another origin.
  *
- * <p>Every result is a topic that brokers accept. Mosquitto would end the connection at any other,
- * and that message would block the sink.
+ * <p>Every result is a topic that Mosquitto accepts. It would take any other for a malformed
+ * packet, and that message would block the sink. A broker with lower limits refuses the message.
  */
 record MqttTemplate(List<String> levels) {
 

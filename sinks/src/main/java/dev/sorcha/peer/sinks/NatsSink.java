@@ -280,7 +280,7 @@ final class NatsSink implements Sink {
   }
 
   private static DestinationException tooLarge(Item transaction, long size, String limit) {
-    return DestinationException.refused(
+    return DestinationException.unfit(
         "%s has %s bytes with its headers, which is more than %s"
             .formatted(transaction.name(), size, limit));
   }

@@ -324,11 +324,15 @@ record Settings(
       }
       return named;
     }
+    NamedSubscriber reader = named.topics(source(peer, topics));
+    return Boolean.TRUE.equals(countExcessRejections) ? reader.countExcessRejections() : reader;
+  }
+
+  private Topic source(Peer peer, List<String> patterns) throws ConfigException {
     try {
-      String patterns =
-          String.join(",", topics.stream().map(it -> Objects.toString(it, "")).toList());
-      NamedSubscriber reader = named.topics(filtered(peer.topic(patterns)));
-      return Boolean.TRUE.equals(countExcessRejections) ? reader.countExcessRejections() : reader;
+      return filtered(
+          peer.topic(
+              String.join(",", patterns.stream().map(it -> Objects.toString(it, "")).toList())));
     } catch (IllegalArgumentException malformed) {
       throw invalid("topics", "names such as orders, or prefixes such as stock.*");
     }
@@ -381,6 +385,15 @@ record Settings(
       throw invalid("max-consecutive-rejections", "1 or more");
     }
     return Objects.requireNonNullElse(maxConsecutiveRejections, DEFAULT_CONSECUTIVE_REJECTIONS);
+  }
+
+  RejectionPolicy rejectionPolicy(Peer peer, Sink.Opener opener) throws ConfigException {
+    return new RejectionPolicy(
+        rejectAfter(),
+        rejectionLimit(),
+        mqtt == null || topics == null
+            ? Optional.empty()
+            : Optional.of(new DeniedTopics(source(peer, topics), mqtt.template(), opener)));
   }
 
   /** Returns the mistakes with which a sink still runs. */

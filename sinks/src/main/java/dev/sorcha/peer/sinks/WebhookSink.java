@@ -35,6 +35,9 @@ final class WebhookSink implements Sink {
   /** Time for a request and its whole response. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /** A receiver that finds this few bytes too large is taken to be broken. It is a guess. */
+  private static final int SMALL_BYTES = 1 << 10;
+
   private final HttpClient client;
   private final Duration timeout;
   private final URI url;
@@ -90,15 +93,23 @@ final class WebhookSink implements Sink {
   /** Only statuses about the body are refusals. A wrong URL or token must not reject everything. */
   private static DestinationException.Kind meaning(int status, Item item) {
     return switch (status) {
-      case 400, 413, 422 -> DestinationException.Kind.REFUSED;
+      case 400, 422 -> DestinationException.Kind.REFUSED;
+      case 413 -> meaningOfTooLarge(item.bytes().length);
       // The size of the headers depends on the message.
       case 431 ->
-          item.message().isPresent()
-              ? DestinationException.Kind.REFUSED
-              : DestinationException.Kind.OUTAGE;
+          item.message()
+              .map(it -> MessageFormat.cloudEventHeaders(it).getOrDefault("ce-sorchaheaders", ""))
+              .map(ofPublisher -> meaningOfTooLarge(ofPublisher.length()))
+              .orElse(DestinationException.Kind.OUTAGE);
       case 410 -> DestinationException.Kind.GONE;
       default -> DestinationException.Kind.OUTAGE;
     };
+  }
+
+  private static DestinationException.Kind meaningOfTooLarge(int bytes) {
+    return bytes > SMALL_BYTES
+        ? DestinationException.Kind.UNFIT
+        : DestinationException.Kind.REFUSED;
   }
 
   /** The timeout of a request would end with the response's headers, so this waits by itself. */

@@ -5,6 +5,7 @@ import dev.sorcha.peer.client.Message;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 
@@ -72,6 +73,14 @@ final class WrittenRuns {
       runs.pollFirstEntry();
     }
     return true;
+  }
+
+  /** Whether a run has the delivery. */
+  boolean has(Delivery delivery) {
+    return delivery
+        .message()
+        .flatMap(it -> Optional.ofNullable(runs.get(Key.of(it))).filter(run -> run.contains(it)))
+        .isPresent();
   }
 
   /** Forgets all runs, so that everything is written again. */

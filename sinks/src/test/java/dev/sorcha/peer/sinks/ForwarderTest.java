@@ -99,8 +99,7 @@ final class ForwarderTest {
             SinkFilter.ALL,
             OptionalLong.of(0),
             () -> sink,
-            maxAttempts,
-            2,
+            new RejectionPolicy(maxAttempts, 2, Optional.empty()),
             secrets);
     started.add(forwarder);
     return threads.submit(() -> {
@@ -153,6 +152,32 @@ final class ForwarderTest {
 
     await().until(() -> stored.contains("later"));
     assertThat(stored).containsExactly("last", "later");
+  }
+
+  @Test
+  void unfitTransactionsAreRejectedAtOnceAndDoNotHideABrokenDestination() throws Exception {
+    List.of("poison 2", "poison 3", "refused 1", "poison 4", "refused 2", "poison 5", "refused 3")
+        .forEach(this::submit);
+    List<String> attempts = new CopyOnWriteArrayList<>();
+
+    var _ =
+        forward(
+            OptionalInt.of(2),
+            batch -> {
+              attempts.add(String.join(",", batch));
+              if (batch.stream().anyMatch(text -> text.startsWith("poison"))) {
+                throw DestinationException.unfit("too large");
+              } else if (batch.stream().anyMatch(text -> text.startsWith("refused"))) {
+                throw DestinationException.refused("wrong signature");
+              }
+            });
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> attempts.stream().filter("refused 3"::equals).count() > 2);
+    assertThat(stored).containsExactly("first", "last");
+    assertThat(attempts).containsOnlyOnce("poison", "poison 2", "poison 3", "poison 4", "poison 5");
+    assertThat(rejection()).hasValue("too large");
   }
 
   @Test

@@ -234,7 +234,10 @@ final class SinksIT {
     }
   }
 
-  /** Of 50 small transactions and the given ones in their middle, only the small ones arrive. */
+  /**
+   * Of 50 small transactions and the given ones in their middle, only the small ones arrive, also
+   * if the others exceed the limit of rejections in a row.
+   */
   private void assertRejects(Destination destination, int... sizes) throws Exception {
     List<Entry> accepted = new ArrayList<>(submit(0, 25));
     List<String> tooLarge = new ArrayList<>();
@@ -262,14 +265,15 @@ final class SinksIT {
   @Test
   void natsRejectsWhatItsHeadersMakeTooLargeForTheServerOrTheStream() throws Exception {
     try (NatsDestination nats = NatsDestination.start(root.resolve("nats"))) {
-      assertRejects(nats, NatsDestination.MAX_MESSAGE_BYTES, 1 << 20);
+      int stream = NatsDestination.MAX_MESSAGE_BYTES;
+      assertRejects(nats, stream, stream + 1, stream + 2, stream + 3, 1 << 20);
     }
   }
 
   @Test
   void kafkaRejectsWhatIsTooLargeForTheTopic() throws Exception {
     try (KafkaDestination kafka = KafkaDestination.start(root.resolve("kafka"))) {
-      assertRejects(kafka, 1 << 20);
+      assertRejects(kafka, 1 << 20, (1 << 20) - 1, (1 << 20) - 2, (1 << 20) - 3);
     }
   }
 

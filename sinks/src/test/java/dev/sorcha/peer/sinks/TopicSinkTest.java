@@ -111,8 +111,7 @@ final class TopicSinkTest {
             settings.selection(),
             settings.start(),
             settings.opener(),
-            settings.rejectAfter(),
-            settings.rejectionLimit(),
+            settings.rejectionPolicy(client, settings.opener()),
             Secrets.of(settings));
     started.add(forwarder);
     return threads.submit(() -> {

@@ -171,6 +171,33 @@ final class WebhookSinkTest {
     assertThat(failure).hasMessageNotContaining("secret");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "413, 1025, UNFIT",
+    "413, 1024, REFUSED",
+    "431, 1025, UNFIT",
+    "431, 1, REFUSED",
+    "400, 1025, REFUSED"
+  })
+  void onlyALargeItemIsBlamedForItsSize(int status, int bytes, DestinationException.Kind kind) {
+    Delivery delivery =
+        status == 431
+            ? Deliveries.message(1, Message.Order.NEXT, Map.of("a", "x".repeat(bytes)), List.of())
+            : Delivery.of(1, new byte[bytes]);
+    HttpHandler failing =
+        exchange -> {
+          exchange.sendResponseHeaders(status, -1);
+          exchange.close();
+        };
+
+    DestinationException failure =
+        catchThrowableOfType(
+            DestinationException.class,
+            () -> post(Deliveries.items(delivery), WebhookSink.TIMEOUT, failing));
+
+    assertThat(failure.kind()).isEqualTo(kind);
+  }
+
   @Test
   void responseWithoutAnEndFailsTheWrite() {
     HttpHandler stalling =

@@ -1,0 +1,207 @@
+package dev.sorcha.peer.sinks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.sorcha.peer.client.OutgoingMessage;
+import dev.sorcha.peer.sinks.StrictBroker.Publication;
+import dev.sorcha.peer.test.TestNetwork;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The way to a broker that refuses messages by disconnecting. */
+@Timeout(300)
+@Tag("system")
+final class MqttRefusalsIT {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String REJECTED = "rejected message";
+  private static final String STOPPED = "the destination may be broken";
+
+  @RegisterExtension final TestNetwork network = TestNetwork.of(1).withApi();
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path root;
+
+  private final BrokerLimits limits = new BrokerLimits();
+  private final List<Program> started = new ArrayList<>();
+  private StrictBroker broker;
+
+  @BeforeEach
+  void startBroker() throws IOException {
+    broker = new StrictBroker(limits);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    started.forEach(Program::close);
+    broker.close();
+  }
+
+  private Program start(String lines) throws IOException {
+    String settings =
+        """
+        data-dir: %s
+        subscriber: mqtt
+        topics: orders
+        after: 0
+        mqtt: {url: '%s', to-broker: 'out/{name}'}
+        %s
+        """
+            .formatted(network.node(0).dataFolder(), broker.url(), lines);
+    Path file = Files.writeString(root.resolve("bridge.yaml"), settings);
+    started.add(Program.java(root.resolve("bridge.log"), Main.class.getName(), file.toString()));
+    return started.getLast();
+  }
+
+  private void publish(String name, String text) {
+    network.node(0).publish("orders", OutgoingMessage.of(text).withHeader("mqtt-topic", name));
+  }
+
+  /** Returns the texts in the order of their first arrival. */
+  private List<String> received() {
+    return broker.received().stream().map(Publication::text).distinct().toList();
+  }
+
+  /** Waits until the bridge has dealt with all messages so far. */
+  private void awaitEnd(Program bridge, int rejections) throws IOException {
+    await().atMost(PATIENCE).until(() -> bridge.count(REJECTED) >= rejections);
+    publish("end", "end");
+    await().atMost(PATIENCE).until(() -> received().contains("end"));
+    assertThat(bridge.count(REJECTED)).isEqualTo(rejections);
+  }
+
+  @Test
+  void messagesAboveThePacketSizeAreRejectedAtOnceHoweverManyTheyAre() throws Exception {
+    IntStream.range(0, 5).forEach(_ -> publish("a", "x".repeat(5_000)));
+    publish("a", "small");
+    limits.packetBytes(4_000, true);
+    Program bridge = start("max-attempts: 1000");
+
+    awaitEnd(bridge, 5);
+
+    assertThat(received()).containsExactly("small", "end");
+  }
+
+  @Test
+  void disconnectRefusesOnlyTheMessageThatCausedIt() throws Exception {
+    publish("a", "1");
+    publish("a/b/c/d/e/f/g/h", "deep");
+    publish("a", "2");
+    publish("secret", "denied");
+    publish("a", "3");
+    publish("a", "x".repeat(5_000));
+    publish("a", "4");
+    limits.topicLevels(8).denying("out/secret"::equals).packetBytes(4_000, false);
+    Program bridge = start("max-attempts: 1");
+
+    awaitEnd(bridge, 3);
+
+    assertThat(received()).containsExactly("1", "2", "3", "4", "end");
+    assertThat(bridge.output().lines().filter(line -> line.contains(REJECTED)))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("TOPIC_NAME_INVALID"),
+            line -> assertThat(line).contains("NOT_AUTHORIZED"),
+            line -> assertThat(line).contains("PACKET_TOO_LARGE"));
+  }
+
+  @Test
+  void loginThatExpiresDuringAWriteRejectsNothing() throws Exception {
+    AtomicBoolean hasExpired = new AtomicBoolean();
+    limits.denying(_ -> hasExpired.getAndSet(false));
+    Program bridge = start("max-attempts: 1");
+    publish("a", "1");
+    await().atMost(PATIENCE).until(() -> received().contains("1"));
+
+    hasExpired.set(true);
+    publish("a", "2");
+    awaitEnd(bridge, 0);
+
+    assertThat(broker.refusals()).containsExactly(0x87);
+    assertThat(received()).containsExactly("1", "2", "end");
+  }
+
+  @Test
+  void deniedMessagesDoNotStopTheOnesBehindThem() throws Exception {
+    IntStream.range(0, 20).forEach(i -> publish("secret/" + i % 4, "denied"));
+    publish("alarm", "alarm");
+    limits.denying(topic -> topic.startsWith("out/secret"));
+    Program bridge = start("max-attempts: 3");
+
+    awaitEnd(bridge, 20);
+
+    assertThat(received()).containsExactly("alarm", "end");
+    assertThat(bridge.count("at attempt 1:")).as("all after the first four").isEqualTo(16);
+  }
+
+  @Test
+  void topicThatAWorkingBrokerHasDeniedIsOutsideTheLimit() throws Exception {
+    publish("secret", "denied");
+    publish("a", "allowed");
+    IntStream.range(0, 5).forEach(_ -> publish("secret", "denied"));
+    limits.denying("out/secret"::equals);
+    Program bridge = start("max-attempts: 2");
+
+    awaitEnd(bridge, 6);
+
+    assertThat(bridge.count("at attempt 1:")).isEqualTo(5);
+  }
+
+  @Test
+  void messageBeyondTheNodesWindowProvesThatTheBrokerWorks() throws Exception {
+    IntStream.range(0, Written.MAX + 20).forEach(_ -> publish("secret", "denied"));
+    publish("alarm", "alarm");
+    limits.denying("out/secret"::equals);
+    Program bridge = start("max-attempts: 1");
+
+    await().atMost(PATIENCE).until(() -> bridge.count(REJECTED) > 4);
+
+    assertThat(received()).containsExactly("alarm");
+  }
+
+  @Test
+  void brokerThatDeniesEverythingStopsTheBridgeUntilItIsRepaired() throws Exception {
+    AtomicBoolean isBroken = new AtomicBoolean(true);
+    IntStream.range(0, 10).forEach(i -> publish("a/" + i / 2, "" + i));
+    limits.denying(_ -> isBroken.get());
+    Program bridge = start("max-attempts: 1");
+    await().atMost(PATIENCE).until(() -> bridge.count(STOPPED) == 1);
+    int refusals = broker.refusals().size();
+    await().atMost(PATIENCE).until(() -> broker.refusals().size() > refusals + 1);
+
+    isBroken.set(false);
+    await().atMost(PATIENCE).until(() -> received().contains("9"));
+    awaitEnd(bridge, 3);
+
+    assertThat(received()).containsExactly("3", "4", "5", "6", "7", "8", "9", "end");
+    assertThat(bridge.count(STOPPED)).isOne();
+  }
+
+  @Test
+  void bridgeThatMayNotRejectSkipsNothing() throws Exception {
+    publish("a", "first");
+    publish("a", "x".repeat(5_000));
+    publish("b", "behind");
+    limits.packetBytes(4_000, true);
+    Program bridge = start("on-failure: retry");
+
+    bridge.awaitText("takes at most 4000", 4);
+
+    assertThat(received()).containsExactly("first");
+    assertThat(bridge.count(REJECTED)).isZero();
+  }
+}
