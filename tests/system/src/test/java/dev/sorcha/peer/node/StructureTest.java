@@ -67,8 +67,9 @@ final class StructureTest {
     Map<Path, Long> classes =
         mainSources().stream()
             .filter(file -> !file.endsWith("package-info.java"))
-            .filter(file -> PROMISED_PACKAGES.stream().noneMatch(file.getParent()::endsWith))
-            .collect(groupingBy(Path::getParent, counting()));
+            .map(file -> file.resolveSibling(""))
+            .filter(folder -> PROMISED_PACKAGES.stream().noneMatch(folder::endsWith))
+            .collect(groupingBy(folder -> folder, counting()));
 
     assertThat(classes.entrySet())
         .isNotEmpty()
