@@ -41,7 +41,8 @@ need_postgresql() {
 # Installs what builds, runs and tests the Python package, for Debian's Python.
 need_python_libraries() {
   local pair
-  for pair in aiohttp:python3-aiohttp pytest:python3-pytest flit_core:flit pip:python3-pip; do
+  for pair in aiohttp:python3-aiohttp pytest:python3-pytest flit_core:flit pip:python3-pip \
+    gevent:python3-gevent gunicorn:python3-gunicorn; do
     /usr/bin/python3 -c "import ${pair%:*}" 2>/dev/null || fetch install_package "Python's ${pair%:*}" "${pair#*:}"
   done
 }

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from programs import Programs
 from support import FakeNode, wait_until
 
 from sorcha_peer import Peer
@@ -55,3 +56,8 @@ def name() -> str:
 def fake() -> Iterator[FakeNode]:
     with FakeNode() as server:
         yield server
+
+
+@pytest.fixture
+def programs(tmp_path: Path, node: Path, peer: Peer, name: str) -> Programs:
+    return Programs(tmp_path, node, peer, name)

@@ -3,6 +3,7 @@
 import asyncio
 import json
 import logging
+import os
 import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping
 from contextlib import aclosing
@@ -13,6 +14,7 @@ import aiohttp
 
 from ._access import Access, Finder
 from ._errors import PeerError, bad_response, closed, from_body, unreachable
+from ._resolver import Resolver
 
 T = TypeVar("T")
 
@@ -39,6 +41,20 @@ class Api:
         self._sessions: dict[bool, aiohttp.ClientSession] = {}
         self._responses: set[aiohttp.ClientResponse] = set()
         self._is_closed = False
+        self._home: tuple[asyncio.AbstractEventLoop, int] | None = None
+
+    def is_on_own_loop(self) -> bool:
+        """Its own event loop is the first one that asks, in the process that asks."""
+        here = asyncio.get_running_loop(), os.getpid()
+        self._home = self._home or here
+        return self._home == here
+
+    def has_loop_ended(self) -> bool:
+        return self._home is not None and self._home[0].is_closed() and self._home[1] == os.getpid()
+
+    def require_own_loop(self) -> None:
+        if not self.is_on_own_loop():
+            raise RuntimeError("an AsyncPeer belongs to one event loop: create one in each loop and process")
 
     async def close(self) -> None:
         self._is_closed = True
@@ -158,9 +174,11 @@ class Api:
         """Requests that wait for copies have their own connections, so that they cannot hold up the others."""
         if self._is_closed:
             raise closed()
+        self.require_own_loop()
         if waits not in self._sessions:
+            limit = _MAX_WAITING_CONNECTIONS if waits else _MAX_CONNECTIONS
             self._sessions[waits] = aiohttp.ClientSession(
-                connector=aiohttp.TCPConnector(limit=_MAX_WAITING_CONNECTIONS if waits else _MAX_CONNECTIONS),
+                connector=aiohttp.TCPConnector(limit=limit, resolver=Resolver()),
                 cookie_jar=aiohttp.DummyCookieJar(),
                 skip_auto_headers=["Accept-Encoding"],
             )

@@ -4,19 +4,18 @@ import asyncio
 import inspect
 import ssl
 from collections.abc import AsyncGenerator, Callable, Iterable, Mapping
-from contextlib import aclosing
 from datetime import datetime
 from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from ._access import FilePath, Finder
-from ._api import log
 from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout
 from ._consumer import Consumer, Handlers
 from ._feed import follow
 from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
 from ._options import FailurePolicy, Shared, Wait, select
 from ._outgoing import Payload, prepare, to_bytes
+from ._readers import AsyncReader, Source
 from ._subscription import Subscription
 
 Item = TypeVar("Item", Message, Delivery)
@@ -79,10 +78,15 @@ class AsyncPeer:
         return await self._client.status(hash, wait)
 
     def transactions(
-        self, after: int, *, after_hash: str | None = None, on_gap: Callable[[Gap], object] | None = None
+        self,
+        after: int,
+        *,
+        after_hash: str | None = None,
+        on_gap: Callable[[Gap], object] | None = None,
+        timeout: float | None = None,
     ) -> AsyncGenerator[Delivery, None]:
         """Does what `AsyncTopic.messages` does, for all transactions."""
-        return _without_gaps(follow(self._client.api, None, after, after_hash), on_gap)
+        return AsyncReader(self._client.api, Source(follow(self._client.api, None, after, after_hash), on_gap, timeout))
 
     def subscriber(
         self, name: str, *, after: int | None = None, since: datetime | None = None, shared: Shared | None = None
@@ -112,6 +116,7 @@ class AsyncTopic:
         wait: Wait | None = None,
     ) -> Receipt:
         """Returns when the node has the message on disk. Concurrent calls share requests. See `Topic.publish`."""
+        self._client.api.require_own_loop()
         future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
         message = prepare(self._settings.single_name, payload, headers, key, wait, 0, future)
         message.is_awaited = True
@@ -129,6 +134,7 @@ class AsyncTopic:
     ) -> asyncio.Future[Receipt]:
         """Queues a message, and returns the future of its receipt. It waits only while 64 MiB wait for the node."""
         publisher = self._client.publisher
+        self._client.api.require_own_loop()
         future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
         message = prepare(self._settings.single_name, payload, headers, key, wait, self._settings.linger, future)
         has_room = publisher.memory.take(message)
@@ -146,10 +152,16 @@ class AsyncTopic:
         await self._client.publisher.flush(self._settings.single_name)
 
     def messages(
-        self, after: int, *, after_id: str | None = None, on_gap: Callable[[Gap], object] | None = None
+        self,
+        after: int,
+        *,
+        after_id: str | None = None,
+        on_gap: Callable[[Gap], object] | None = None,
+        timeout: float | None = None,
     ) -> AsyncGenerator[Message, None]:
         """Yields the messages after a cursor that the application keeps, without an end. See `Topic.messages`."""
-        return _without_gaps(follow(self._client.api, self._settings.selection, after, after_id), on_gap)
+        api = self._client.api
+        return AsyncReader(api, Source(follow(api, self._settings.selection, after, after_id), on_gap, timeout))
 
     def subscriber(
         self,
@@ -211,17 +223,3 @@ async def _call(function: Callable[..., object], *arguments: object) -> None:
     result = function(*arguments)
     if result is not None and inspect.isawaitable(result):
         await result
-
-
-async def _without_gaps(
-    items: AsyncGenerator[Any, None], on_gap: Callable[[Gap], object] | None
-) -> AsyncGenerator[Any, None]:
-    async with aclosing(items):
-        async for item in items:
-            if not isinstance(item, Gap):
-                for each in item:
-                    yield each
-            elif on_gap:
-                await _call(on_gap, item)
-            else:
-                log.warning("a reader passed a gap: %s", item)

@@ -1,33 +1,34 @@
 """The interface for blocking code."""
 
-import atexit
 import ssl
-import time
-from collections.abc import Callable, Generator, Iterable, Mapping
+from collections.abc import Callable, Coroutine, Generator, Iterable, Mapping
 from concurrent.futures import Future
 from contextlib import suppress
 from datetime import datetime
-from functools import partial
 from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from ._access import FilePath, Finder
-from ._api import log
-from ._client import DEFAULT_PATIENCE_SECONDS, INTERRUPTED_CLOSE_SECONDS, Client, TopicSettings, close_timeout
+from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout
 from ._consumer import Consumer, Handlers
-from ._errors import PeerError
+from ._engine import Engine
+from ._errors import PeerError, closed
 from ._feed import follow
 from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
-from ._options import FailurePolicy, Selection, Shared, Wait, select
-from ._outgoing import Outgoing, Payload, prepare, to_bytes
+from ._options import FailurePolicy, Shared, Wait, select
+from ._outgoing import Payload, prepare, to_bytes
+from ._readers import Reader, Source
 from ._subscription import Subscription
-from ._threads import CallbackThread, LoopThread, ReceiptFuture, serve_handlers
+from ._threads import ReceiptFuture, serve_handlers
 
+T = TypeVar("T")
 Item = TypeVar("Item", Message, Delivery)
 
 
 class Peer:
     """A client of a running node, which any number of threads can share. Close it, or use it in a `with` block.
+
+    After a fork, it opens new connections in the child, and leaves the waiting messages to the parent.
 
     Args:
         data_folder: The folder of a node on this machine. Its address and token are read there, also after a restart.
@@ -48,11 +49,7 @@ class Peer:
         ca: FilePath | ssl.SSLContext | None = None,
         patience: float = DEFAULT_PATIENCE_SECONDS,
     ) -> None:
-        self._client = Client(Finder(data_folder, api, token, token_file, ca), patience)
-        self._loop = LoopThread()
-        self._callbacks = CallbackThread()
-        self._close_at_exit = partial(self.close, INTERRUPTED_CLOSE_SECONDS)
-        atexit.register(self._close_at_exit)
+        self._last_engine = Engine(Finder(data_folder, api, token, token_file, ca), patience)
 
     def __enter__(self) -> Self:
         return self
@@ -68,25 +65,7 @@ class Peer:
         Messages that have no receipt after the timeout fail with `CLOSED`. Failures are logged and not raised, so call
         `flush` first if they matter.
         """
-        if not self._loop.is_usable:
-            return
-        end = None if timeout is None else time.monotonic() + timeout
-
-        def time_left() -> float | None:
-            return None if end is None else max(0, end - time.monotonic())
-
-        # Another thread may close it meanwhile.
-        with suppress(PeerError):
-            try:
-                self._loop.run(lambda: self._client.drain(time_left()))
-                self._callbacks.drain(time_left())
-                self._loop.run(lambda: self._client.drain(time_left()))  # The callbacks may have sent more.
-            finally:
-                self._loop.run(lambda: self._client.close(0))
-                self._loop.close()
-                self._callbacks.close()
-                atexit.unregister(self._close_at_exit)
-        self._callbacks.drain(time_left())
+        self._last_engine.close(timeout)
 
     def topic(
         self,
@@ -110,69 +89,51 @@ class Peer:
 
     def flush(self) -> None:
         """Does what `Topic.flush` does, for all topics."""
-        self._loop.run(self._client.publisher.flush)
+        self._run(lambda client: client.publisher.flush())
 
     def submit(self, transaction: Payload, *, wait: Wait | None = None) -> TransactionReceipt:
         """Returns when the node has a plain transaction on disk. The same bytes are always safe to submit again."""
         data = to_bytes(transaction)
-        return self._loop.run(lambda: self._client.submit(data, wait))
+        return self._run(lambda client: client.submit(data, wait))
 
     def find(self, hash: str) -> bytes | None:
         """Returns the bytes of a transaction, or None if neither the node nor a linked peer has them."""
-        return self._loop.run(lambda: self._client.find(hash))
+        return self._run(lambda client: client.find(hash))
 
     def status(self, hash: str, *, wait: Wait | None = None) -> dict[str, Any] | None:
         """Returns the node's JSON on how far a transaction or envelope has spread, or None if it is unknown."""
-        return self._loop.run(lambda: self._client.status(hash, wait))
+        return self._run(lambda client: client.status(hash, wait))
 
     def transactions(
-        self, after: int, *, after_hash: str | None = None, on_gap: Callable[[Gap], object] | None = None
+        self,
+        after: int,
+        *,
+        after_hash: str | None = None,
+        on_gap: Callable[[Gap], object] | None = None,
+        timeout: float | None = None,
     ) -> Generator[Delivery, None, None]:
         """Does what `Topic.messages` does, for all transactions."""
-        return self._follow(None, after, after_hash, on_gap)
+        engine = self._engine()
+        return Reader(engine.loop, Source(follow(engine.client.api, None, after, after_hash), on_gap, timeout))
 
     def subscriber(
         self, name: str, *, after: int | None = None, since: datetime | None = None, shared: Shared | None = None
     ) -> "Subscriber[Delivery]":
         """Does what `Topic.subscriber` does, for all transactions."""
-        return Subscriber(self, Subscription(self._client.api, name, None, after, since, shared))
+        engine = self._engine()
+        return Subscriber(engine, Subscription(engine.client.api, name, None, after, since, shared))
 
     def request(self, method: str, path: str, json: object = None) -> Any:
         """Calls any other JSON route, such as `request("GET", "/health")`. Only a GET is retried."""
-        return self._loop.run(lambda: self._client.request(method, path, json))
+        return self._run(lambda client: client.request(method, path, json))
 
-    def _enqueue(self, message: Outgoing) -> bool:
-        """Returns whether there is room for more."""
-        publisher = self._client.publisher
-        has_room = publisher.memory.take(message)
-        self._loop.call(partial(publisher.add, message))
-        return has_room
+    def _engine(self) -> Engine:
+        engine = self._last_engine = self._last_engine.in_this_process()
+        return engine
 
-    def _follow(
-        self, selection: Selection | None, after: int, after_id: str | None, on_gap: Callable[[Gap], object] | None
-    ) -> Generator[Any, None, None]:
-        items = follow(self._client.api, selection, after, after_id)
-
-        async def take() -> Any:
-            return await anext(items)
-
-        async def close() -> None:
-            await items.aclose()
-
-        while True:
-            item = self._loop.run(take)
-            try:
-                if not isinstance(item, Gap):
-                    yield from item
-                elif on_gap:
-                    on_gap(item)
-                else:
-                    log.warning("a reader passed a gap: %s", item)
-            except BaseException:
-                # The garbage collector may run this on any thread, so it must not wait.
-                with suppress(PeerError):
-                    self._loop.start(close)
-                raise
+    def _run(self, work: Callable[[Client], Coroutine[Any, Any, T]]) -> T:
+        engine = self._engine()
+        return engine.loop.run(lambda: work(engine.client))
 
 
 class Topic:
@@ -202,10 +163,12 @@ class Topic:
                 client's own retries need none.
             wait: Waits for other nodes too. Check `reached` in the receipt.
         """
+        engine = self._peer._engine()
+        engine.loop.require_other_thread()
         future: Future[Receipt] = Future()
         message = prepare(self._settings.single_name, payload, headers, key, wait, 0, future)
         message.is_awaited = True
-        self._peer._enqueue(message)
+        engine.enqueue(message, future)
         try:
             return future.result()
         finally:
@@ -224,21 +187,29 @@ class Topic:
         It blocks only while 64 MiB wait for the node. If a message fails, those behind it in the topic fail with
         `not_sent`. The future's callbacks run in order on a thread of their own, and may block or publish.
         """
-        peer = self._peer
-        topic = self._settings.single_name
-        future = ReceiptFuture(peer._callbacks)
-        if not peer._enqueue(prepare(topic, payload, headers, key, wait, self._settings.linger, future)):
-            peer._loop.run(lambda: peer._client.publisher.wait_for_room(topic))
-        peer._callbacks.wait_for_room()
+        engine = self._peer._engine()
+        publisher, topic = engine.client.publisher, self._settings.single_name
+        future = ReceiptFuture(engine.loop, engine.callbacks)
+        if not engine.enqueue(prepare(topic, payload, headers, key, wait, self._settings.linger, future), future):
+            engine.loop.run(lambda: publisher.wait_for_room(topic))
+        # Closing makes room by failing the messages, which must not let their sender go on.
+        if publisher.is_closed and (not future.done() or future.exception()):
+            raise closed()
+        engine.callbacks.wait_for_room()
         return future
 
     def flush(self) -> None:
         """Waits for all messages of `send`, without lingering. Raises the first failure since the previous flush."""
         topic = self._settings.single_name
-        self._peer._loop.run(lambda: self._peer._client.publisher.flush(topic))
+        self._peer._run(lambda client: client.publisher.flush(topic))
 
     def messages(
-        self, after: int, *, after_id: str | None = None, on_gap: Callable[[Gap], object] | None = None
+        self,
+        after: int,
+        *,
+        after_id: str | None = None,
+        on_gap: Callable[[Gap], object] | None = None,
+        timeout: float | None = None,
     ) -> Generator[Message, None, None]:
         """Yields the messages after a cursor that the application keeps, and then each new one, including late ones.
 
@@ -249,8 +220,12 @@ class Topic:
             after: The position of the last message that was handled, or 0 for the oldest.
             after_id: That message's ID. If the node has another one there, it refuses with `CURSOR_AHEAD`.
             on_gap: Gets a gap that no message follows yet. The next message has it too.
+            timeout: Raises `TimeoutError` after a wait of this many seconds for the next message, whether the topic is
+                quiet or the node is away. The iterator stays usable, as it does after a cancelled or interrupted wait.
         """
-        return self._peer._follow(self._settings.selection, after, after_id, on_gap)
+        engine = self._peer._engine()
+        items = follow(engine.client.api, self._settings.selection, after, after_id)
+        return Reader(engine.loop, Source(items, on_gap, timeout))
 
     def subscriber(
         self,
@@ -273,18 +248,19 @@ class Topic:
             count_excess_rejections: Lets the node only count the rejections beyond an origin's share, without a copy,
                 so that one origin cannot stop this subscriber.
         """
-        api, selection = self._peer._client.api, self._settings.selection
+        engine = self._peer._engine()
+        api, selection = engine.client.api, self._settings.selection
         subscription = Subscription(api, name, selection, after, since, shared, window, count_excess_rejections)
-        return Subscriber(self._peer, subscription)
+        return Subscriber(engine, subscription)
 
 
 class Subscriber(Generic[Item]):
     """A named subscriber. A `with` block connects it at once, so that a new name gets everything from then on."""
 
-    def __init__(self, peer: Peer, subscription: Subscription) -> None:
+    def __init__(self, engine: Engine, subscription: Subscription) -> None:
         """Use `Topic.subscriber` or `Peer.subscriber`."""
-        self._loop = peer._loop
-        self._consumer = Consumer(subscription, peer._client.consumers)
+        self._loop = engine.loop
+        self._consumer = Consumer(subscription, engine.client.consumers)
 
     def __enter__(self) -> Self:
         self._loop.run(self._consumer.connect)
@@ -293,8 +269,9 @@ class Subscriber(Generic[Item]):
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
-        with suppress(PeerError):  # Closing the client has closed the subscriber too.
-            self._loop.run(self._consumer.close)
+        if self._loop.is_usable:
+            with suppress(PeerError):  # Closing the client has closed the subscriber too.
+                self._loop.run(self._consumer.close)
 
     def consume(
         self,
@@ -330,8 +307,9 @@ class Subscriber(Generic[Item]):
     def stop(self) -> None:
         """Makes `consume` return after the running handler. Any thread, handler or signal handler may call this."""
         self._consumer.is_interrupted = True
-        with suppress(PeerError):
-            self._loop.call(self._consumer.stop)
+        if self._loop.is_usable:
+            with suppress(PeerError):
+                self._loop.call(self._consumer.stop)
 
     def change_topics(self) -> None:
         """Lets the node's subscriber of this name read these topics from now on. It is safe to call at every start."""

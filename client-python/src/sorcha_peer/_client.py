@@ -2,6 +2,7 @@
 
 import asyncio
 import re
+from contextlib import suppress
 from typing import Any
 
 from ._access import Finder
@@ -59,6 +60,12 @@ class Client:
             return  # Closing fails the remaining messages, and logs that.
 
     async def close(self, timeout: float | None) -> None:
+        if not self.api.is_on_own_loop():
+            # The end of that loop or of its process reports what was not sent.
+            if self.api.has_loop_ended():
+                with suppress(RuntimeError):
+                    await self.api.close()
+            return
         try:
             await self.drain(timeout)
         finally:
@@ -67,7 +74,7 @@ class Client:
             await asyncio.shield(self._closing)
 
     async def _release(self) -> None:
-        await self.publisher.abort()
+        await self.publisher.abort("the client was closed before the node had answered")
         await asyncio.gather(*(consumer.close() for consumer in self.consumers))
         await self.api.close()
 

@@ -89,6 +89,7 @@ class Consumer:
 
     async def run(self, handlers: Handlers) -> None:
         """Returns after `stop`, or raises the error that has ended the consumer."""
+        self.subscription.api.require_own_loop()
         if self._work:
             raise RuntimeError(f"the subscriber {self.subscription.name!r} is already consuming")
         self._connected.add(self)
@@ -300,7 +301,7 @@ class Consumer:
             await self._call(handlers, handlers.on_error, error, item, attempt)
         else:
             self._warn(f"failed on {row.id[:10]}, attempt {attempt}: {error!r}", error if attempt == 1 else None)
-        counted = earlier.counted + (policy.counts is None or bool(policy.counts(error)))
+        counted = earlier.counted + await self._counts(error, handlers)
         if policy.reject_after is not None and counted >= policy.reject_after:
             limit = policy.max_consecutive_rejections
             if limit is None or self._consecutive_rejections < limit:
@@ -313,6 +314,17 @@ class Consumer:
         if len(self._failures) > _MAX_FAILURES:
             del self._failures[next(iter(self._failures))]
         return False
+
+    async def _counts(self, error: Exception, handlers: Handlers) -> bool:
+        """Asks the policy in the handler's place, because it is the application's code too."""
+        answers: list[bool] = []
+
+        def ask(counts: Callable[[Exception], object]) -> None:
+            answers.append(bool(counts(error)))
+
+        if handlers.policy.counts:
+            await self._call(handlers, ask, handlers.policy.counts)
+        return all(answers)
 
     async def _reject(self, row: Row, error: Exception) -> bool:
         """Returns whether the node has recorded the rejection. A consumer that is stopping waits only briefly."""

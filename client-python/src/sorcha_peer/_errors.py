@@ -70,6 +70,10 @@ def closed() -> PeerError:
     return PeerError("CLOSED", 0, "the client is closed")
 
 
+def cancelled() -> PeerError:
+    return PeerError("CLOSED", 0, "the client's task was cancelled: close the AsyncPeer before its event loop ends")
+
+
 def copy_of(error: PeerError, not_sent: bool = False) -> PeerError:
     """Each caller gets its own exception, because raising one changes its traceback."""
     copy = PeerError(error.code, error.status, error.detail)

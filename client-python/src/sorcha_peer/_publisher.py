@@ -4,13 +4,15 @@ import asyncio
 import concurrent.futures
 import threading
 from collections import Counter
-from collections.abc import Coroutine
-from contextlib import aclosing
+from collections.abc import AsyncGenerator, Coroutine
+from contextlib import aclosing, suppress
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 from ._api import Api, log
-from ._errors import PeerError, closed, copy_of
+from ._errors import PeerError, cancelled, closed, copy_of
+from ._exit import at_exit, forget
 from ._models import Receipt
 from ._outgoing import Outgoing
 from ._publish_routes import Outcome, post_bulk, post_single
@@ -25,6 +27,7 @@ _MAX_OPEN_REQUESTS = 16
 # The node remembers an idempotency key for ten minutes. A later retry could publish a second message.
 _MAX_PATIENCE_SECONDS = 9 * 60
 _MAX_FAILED_TOPICS = 4096
+_MAX_NAMED_TOPICS = 5
 
 _MAX_MEMORY_BYTES = 64 << 20
 # Each topic can hold this much beyond the limit, so that a backlog of readings does not hold up an alarm.
@@ -33,33 +36,40 @@ _MAX_MEMORY_WITH_RESERVES_BYTES = 80 << 20
 # Roughly what the objects of a waiting message take, most of it for its future.
 _MESSAGE_OBJECT_BYTES = 2048
 
+_UNCLOSED = "ended before the client was closed: call close, or use a with block"
+
 
 class Memory:
-    """Counts the bytes of the messages that have no outcome yet. Any thread may use it."""
+    """Counts the bytes of the messages that have no outcome yet.
+
+    Any thread may call `take`. The other methods are the event loop's, which never waits for the lock, because a signal
+    handler may wait for the loop while its thread holds that.
+    """
 
     def __init__(self) -> None:
         self._lock = threading.RLock()
-        self._total = 0
+        self._taken = 0
+        self._released = 0
         self._by_topic: Counter[str] = Counter()
 
     def take(self, message: Outgoing) -> bool:
-        """Returns whether there is still room. Otherwise the message is accepted too, but its sender must wait."""
+        """Returns whether all topics still have room. If not, the message is accepted too, but its sender must wait."""
         with self._lock:
-            self._total += message.size + _MESSAGE_OBJECT_BYTES
-            self._by_topic[message.topic] += message.size + _MESSAGE_OBJECT_BYTES
-            return self.has_room(message.topic)
+            self._taken += message.size + _MESSAGE_OBJECT_BYTES
+        return self._taken - self._released <= _MAX_MEMORY_BYTES
+
+    def assign(self, message: Outgoing) -> None:
+        self._by_topic[message.topic] += message.size + _MESSAGE_OBJECT_BYTES
 
     def release(self, message: Outgoing) -> None:
-        with self._lock:
-            self._total -= message.size + _MESSAGE_OBJECT_BYTES
-            self._by_topic[message.topic] -= message.size + _MESSAGE_OBJECT_BYTES
-            if not self._by_topic[message.topic]:
-                del self._by_topic[message.topic]
+        self._released += message.size + _MESSAGE_OBJECT_BYTES
+        self._by_topic[message.topic] -= message.size + _MESSAGE_OBJECT_BYTES
+        if not self._by_topic[message.topic]:
+            del self._by_topic[message.topic]
 
     def has_room(self, topic: str) -> bool:
-        with self._lock:
-            has_reserve = self._by_topic[topic] <= _TOPIC_RESERVE_BYTES
-            return self._total <= (_MAX_MEMORY_WITH_RESERVES_BYTES if has_reserve else _MAX_MEMORY_BYTES)
+        has_reserve = self._by_topic[topic] <= _TOPIC_RESERVE_BYTES
+        return self._taken - self._released <= (_MAX_MEMORY_WITH_RESERVES_BYTES if has_reserve else _MAX_MEMORY_BYTES)
 
 
 @dataclass(slots=True, eq=False)
@@ -74,8 +84,8 @@ class _Request:
 class Publisher:
     """A request takes what has gathered in all topics that are ready and have the same wait.
 
-    After a failure, each topic repeats its own batch with the same keys. Except for `memory`, only the event loop's
-    thread may use this.
+    After a failure, each topic repeats its own batch with the same keys. Except for `memory` and `is_closed`, only
+    the event loop's thread may use this.
     """
 
     def __init__(self, api: Api) -> None:
@@ -88,17 +98,23 @@ class Publisher:
         self._tasks: set[asyncio.Task[Any]] = set()
         # The first failure of each topic that no caller was sure to see, until a flush raises it.
         self._failures: dict[str, PeerError] = {}
+        # The code of each topic's last logged failure, until a message succeeds there.
+        self._logged: dict[str, str] = {}
+        self._loop_watch: AsyncGenerator[None, None] | None = None
         self._progress = asyncio.Event()
         self._max_request_bytes = _MAX_BULK_BYTES
         self._serial = 0
         self._is_scheduled = False
-        self._is_closed = False
+        self.is_closed = False
 
     def add(self, message: Outgoing) -> None:
         """Queues a message for which `memory.take` was called."""
-        if self._is_closed:
+        self.memory.assign(message)
+        if self.is_closed:
             self._settle(message, closed())
             return
+        if not self._queues:
+            self._guard()
         queue = self._queues.get(message.topic)
         if queue is None:
             queue = self._queues[message.topic] = TopicQueue(message.topic, self._settle)
@@ -108,13 +124,16 @@ class Publisher:
         self._offer(queue)
 
     async def wait_for_room(self, topic: str) -> None:
-        for queue in self._queues.values():
-            self._stop_lingering(queue)
+        if not self.memory.has_room(topic):
+            for queue in self._queues.values():
+                self._stop_lingering(queue)
         while not self.memory.has_room(topic):
             await self._progress.wait()
 
     async def drain(self, topic: str | None = None) -> None:
         """Sends what lingers in one topic or in all, and waits until the present messages have an outcome."""
+        if self._queues:
+            self._api.require_own_loop()
         last = self._serial
         queues = [queue for queue in self._queues.values() if topic in (None, queue.topic)]
         for queue in queues:
@@ -125,13 +144,17 @@ class Publisher:
 
     async def flush(self, topic: str | None = None) -> None:
         await self.drain(topic)
-        failures = [self._failures.pop(name) for name in list(self._failures) if topic in (None, name)]
+        names = [name for name in self._failures if topic in (None, name)]
+        for name in names:
+            self._logged.pop(name, None)
+        failures = [self._failures.pop(name) for name in names]
         if failures:
             raise failures[0]
 
-    async def abort(self) -> None:
+    async def abort(self, reason: str) -> None:
         """Fails the remaining messages, some of which the node may have accepted."""
-        self._is_closed = True
+        self.is_closed = True
+        self._report_unsent(reason)
         for task in self._tasks:
             task.cancel()
         for queue in self._queues.values():
@@ -141,6 +164,35 @@ class Publisher:
         self._wake()
         await asyncio.gather(*self._tasks, return_exceptions=True)
 
+    def _guard(self) -> None:
+        """Makes sure that waiting messages are reported if the event loop or the process ends."""
+        at_exit(self._report_at_exit)
+        if self._loop_watch is None:
+            self._loop_watch = self._abort_when_loop_ends()
+            with suppress(StopIteration):
+                self._loop_watch.asend(None).__await__().send(None)
+
+    async def _abort_when_loop_ends(self) -> AsyncGenerator[None, None]:
+        """The only notice that an event loop gives of its end is to close the generators that have begun on it."""
+        try:
+            yield
+        finally:
+            if self._queues:
+                await self.abort(f"the event loop {_UNCLOSED}")
+
+    def _report_at_exit(self) -> None:
+        self._report_unsent(f"the program {_UNCLOSED}")
+
+    def _report_unsent(self, reason: str) -> None:
+        forget(self._report_at_exit)
+        counts = {topic: count for topic, queue in list(self._queues.items()) if (count := queue.count_unawaited())}
+        if counts:
+            topics = ", ".join(list(counts)[:_MAX_NAMED_TOPICS])
+            if len(counts) > _MAX_NAMED_TOPICS:
+                topics += " and others"
+            log.warning("%d messages in %s may be unpublished, because %s", sum(counts.values()), topics, reason)
+            self._logged = dict.fromkeys(counts, "CLOSED")
+
     def _settle(self, message: Outgoing, outcome: Receipt | PeerError | None) -> None:
         self.memory.release(message)
         try:
@@ -149,18 +201,21 @@ class Publisher:
                 message.future.set_exception(outcome)
                 message.future.exception()  # Otherwise asyncio logs each one again.
             elif outcome:
+                self._logged.pop(message.topic, None)
                 message.future.set_result(outcome)
         except (asyncio.InvalidStateError, concurrent.futures.InvalidStateError):
             pass  # Its caller has cancelled it.
 
     def _note_failure(self, message: Outgoing, error: PeerError) -> None:
-        if message.is_awaited or error.not_sent or message.future.cancelled():
+        if message.is_awaited or message.future.cancelled():
             return
-        known = self._failures.get(message.topic)
-        if known is None or known.code != error.code:
+        if self._logged.get(message.topic) != error.code:
             log.warning("publishing in %s failed: %r", message.topic, str(error))
-        if known is None and len(self._failures) < _MAX_FAILED_TOPICS:
-            self._failures[message.topic] = copy_of(error)
+            self._logged[message.topic] = error.code
+            if len(self._logged) > _MAX_FAILED_TOPICS:
+                del self._logged[next(iter(self._logged))]
+        if message.topic not in self._failures and len(self._failures) < _MAX_FAILED_TOPICS:
+            self._failures[message.topic] = copy_of(error, error.not_sent)
 
     def _wake(self) -> None:
         self._progress.set()
@@ -176,7 +231,7 @@ class Publisher:
 
     def _schedule(self) -> None:
         """The calls of one turn of the event loop share a request."""
-        if not self._is_scheduled and not self._is_closed:
+        if not self._is_scheduled and not self.is_closed:
             self._is_scheduled = True
             asyncio.get_running_loop().call_soon(self._send_requests)
 
@@ -193,11 +248,14 @@ class Publisher:
                 request.size += batch.size
             elif queue.oldest() is None and self._queues.get(queue.topic) is queue:
                 del self._queues[queue.topic]
+                if not self._queues:
+                    forget(self._report_at_exit)
             del self._offered[queue]
         for request in requests:
-            shared = self._start(self._send(request))
-            for index in range(len(request.batches)):
-                self._start(self._follow(request, index, shared))
+            shared = self._start(self._attempt(request, request.batches))
+            shared.add_done_callback(partial(self._on_attempted, request))
+            for index, batch in enumerate(request.batches):
+                self._start(self._follow(request, index, shared)).add_done_callback(partial(self._on_followed, batch))
         self._wake()
 
     def _find_request(self, message: Outgoing, unsent: list[_Request]) -> _Request | None:
@@ -221,12 +279,16 @@ class Publisher:
         task.add_done_callback(self._tasks.discard)
         return task
 
-    async def _send(self, request: _Request) -> list[PeerError | None]:
-        try:
-            return await self._attempt(request, request.batches)
-        finally:
-            self._bulk_requests.discard(request)
-            self._schedule()
+    def _on_attempted(self, request: _Request, _: object) -> None:
+        self._bulk_requests.discard(request)
+        self._schedule()
+
+    def _on_followed(self, batch: Batch, _: object) -> None:
+        """Programs and `asyncio.run` end by cancelling all tasks, including those that have not begun."""
+        if not batch.has_ended and not self.is_closed:
+            batch.is_uncertain = True
+            batch.queue.end(batch, cancelled())
+            self._offer(batch.queue)
 
     async def _attempt(self, request: _Request, batches: list[Batch]) -> list[PeerError | None]:
         """Returns the failure of each batch."""

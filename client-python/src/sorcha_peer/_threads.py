@@ -1,11 +1,13 @@
 """Lets blocking code use the asynchronous implementation.
 
-The application's code never runs on the event loop's thread, so it can block without holding up a response.
+The application's code never runs on the event loop's thread, so it can block without holding up a response. That
+includes its log handlers.
 """
 
 import asyncio
 import concurrent.futures
 import inspect
+import logging
 import os
 import queue
 import threading
@@ -16,51 +18,86 @@ from functools import partial
 from typing import Any, Generic, TypeVar
 
 from ._api import log
-from ._errors import PeerError, closed
+from ._errors import PeerError, closed, copy_of
+from ._loop import Loop
 from ._models import Receipt
 
 T = TypeVar("T")
 
 _MAX_WAITING_CALLBACKS = 65_536
+_MAX_WAITING_RECORDS = 1024
+# How long closing waits for the log handlers.
+_LOG_SECONDS = 5
 
 
 class LoopThread:
-    """An event loop in a thread of its own."""
+    """An event loop in a thread of its own. When that thread ends for any reason, so does every wait for it.
+
+    It has no lock, because a signal handler may wait for the loop while its thread is in the middle of a call.
+    """
 
     def __init__(self) -> None:
-        self._loop = asyncio.new_event_loop()
-        self._process = os.getpid()
-        # A signal handler may call in while its thread holds the lock.
-        self._lock = threading.RLock()
+        self._loop = Loop(lambda record: self._logs.add(record))
+        self._logs = _LogThread()
         self._calls: deque[Callable[[], object]] = deque()
+        self._watched: set[concurrent.futures.Future[Any]] = set()
         self._is_woken = False
-        self._is_closed = False
+        self._end: PeerError | None = None
         self._thread = threading.Thread(target=self._serve, name="sorcha-peer", daemon=True)
         self._thread.start()
 
     @property
-    def is_usable(self) -> bool:
-        return not self._is_closed and os.getpid() == self._process
+    def is_inherited(self) -> bool:
+        return self._loop.is_inherited
 
-    def call(self, function: Callable[[], object]) -> None:
-        """Runs a function on the loop, after those of earlier calls. A burst of calls wakes the loop only once."""
-        if os.getpid() != self._process:
-            raise RuntimeError("a Peer cannot be used after a fork: create one in each process")
-        with self._lock:
-            if self._is_closed:
-                raise closed()
-            self._calls.append(function)
-            if not self._is_woken:
+    @property
+    def is_usable(self) -> bool:
+        return self._end is None and not self.is_inherited
+
+    def require_own_process(self) -> None:
+        if self.is_inherited:
+            raise RuntimeError(
+                "a subscriber, iterator or future cannot be used after a fork: get a new one from the Peer"
+            )
+
+    def require_other_thread(self) -> None:
+        """Call this before a wait. The garbage collector can run the application's code on any thread."""
+        self.require_own_process()
+        if asyncio._get_running_loop() is self._loop:
+            raise RuntimeError("a Peer cannot wait on its own thread, as in a finalizer: use send, or another thread")
+
+    def watch(self, future: concurrent.futures.Future[Any]) -> None:
+        """Fails the future if the loop ends first. A `call` must follow, which raises if it has ended already."""
+        if self._end is None:
+            self._watched.add(future)
+            concurrent.futures.Future.add_done_callback(future, self._watched.discard)
+
+    def call(self, function: Callable[[], object], may_share_wake_up: bool = False) -> None:
+        """Runs a function on the loop, after those of earlier calls."""
+        self.require_own_process()
+        if self._end:
+            raise copy_of(self._end)
+        self._calls.append(function)
+        if not (may_share_wake_up and self._is_woken):
+            try:
                 self._is_woken = True
                 self._loop.call_soon_threadsafe(self._run_calls)
+            except BaseException:
+                self._is_woken = False
+                if self._loop.is_closed():
+                    raise closed() from None
+                raise
 
     def start(self, work: Callable[[], Coroutine[Any, Any, T]]) -> "Job[T]":
+        self.require_own_process()
         job = Job(self, work)
+        self.watch(job.outcome)
         self.call(job.begin)
         return job
 
     def run(self, work: Callable[[], Coroutine[Any, Any, T]]) -> T:
         """Returns the result of a coroutine. An interruption, such as Ctrl-C, cancels it."""
+        self.require_other_thread()
         job = self.start(work)
         try:
             return job.outcome.result()
@@ -70,22 +107,36 @@ class LoopThread:
 
     def close(self) -> None:
         """Ends the remaining coroutines with the error `CLOSED`."""
-        with self._lock:
-            if not self._is_closed:
-                self.call(self._loop.stop)
-                self._is_closed = True
+        with suppress(PeerError):
+            self.call(self._stop)
         self._thread.join()
+        self._logs.close()
+
+    def _stop(self) -> None:
+        self._end = closed()
+        self._calls.clear()
+        self._loop.stop()
 
     def _run_calls(self) -> None:
-        with self._lock:
-            calls, self._calls, self._is_woken = self._calls, deque(), False
-        for function in calls:
-            function()
+        self._is_woken = False
+        for _ in range(len(self._calls)):
+            if self._end is None:
+                self._calls.popleft()()
 
     def _serve(self) -> None:
-        # On leaving this block, the runner cancels the remaining tasks and closes the loop.
-        with asyncio.Runner(loop_factory=lambda: self._loop):
-            self._loop.run_forever()
+        try:
+            self._loop.serve()
+        except BaseException as error:  # noqa: BLE001
+            self._end = PeerError("CLOSED", 0, f"the client's thread has ended with {error!r}: create a new Peer")
+            self._logs.call(partial(log.error, "%s", self._end.detail, exc_info=error))
+        end = self._end = self._end or closed()
+        unsent = 0
+        for future in list(self._watched):
+            with suppress(concurrent.futures.InvalidStateError):
+                future.set_exception(copy_of(end))
+                unsent += isinstance(future, ReceiptFuture)
+        if unsent:
+            self._logs.call(partial(log.warning, "%d messages may be unpublished, because %s", unsent, end.detail))
 
 
 class Job(Generic[T]):
@@ -101,7 +152,7 @@ class Job(Generic[T]):
         self._task.add_done_callback(self._finish)
 
     def cancel(self) -> None:
-        if not self.outcome.done():
+        if self._loop.is_usable and not self.outcome.done():
             with suppress(PeerError):
                 self._loop.call(lambda: self._task.cancel())
 
@@ -125,6 +176,7 @@ def serve_handlers(
         if error := await returned:
             raise error
 
+    loop.require_other_thread()
     job = loop.start(lambda: work(call_here))
     job.outcome.add_done_callback(lambda _: calls.put(None))
     try:
@@ -136,7 +188,8 @@ def serve_handlers(
                     loop.call(partial(_set_result, returned, error))
     except BaseException:
         job.cancel()
-        job.outcome.exception()  # Waits for the last acknowledgements.
+        if not loop.is_inherited:
+            job.outcome.exception()  # Waits for the last acknowledgements.
         raise
     job.outcome.result()
 
@@ -159,20 +212,26 @@ def _set_result(future: asyncio.Future[Any], result: object) -> None:
 
 
 class CallbackThread:
-    """Runs the callbacks of receipts in order. The futures complete without it, so a callback may wait for any."""
+    """Runs callbacks in order. The futures of receipts complete without it, so a callback may wait for any."""
 
-    def __init__(self) -> None:
+    def __init__(self, name: str) -> None:
+        self._name = name
+        self._process = os.getpid()
         self._changed = threading.Condition()
         self._waiting: deque[Callable[[], object]] = deque()
         self._thread: threading.Thread | None = None
         self._is_closed = False
+        # Some versions of Python start no thread after the main one has ended.
+        self._start()
+
+    def __len__(self) -> int:
+        return len(self._waiting)
 
     def add(self, callback: Callable[[], object]) -> None:
         with self._changed:
             self._waiting.append(callback)
             if self._thread is None:
-                self._thread = threading.Thread(target=self._serve, name="sorcha-peer-callbacks", daemon=True)
-                self._thread.start()
+                self._start()
             self._changed.notify_all()
 
     def wait_for_room(self) -> None:
@@ -187,16 +246,21 @@ class CallbackThread:
             self._is_closed = True
             self._changed.notify_all()
 
+    def _start(self) -> None:
+        self._thread = threading.Thread(target=self._serve, name=self._name, daemon=True)
+        self._thread.start()
+
     def _wait(self, condition: Callable[[], bool], timeout: float | None) -> None:
         with self._changed:
-            if threading.current_thread() is not self._thread:
+            if threading.current_thread() is not self._thread and not isinstance(asyncio._get_running_loop(), Loop):
                 self._changed.wait_for(condition, timeout)
 
     def _serve(self) -> None:
         while True:
             with self._changed:
                 self._changed.wait_for(lambda: self._waiting or self._is_closed)
-                if not self._waiting:
+                # Under gevent, this thread survives a fork.
+                if not self._waiting or os.getpid() != self._process:
                     self._thread = None
                     return
                 callback = self._waiting[0]
@@ -204,18 +268,68 @@ class CallbackThread:
                 callback()
             except BaseException:  # noqa: BLE001
                 # Even sys.exit() must not stop the later callbacks.
-                log.exception("a callback of a receipt failed")
+                with suppress(Exception):  # Nor must a log handler that fails.
+                    log.exception("a callback of a receipt failed")
             with self._changed:
                 self._waiting.popleft()
                 self._changed.notify_all()
 
 
-class ReceiptFuture(concurrent.futures.Future[Receipt]):
-    """A future whose callbacks run on a `CallbackThread`."""
+class _LogThread:
+    """Passes records to the log handlers, which may publish, and so cause further records while the node is away."""
 
-    def __init__(self, callbacks: CallbackThread) -> None:
+    def __init__(self) -> None:
+        self._thread = CallbackThread("sorcha-peer-log")
+        self._dropped = 0
+
+    def call(self, function: Callable[[], object]) -> None:
+        self._thread.add(function)
+
+    def add(self, record: logging.LogRecord) -> None:
+        if len(self._thread) >= _MAX_WAITING_RECORDS:
+            self._dropped += 1
+        else:
+            self._report_dropped()
+            self.call(partial(_handle, record))
+
+    def close(self) -> None:
+        self._report_dropped()
+        self._thread.close()
+        self._thread.drain(_LOG_SECONDS)
+
+    def _report_dropped(self) -> None:
+        if count := self._dropped:
+            self._dropped = 0
+            self.call(partial(log.warning, "the log handlers were too slow for %d records", count))
+
+
+def _handle(record: logging.LogRecord) -> None:
+    try:
+        logging.getLogger(record.name).handle(record)
+    except Exception:  # noqa: BLE001
+        # A handler that publishes fails once the client is closed, which is when lost messages are reported.
+        if logging.lastResort:
+            logging.lastResort.handle(record)
+
+
+class ReceiptFuture(concurrent.futures.Future[Receipt]):
+    """A future whose callbacks run on a `CallbackThread`, and that refuses a wait which could never end."""
+
+    def __init__(self, loop: LoopThread, callbacks: CallbackThread) -> None:
         super().__init__()
+        self._loop_thread = loop
         self._callback_thread = callbacks
 
     def add_done_callback(self, fn: Callable[[concurrent.futures.Future[Receipt]], object]) -> None:
+        self._loop_thread.require_own_process()
         super().add_done_callback(lambda future: self._callback_thread.add(partial(fn, future)))
+
+    def result(self, timeout: float | None = None) -> Receipt:
+        if not self.done():
+            self._loop_thread.require_other_thread()
+        return super().result(timeout)
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        if not self.done():
+            self._loop_thread.require_other_thread()
+        return super().exception(timeout)

@@ -5,6 +5,7 @@ import uuid
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from itertools import chain
 
 from ._errors import PeerError, copy_of
 from ._models import Receipt
@@ -103,6 +104,11 @@ class TopicQueue:
         """Returns the first message that has no outcome yet."""
         messages = self._open[0].messages if self._open else self._unsent or self._lingering
         return messages[0] if messages else None
+
+    def count_unawaited(self) -> int:
+        """Returns how many messages have no outcome yet, and no caller who would see their failure."""
+        messages = chain(*(batch.messages for batch in self._open), self._unsent, self._lingering)
+        return sum(not each.is_awaited and not each.future.done() for each in messages)
 
     def next(self) -> Outgoing | None:
         """Returns the first message of the next batch, if that may be sent now."""

@@ -1,0 +1,85 @@
+"""The connections and threads that a `Peer` has in one process."""
+
+import os
+import time
+from concurrent.futures import Future
+from contextlib import suppress
+from functools import partial
+from typing import NoReturn
+
+from ._access import Finder
+from ._api import log
+from ._client import INTERRUPTED_CLOSE_SECONDS, Client
+from ._errors import PeerError, closed
+from ._exit import at_exit, forget, why_unguarded
+from ._models import Receipt
+from ._outgoing import Outgoing
+from ._threads import CallbackThread, LoopThread
+
+
+class Engine:
+    def __init__(self, finder: Finder, patience: float) -> None:
+        self.client = Client(finder, patience)
+        self.loop = LoopThread()
+        self.callbacks = CallbackThread("sorcha-peer-callbacks")
+        self._finder = finder
+        self._heirs: dict[int, Engine] = {}
+        self._has_sent = False
+        self._is_closed = False
+        at_exit(self._close_at_exit)
+
+    def __reduce__(self) -> NoReturn:
+        raise TypeError("a Peer cannot be copied or passed to another process: create one in that process")
+
+    def in_this_process(self) -> "Engine":
+        """Returns this engine, or after a fork a new one. The parent's waiting messages remain the parent's job."""
+        if not self.loop.is_inherited:
+            return self
+        if self._is_closed:
+            raise closed()
+        new = Engine(self._finder, self.client.api.patience)
+        # Several threads may get here, and a lock could have been copied while it was held.
+        heir = self._heirs.setdefault(os.getpid(), new)
+        if heir is not new:
+            new.close(0)
+        return heir
+
+    def enqueue(self, message: Outgoing, future: Future[Receipt]) -> bool:
+        """Returns whether there certainly is room for more."""
+        publisher = self.client.publisher
+        if not message.is_awaited and not self._has_sent:
+            self._has_sent = True
+            if reason := why_unguarded():
+                log.warning("%s, so the messages of send are lost unless you call flush", reason)
+        self.loop.watch(future)
+        has_room = publisher.memory.take(message)
+        self.loop.call(partial(publisher.add, message), may_share_wake_up=not message.is_awaited)
+        return has_room
+
+    def close(self, timeout: float | None) -> None:
+        if self._is_closed or self.loop.is_inherited:
+            self._is_closed = True
+            return
+        self.loop.require_other_thread()
+        end = None if timeout is None else time.monotonic() + timeout
+
+        def time_left() -> float | None:
+            return None if end is None else max(0, end - time.monotonic())
+
+        try:
+            # Another thread may close it meanwhile.
+            with suppress(PeerError):
+                self.loop.run(lambda: self.client.drain(time_left()))
+                self.callbacks.drain(time_left())
+                self.loop.run(lambda: self.client.drain(time_left()))  # The callbacks may have sent more.
+        finally:
+            with suppress(PeerError):
+                self.loop.run(lambda: self.client.close(0))
+            self.loop.close()
+            self.callbacks.close()
+            self._is_closed = True
+            forget(self._close_at_exit)
+        self.callbacks.drain(time_left())
+
+    def _close_at_exit(self) -> None:
+        self.close(INTERRUPTED_CLOSE_SECONDS)
