@@ -150,7 +150,8 @@ public interface Peer extends AutoCloseable {
    * Ends all consumers and subscriptions. Waits up to ten seconds in all for deliveries that are
    * being handled, and for acknowledgements and submissions on their way. Calls that are still open
    * then fail with a {@link java.util.concurrent.CancellationException}, and later ones with an
-   * {@link IllegalStateException}. The node keeps running.
+   * {@link IllegalStateException}. A warning names the number of messages and transactions among
+   * them. The node keeps running.
    */
   @Override
   void close();

@@ -318,6 +318,7 @@ public final class PeerClient implements Peer {
     } catch (InterruptedException interruption) {
       interrupted = true;
     }
+    retrier.unsent().report("the client is closing");
     submissions.abandon();
     retrier.close();
     transport.onClientClosed();

@@ -101,6 +101,7 @@ final class PublishBatcher {
     this.transport = transport;
     this.retrier = retrier;
     this.completions = new Completions(retrier);
+    retrier.unsent().beforeExit(this::onClosing);
   }
 
   CompletableFuture<PublishReceipt> publish(
@@ -111,7 +112,9 @@ final class PublishBatcher {
             + message.key().length()
             + message.bytes().length
             + message.headerBytes();
-    var waiting = new TopicQueue.Waiting(message, copies, bytes, new CompletableFuture<>());
+    var waiting =
+        new TopicQueue.Waiting(
+            message, copies, bytes, new CompletableFuture<>(), new CompletableFuture<>());
 
     synchronized (this) {
       try {
@@ -129,6 +132,7 @@ final class PublishBatcher {
         return CompletableFuture.failedFuture(Retrier.closedError());
       }
       heldBytes += bytes;
+      retrier.unsent().add();
       TopicQueue queue = queues.computeIfAbsent(topic, TopicQueue::new);
       if (queue.add(waiting, mayLinger ? linger : Duration.ZERO, () -> stopLingering(queue))) {
         offer(queue);
@@ -153,7 +157,7 @@ final class PublishBatcher {
       return CompletableFuture.allOf();
     }
     stopLingering(queue);
-    return CompletableFuture.allOf(queue.lastReceipt())
+    return CompletableFuture.allOf(queue.lastOutcome())
         .exceptionallyCompose(failure ->
             CompletableFuture.failedFuture(
                 failure.getCause() instanceof PeerException last && last.isNotSent()
@@ -380,6 +384,7 @@ final class PublishBatcher {
   }
 
   private synchronized void release(List<TopicQueue.Ended> ended) {
+    retrier.unsent().remove(ended.size());
     heldBytes -= ended.stream().mapToLong(each -> each.waiting().bytes()).sum();
     notifyAll();
   }

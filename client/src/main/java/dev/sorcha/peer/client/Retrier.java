@@ -30,6 +30,7 @@ final class Retrier {
           TimeUnit.MINUTES,
           new SynchronousQueue<>(),
           task -> daemon("sorcha-peer-client", task));
+  private final Unsent unsent = new Unsent();
   private volatile boolean closed;
 
   /**
@@ -55,6 +56,10 @@ final class Retrier {
 
   Executor threads() {
     return threads;
+  }
+
+  Unsent unsent() {
+    return unsent;
   }
 
   /** Runs a task after a pause. */
@@ -118,14 +123,28 @@ final class Retrier {
                   }
                   long pause = failed.pauseMillis(failures);
                   if (refusal.isTemporary() && TimeUnit.MILLISECONDS.toNanos(pause) < leftNanos) {
-                    later(
+                    attemptLater(
                         pause,
+                        result,
                         () -> attempt(call, result, deadlineNanos, usesAllTime, failures + 1));
                   } else {
                     result.completeExceptionally(refusal);
                   }
                 },
                 threads);
+  }
+
+  private void attemptLater(long millis, CompletableFuture<?> result, Runnable attempt) {
+    later(
+        millis,
+        () -> {
+          try {
+            attempt.run();
+          } catch (RuntimeException | Error thrown) {
+            // The caller is on another thread, and would wait for ever.
+            result.completeExceptionally(thrown);
+          }
+        });
   }
 
   /** Waits until a future has completed in any way, and returns false if the time ran out. */

@@ -82,11 +82,17 @@ final class SubmissionBatcher {
     }
     CompletableFuture<Receipt> sent =
         retrier.retried(() -> transport.submit(bytes, wait, traceparent));
-    singles.add(sent);
-    return sent.whenComplete((receipt, failure) -> {
-      singles.remove(sent);
-      singleSlots.release();
-    });
+    retrier.unsent().add();
+    CompletableFuture<Receipt> ended =
+        sent.whenComplete((receipt, failure) -> {
+          retrier.unsent().remove(1);
+          singleSlots.release();
+        });
+    // The caller gets a copy, because cancelling that stage would skip its action.
+    CompletableFuture<Receipt> copy = ended.copy();
+    singles.add(ended);
+    var unused = ended.whenComplete((receipt, failure) -> singles.remove(ended));
+    return copy;
   }
 
   CompletableFuture<Receipt> submit(byte[] transaction) {
@@ -107,6 +113,7 @@ final class SubmissionBatcher {
         return CompletableFuture.failedFuture(Retrier.closedError());
       }
       heldBytes += submission.heldBytes();
+      retrier.unsent().add();
       queue.addLast(submission);
     }
     send();
@@ -229,6 +236,7 @@ final class SubmissionBatcher {
   }
 
   private synchronized void release(List<Answer> answers) {
+    retrier.unsent().remove(answers.size());
     heldBytes -= answers.stream().mapToLong(each -> each.submission().heldBytes()).sum();
     notifyAll();
   }

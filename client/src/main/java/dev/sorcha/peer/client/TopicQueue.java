@@ -27,17 +27,35 @@ final class TopicQueue {
   /** Messages stop lingering at this size, because more may not share an envelope. */
   private static final int MAX_LINGERING_BYTES = 256 << 10;
 
-  /** A message, with an upper bound for its bytes in a request. */
+  /**
+   * A message, with an upper bound for its bytes in a request. The application may cancel the
+   * receipt or let it time out, so a flush waits for the outcome.
+   */
   record Waiting(
-      OutgoingMessage message, Wait copies, int bytes, CompletableFuture<PublishReceipt> receipt) {}
+      OutgoingMessage message,
+      Wait copies,
+      int bytes,
+      CompletableFuture<PublishReceipt> receipt,
+      CompletableFuture<Boolean> outcome) {}
 
   /** A message with either a receipt or a failure for its caller. */
   record Ended(Waiting waiting, @Nullable PublishReceipt receipt, @Nullable Throwable failure) {
     void complete() {
+      // The newest dependent runs first, so a flush ends after the receipt, but before its
+      // callbacks.
+      var unused = waiting.receipt().whenComplete((value, thrown) -> completeOutcome());
       if (receipt == null) {
         waiting.receipt().completeExceptionally(failure);
       } else {
         waiting.receipt().complete(receipt);
+      }
+    }
+
+    private void completeOutcome() {
+      if (receipt == null) {
+        waiting.outcome().completeExceptionally(failure);
+      } else {
+        waiting.outcome().complete(true);
       }
     }
   }
@@ -137,7 +155,7 @@ final class TopicQueue {
   private long lingeringBytes;
   private long lingerEndNanos;
   private @Nullable CompletableFuture<Boolean> lingerTimer;
-  private CompletableFuture<?> lastReceipt = CompletableFuture.completedFuture(true);
+  private CompletableFuture<?> lastOutcome = CompletableFuture.completedFuture(true);
   private long heldBytes;
 
   TopicQueue(String topic) {
@@ -151,7 +169,7 @@ final class TopicQueue {
    */
   boolean add(Waiting message, Duration linger, Runnable onLingered) {
     boolean wasEmpty = unsent.isEmpty();
-    lastReceipt = message.receipt();
+    lastOutcome = message.outcome();
     heldBytes += message.bytes();
     lingering.add(message);
     lingeringBytes += message.bytes();
@@ -190,9 +208,9 @@ final class TopicQueue {
     }
   }
 
-  /** The receipt of the newest message, which fails if an earlier one in this queue does. */
-  CompletableFuture<?> lastReceipt() {
-    return lastReceipt;
+  /** The outcome of the newest message, which fails if an earlier one in this queue does. */
+  CompletableFuture<?> lastOutcome() {
+    return lastOutcome;
   }
 
   long heldBytes() {

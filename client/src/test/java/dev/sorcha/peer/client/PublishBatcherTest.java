@@ -331,4 +331,14 @@ final class PublishBatcherTest {
         .extracting(it -> it.messages().size())
         .containsExactly(2, 1);
   }
+
+  @Test
+  void flushWaitsForAMessageWhoseCallerHasGivenUp() throws Exception {
+    publish("a1").cancel(false);
+    CompletableFuture<Void> flushed = batcher.flush("a");
+
+    assertThat(flushed).isNotDone();
+    sent.take().succeed();
+    assertThat(flushed).succeedsWithin(TIMEOUT);
+  }
 }

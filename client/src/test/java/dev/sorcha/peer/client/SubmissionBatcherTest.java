@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -93,5 +94,32 @@ final class SubmissionBatcherTest {
     start.complete(true);
 
     assertThat(receipts).allSatisfy(it -> assertThat(it).succeedsWithin(TIMEOUT));
+  }
+
+  @Test
+  void cancelledWaitsGiveTheirPlacesBack() {
+    for (int i = 0; i < 64; i++) {
+      batcher.submitAlone(new byte[1], Wait.custody(), "").cancel(false);
+    }
+    start.complete(true);
+
+    assertThat(batcher.submitAlone(new byte[1], Wait.custody(), "")).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void exceptionInALaterAttemptReachesTheCaller() {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    CompletableFuture<Object> result =
+        retrier.retried(() -> {
+          if (isFirst.getAndSet(false)) {
+            return CompletableFuture.failedFuture(
+                PeerException.of("BUSY", 503, "no", Optional.empty()));
+          }
+          throw new IllegalStateException("broken");
+        });
+
+    assertThat(result.handle((_, failure) -> failure))
+        .succeedsWithin(TIMEOUT)
+        .isInstanceOf(IllegalStateException.class);
   }
 }
