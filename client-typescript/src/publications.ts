@@ -5,6 +5,7 @@ import type { Outgoing } from "./outgoing.js";
 import { type Outcome, postBulk, postByTopic, type PublishReceipt } from "./publish-routes.js";
 import { abortable, onAbort } from "./signals.js";
 import { type OpenBatch, TopicQueue } from "./topic-queue.js";
+import { warningAtExit } from "./unsent.js";
 
 /** A larger message goes by itself, to the route of its topic. */
 const MAX_BULK_BYTES = 512 << 10;
@@ -57,7 +58,7 @@ export class Publications {
     const receipt = new Promise<PublishReceipt>((resolve, reject) =>
       queue.add({ ...message, signal, resolve, reject }, lingerMillis, () => this.#stopLingering(queue)),
     );
-    const call = abortable(receipt, signal);
+    const call = warningAtExit(abortable(receipt, signal));
     queue.calls.add(call);
     this.#offer(queue);
     try {
