@@ -70,6 +70,7 @@ final class Main {
                         settings.rejectionPolicy(client, opener.get()),
                         secrets));
         List<MqttImporter> importers = settings.importers(client, secrets);
+        MqttMetrics.serveIfAsked(settings, importers);
         settings.warnings().forEach(warning -> log.warn(file.describe(warning)));
         Runnable stop =
             () -> {

@@ -1,21 +1,21 @@
 package dev.sorcha.peer.sinks;
 
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Topic;
-import dev.sorcha.peer.sinks.MqttSession.Arrival;
+import dev.sorcha.peer.sinks.MqttReport.Skip;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
  * unacknowledged message. A failure can therefore repeat messages, but cannot reorder their first
  * deliveries.
  *
- * <p>Only a fault of the message itself skips it. After any other failure, including a missing
- * right, the route disconnects, and the broker keeps the messages for the next attempt.
+ * <p>After a failure of the node, including a missing right, the route disconnects. The broker
+ * keeps the messages for the next attempt, and the backlog those that the broker cannot keep. When
+ * the connection ends or the route stops, it first stores its backlog.
  */
 final class MqttImporter implements Runnable {
 
@@ -38,18 +39,26 @@ final class MqttImporter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(MqttImporter.class);
 
   private static final int TOO_LARGE = 413;
-  private static final int MAX_LOGGED_NAME = 200;
 
   /** A batch that takes this long is reported, and no longer delays a stop. */
   private static final long SLOW_SECONDS = 10;
 
-  private static final Duration REPORTS = Duration.ofMinutes(1);
+  /** At the stop, the time for which it reads what the broker had already sent. */
+  private static final Duration LAST_MESSAGES = Duration.ofSeconds(5);
 
   /** A route whose settings are valid. */
   record Route(String clientId, List<MqttTopicFilter> filters, String topic, Duration linger) {}
 
-  /** A message for the node, with its place in the batch. */
-  private record Due(int index, OutgoingMessage message) {}
+  /** What the route has done with a message of a batch. */
+  private sealed interface Step {
+    record Sent(CompletableFuture<?> receipt) implements Step {}
+
+    record Skipped(Skip reason) implements Step {}
+
+    record Unfit(String detail) implements Step {}
+
+    record StoredBefore() implements Step {}
+  }
 
   private final Route route;
   private final MqttBroker broker;
@@ -58,120 +67,191 @@ final class MqttImporter implements Runnable {
   /** Gathers until it is flushed, so that no message is sent after an earlier one has failed. */
   private final Topic topic;
 
+  private final MqttReport report;
+  private final MqttBacklog backlog;
   private final Backoff backoff = new Backoff();
-  private boolean hasExplainedFormerFilter;
-  private long published;
-  private long skipped;
-  private long reported = System.nanoTime();
 
   MqttImporter(Route route, MqttBroker broker, Peer peer, Secrets secrets) {
     this.route = route;
     this.broker = broker;
     this.secrets = secrets;
     this.topic = peer.topic(route.topic()).withLinger(Duration.ofHours(1));
+    this.report = new MqttReport(route.topic());
+    this.backlog = new MqttBacklog(report);
+  }
+
+  MqttReport report() {
+    return report;
   }
 
   /** Runs until {@link #stop}. */
   @Override
   public void run() {
     try {
-      while (!backoff.isStopped()) {
-        try (MqttSession session = new MqttSession(broker, route.clientId(), route.filters())) {
-          transfer(session);
-        } catch (IOException | RuntimeException failure) {
-          long millis = backoff.onFailure(Duration.ZERO);
-          LOG.warn(
-              "the route to {} failed, trying again in {} ms: {}",
-              route.topic(),
-              millis,
-              secrets.describe(failure));
-          backoff.sleep(millis);
-        }
-      }
+      transferUntilStopped();
+    } catch (IOException | RuntimeException failure) {
+      LOG.warn("the route to {} failed at its end: {}", route.topic(), secrets.describe(failure));
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();
+    } finally {
+      backlog.discard();
+      report.summarize();
     }
   }
 
-  /** Ends {@link #run} after the current batch. The broker keeps the messages behind it. */
+  /** Ends {@link #run} once the backlog is stored. The broker keeps the messages behind it. */
   void stop() {
     backoff.stop();
   }
 
+  private void transferUntilStopped() throws IOException, InterruptedException {
+    while (!backoff.isStopped()) {
+      try (MqttSession session = connect()) {
+        transfer(session);
+        finish(session);
+      } catch (IOException | RuntimeException failure) {
+        if (backoff.isStopped()) {
+          throw failure;
+        }
+        long millis = backoff.onFailure(Duration.ZERO);
+        LOG.warn(
+            "the route to {} failed, trying again in {} ms: {}",
+            route.topic(),
+            millis,
+            secrets.describe(failure));
+        report.summarizeIfDue();
+        backoff.sleep(millis);
+      }
+    }
+    storeBacklog(_ -> {});
+  }
+
+  private MqttSession connect() throws IOException, InterruptedException {
+    try {
+      return new MqttSession(broker, route, backlog, report);
+    } catch (IOException unreachable) {
+      storeBacklog(_ -> {});
+      throw unreachable;
+    }
+  }
+
   private void transfer(MqttSession session) throws IOException, InterruptedException {
     while (!backoff.isStopped()) {
-      List<Arrival> batch = session.take(route.linger());
-      if (!batch.isEmpty()) {
-        publish(session, batch);
-      }
-      if (session.isSubscribed()) {
+      publish(backlog.awaitBatch(route.linger()), session::acknowledge);
+      session.requireUsable();
+      if (session.isSubscribed() && !session.hasEnded()) {
         backoff
             .reset()
             .ifPresent(seconds ->
                 LOG.info("the route to {} is open again after {} s", route.topic(), seconds));
       }
-      report();
+      reportWindow();
+      report.summarizeIfDue();
     }
   }
 
-  private void publish(MqttSession session, List<Arrival> batch)
-      throws IOException, InterruptedException {
-    List<Due> due = new ArrayList<>();
-    for (int i = 0; i < batch.size(); i++) {
-      int index = i;
-      converted(batch.get(i).message()).ifPresent(it -> due.add(new Due(index, it)));
+  /** Stores what has gathered, and then what the broker sends until it has closed its socket. */
+  private void finish(MqttSession session) throws IOException, InterruptedException {
+    session.stopTaking();
+    storeBacklog(session::acknowledge);
+    session.disconnect();
+    long end = System.nanoTime() + LAST_MESSAGES.toNanos();
+    while (!session.hasEnded() && System.nanoTime() - end < 0) {
+      publish(backlog.awaitBatch(Duration.ZERO), session::acknowledge);
     }
-    int next = 0;
+    storeBacklog(session::acknowledge);
+  }
+
+  /** Stores the messages that the backlog has now, without lingering. */
+  private void storeBacklog(Consumer<List<Integer>> acknowledge)
+      throws IOException, InterruptedException {
+    for (int left = backlog.size(); left > 0; ) {
+      List<MqttArrival> batch = backlog.awaitBatch(Duration.ZERO);
+      publish(batch, acknowledge);
+      left -= batch.size();
+    }
+  }
+
+  private void reportWindow() {
+    OptionalInt window = backlog.brokerWindow();
+    if (window.isPresent() && route.linger().compareTo(MqttWindow.MIN_TELLING_LINGER) >= 0) {
+      report.warnOnce(
+          "{} seems to send at most {} unacknowledged messages, so the batches of the route to {}"
+              + " end there instead of lingering",
+          broker,
+          window.getAsInt(),
+          route.topic());
+    }
+  }
+
+  private void publish(List<MqttArrival> batch, Consumer<List<Integer>> acknowledge)
+      throws IOException, InterruptedException {
+    int finished = 0;
     try {
-      while (next < due.size()) {
-        for (CompletableFuture<?> receipt : send(due.subList(next, due.size()))) {
-          Optional<PeerException> refusal = await(receipt);
-          if (refusal.isPresent()) {
-            skipOrThrow(batch.get(due.get(next).index()).message(), refusal.get());
-            next++;
+      while (finished < batch.size()) {
+        List<Step> steps = batch.stream().skip(finished).map(this::begin).toList();
+        var _ = topic.flush();
+        for (Step step : steps) {
+          boolean isRefused = !complete(batch.get(finished), step);
+          finished++;
+          if (isRefused) {
             // The later ones have failed only because of this one, and are sent again.
             break;
           }
-          next++;
-          published++;
         }
       }
     } finally {
-      session.acknowledge(next < due.size() ? batch.subList(0, due.get(next).index()) : batch);
-    }
-  }
-
-  /** Returns the message for the node; empty if it is not imported. */
-  private Optional<OutgoingMessage> converted(Mqtt5Publish message) {
-    if (MqttSink.isMarked(message)) {
-      return Optional.empty();
-    }
-    if (route.filters().stream().noneMatch(filter -> filter.matches(message.getTopic()))) {
-      if (!hasExplainedFormerFilter) {
-        hasExplainedFormerFilter = true;
-        LOG.warn(
-            "skipping messages such as {}, which match only a former filter of the session {}",
-            nameOf(message),
-            route.clientId());
+      if (finished > 0) {
+        acknowledge.accept(backlog.remove(finished));
       }
-      skipped++;
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(
-          OutgoingMessage.of(message.getPayloadAsBytes())
-              .withHeader(NAME_HEADER, message.getTopic().toString()));
-    } catch (IllegalArgumentException unfit) {
-      skip(message, "its topic does not fit into a header: " + unfit.getMessage());
-      return Optional.empty();
     }
   }
 
-  private List<CompletableFuture<?>> send(List<Due> messages) {
-    List<CompletableFuture<?>> receipts = new ArrayList<>();
-    messages.forEach(each -> receipts.add(topic.publish(each.message()).toCompletableFuture()));
-    var _ = topic.flush();
-    return receipts;
+  private Step begin(MqttArrival message) {
+    return switch (message.kind()) {
+      case MATCHING -> send(message);
+      case UNMATCHED -> {
+        report.warnOnce(
+            "the route to {} imports messages such as {}, which match none of its filters: the"
+                + " broker has renamed them, or the session {} has a former filter",
+            route.topic(),
+            MqttReport.nameOf(message),
+            route.clientId());
+        yield send(message);
+      }
+      case FORMER_FILTER -> new Step.Skipped(Skip.FORMER_FILTER);
+      case ECHO -> new Step.Skipped(Skip.LOOP);
+      case STORED -> new Step.StoredBefore();
+    };
+  }
+
+  private Step send(MqttArrival message) {
+    OutgoingMessage converted;
+    try {
+      converted = OutgoingMessage.of(message.payload()).withHeader(NAME_HEADER, message.topic());
+    } catch (IllegalArgumentException unfit) {
+      return new Step.Unfit("its topic does not fit into a header: " + unfit.getMessage());
+    }
+    return new Step.Sent(topic.publish(converted).toCompletableFuture());
+  }
+
+  /** Counts a message once its fate is final. Returns false if the node has refused only it. */
+  private boolean complete(MqttArrival message, Step step)
+      throws IOException, InterruptedException {
+    switch (step) {
+      case Step.Sent(var receipt) -> {
+        Optional<PeerException> refusal = await(receipt);
+        if (refusal.isPresent()) {
+          skipOrThrow(message, refusal.get());
+          return false;
+        }
+        report.onPublished();
+      }
+      case Step.Skipped(var reason) -> report.onSkipped(message, reason);
+      case Step.Unfit(var detail) -> report.onUnfit(message, Skip.UNFIT_TOPIC, detail);
+      case Step.StoredBefore _ -> {}
+    }
+    return true;
   }
 
   /** Returns the node's refusal; empty if it has the message. The client limits the wait. */
@@ -197,39 +277,10 @@ final class MqttImporter implements Runnable {
     }
   }
 
-  private void skipOrThrow(Mqtt5Publish message, PeerException refusal) {
+  private void skipOrThrow(MqttArrival message, PeerException refusal) {
     if (refusal.status() != TOO_LARGE || refusal.isNotSent()) {
       throw refusal;
     }
-    skip(message, secrets.describe(refusal));
-  }
-
-  private void skip(Mqtt5Publish message, String reason) {
-    skipped++;
-    LOG.warn("skipped a message of {}: {}", nameOf(message), reason);
-  }
-
-  /** A device chooses the name, so it must not be able to forge log lines. */
-  private static String nameOf(Mqtt5Publish message) {
-    String name = MessageFormat.percentEncoded(message.getTopic().toString());
-    return name.substring(0, Math.min(name.length(), MAX_LOGGED_NAME));
-  }
-
-  private void report() {
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - reported);
-    if (elapsed.compareTo(REPORTS) < 0) {
-      return;
-    }
-    if (published + skipped > 0) {
-      LOG.info(
-          "published {} messages in {} and skipped {} in {} s",
-          published,
-          route.topic(),
-          skipped,
-          elapsed.toSeconds());
-    }
-    reported = System.nanoTime();
-    published = 0;
-    skipped = 0;
+    report.onUnfit(message, Skip.TOO_LARGE, secrets.describe(refusal));
   }
 }

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.sinks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoder;
 import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoderContext;
 import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoderException;
@@ -12,13 +14,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.lang.reflect.Field;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Removes the properties that the bridge does not use from each PUBLISH packet, before the MQTT
  * library decodes it. Mosquitto passes on invalid ones, such as a response topic with a wildcard.
  * The library would disconnect at such a message on every attempt, so one device could block its
- * route for good. It has no public way to tolerate them.
+ * route for good. It has no public way to tolerate them. It would also make several objects of each
+ * user property, of which one packet can have two million.
  */
 record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDecoder {
 
@@ -73,9 +78,10 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
       ByteBuf head = in.slice(start, in.readerIndex() - start);
       ByteBuf properties = in.readSlice(MqttVariableByteInteger.decode(in));
       ByteBuf kept = Unpooled.buffer(properties.readableBytes());
+      Set<String> names = new HashSet<>();
       while (properties.isReadable()) {
         int from = properties.readerIndex();
-        if (passProperty(properties)) {
+        if (passProperty(properties, names)) {
           kept.writeBytes(properties, from, properties.readerIndex() - from);
         }
       }
@@ -90,8 +96,12 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
     }
   }
 
-  /** Reads past one property, and returns whether the bridge or the library needs it. */
-  private static boolean passProperty(ByteBuf in) {
+  /**
+   * Reads past one property, and returns whether the bridge or the library needs it.
+   *
+   * @param names of the user properties that are kept so far
+   */
+  private static boolean passProperty(ByteBuf in, Set<String> names) {
     int id = in.readUnsignedByte();
     switch (id) {
       case PAYLOAD_FORMAT -> in.skipBytes(Byte.BYTES);
@@ -99,10 +109,14 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
       case CONTENT_TYPE, RESPONSE_TOPIC, CORRELATION_DATA -> skipString(in);
       case SUBSCRIPTION_ID -> MqttVariableByteInteger.decode(in);
       case TOPIC_ALIAS -> in.skipBytes(Short.BYTES);
-      case USER_PROPERTY -> skipString(skipString(in));
+      case USER_PROPERTY -> {
+        String name = in.readCharSequence(in.readUnsignedShort(), UTF_8).toString();
+        skipString(in);
+        return MqttLoopMark.reads(name) && names.add(name);
+      }
       default -> throw new IllegalArgumentException("property " + id);
     }
-    return id == SUBSCRIPTION_ID || id == TOPIC_ALIAS || id == USER_PROPERTY;
+    return id == SUBSCRIPTION_ID || id == TOPIC_ALIAS;
   }
 
   private static ByteBuf skipString(ByteBuf in) {

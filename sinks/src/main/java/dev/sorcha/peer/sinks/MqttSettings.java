@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ca file with the certificates that may sign the broker's; null for those of the runtime
  * @param fromBroker the routes into the node
+ * @param metrics the address at which {@link MqttMetrics} serves their counts; null for none
  * @param toBroker the {@link MqttTemplate} for the messages of the node
  */
 record MqttSettings(
@@ -33,6 +34,7 @@ record MqttSettings(
     @Nullable String password,
     @Nullable Path ca,
     @Nullable List<@Nullable Route> fromBroker,
+    @Nullable String metrics,
     @Nullable String toBroker)
     implements Settings.SinkSettings {
 

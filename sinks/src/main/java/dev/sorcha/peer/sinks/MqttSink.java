@@ -37,9 +37,6 @@ import java.util.concurrent.TimeoutException;
  */
 final class MqttSink implements Sink {
 
-  /** The user property that every message of this sink has, and that keeps it from a loop. */
-  private static final String MARK = "sorcha-id";
-
   private static final long TIMEOUT_SECONDS = 60;
 
   /** Above the fixed header, the packet ID and the lengths of topic and properties. */
@@ -72,12 +69,6 @@ final class MqttSink implements Sink {
     this.client = broker.client(clientId).buildAsync();
     Mqtt5ConnAck response = broker.connect(client, Mqtt5Connect.builder());
     this.maxPacketBytes = response.getRestrictions().getMaximumPacketSize();
-  }
-
-  /** Whether any bridge has written the message. */
-  static boolean isMarked(Mqtt5Publish message) {
-    return message.getUserProperties().asList().stream()
-        .anyMatch(property -> property.getName().toString().equals(MARK));
   }
 
   @Override
@@ -116,6 +107,7 @@ final class MqttSink implements Sink {
     Message message = item.message().orElseThrow();
     Map<String, String> headers = item.headers();
     headers.putAll(MessageFormat.brokerHeaders(message));
+    headers.put(MqttLoopMark.NAME, MqttLoopMark.of(template.topicOf(message), item.bytes()));
     Mqtt5UserPropertiesBuilder properties = Mqtt5UserProperties.builder();
     for (Map.Entry<String, String> header : headers.entrySet()) {
       String value = MqttTemplate.FORBIDDEN.matcher(header.getValue()).replaceAll("\uFFFD");

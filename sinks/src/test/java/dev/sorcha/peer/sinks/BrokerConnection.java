@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -55,13 +56,17 @@ final class BrokerConnection {
 
   /** Serves the client until it closes its socket, so that no reset destroys a DISCONNECT. */
   void serve() {
-    Thread.ofPlatform().daemon().start(this::write);
+    Thread writer = Thread.ofPlatform().daemon().start(this::write);
     try (socket) {
-      read();
-    } catch (IOException closed) {
+      try {
+        read();
+      } finally {
+        end();
+        // A message that it has begun to send arrives whole.
+        var _ = writer.join(Duration.ofSeconds(10));
+      }
+    } catch (IOException | InterruptedException closed) {
       // A client may vanish at any time.
-    } finally {
-      end();
     }
   }
 

@@ -107,7 +107,8 @@ final class MqttBridgeIT {
     Program bridge = bridge(example.replace("linger: 1s", "linger: 1h") + "after: 0\n");
     bridge.awaitText("subscribed to", 2);
 
-    broker.publish("sensors/engine", numbers(0, 500));
+    // With QoS 1, the route would end the batch to see whether the broker holds further ones back.
+    broker.publish("sensors/engine", numbers(0, 500), "-q", "0");
     broker.publish("alarms/bilge", List.of("high water"));
     node.publish("to.aurora.display", "hello");
 
@@ -117,7 +118,7 @@ final class MqttBridgeIT {
     assertThat(Mosquitto.awaitLines(reader, 1)).containsExactly("shore/to/aurora/display hello");
     assertThat(node.publish("readings.aurora", "own").number()).as("none before").isOne();
 
-    // The broker has kept what was only gathered.
+    // The bridge stores what it has gathered before it stops.
     assertThat(bridge.stop()).isEqualTo(143);
     bridge(example);
     assertThat(texts(node, "readings.aurora", 501).subList(1, 501)).isEqualTo(numbers(0, 500));

@@ -1,0 +1,67 @@
+package dev.sorcha.peer.sinks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.zip.CRC32C;
+
+/**
+ * All that a route keeps of a message from the broker.
+ *
+ * @param packetId what its acknowledgement must name, or {@link #NO_ID} if none is due
+ * @param isResent whether the broker says that it has sent this packet before
+ */
+@SuppressWarnings("ArrayRecordComponent") // Nothing compares arrivals, and a copy may take 11 MiB.
+record MqttArrival(
+    String topic, byte[] payload, int packetId, boolean isResent, Kind kind, long arrivedNanos) {
+
+  static final int NO_ID = 0;
+
+  /** Covers what the node's client adds to a message: 128 bytes, a topic and a header's name. */
+  private static final int OVERHEAD_BYTES = 300;
+
+  /** Why a message has reached the route. */
+  enum Kind {
+    /** It matches one of the route's filters. */
+    MATCHING,
+    /** It matches none, so the broker has renamed it, or does not tell its subscription. */
+    UNMATCHED,
+    /**
+     * It matches none, and the broker has named only subscriptions that the route no longer has.
+     */
+    FORMER_FILTER,
+    /** A bridge has written it. */
+    ECHO,
+    /** The route has stored it already, but could not acknowledge it. */
+    STORED
+  }
+
+  /** Returns an upper bound of its size in a batch, which is also about its memory. */
+  int sizeBytes() {
+    return OVERHEAD_BYTES + topic.getBytes(UTF_8).length + payload.length;
+  }
+
+  boolean needsAcknowledgement() {
+    return packetId != NO_ID;
+  }
+
+  long checksum() {
+    return checksum(topic, payload);
+  }
+
+  static long checksum(String topic, byte[] payload) {
+    CRC32C sum = new CRC32C();
+    sum.update(topic.getBytes(UTF_8));
+    sum.update(0);
+    sum.update(payload);
+    return sum.getValue();
+  }
+
+  MqttArrival withKind(Kind other) {
+    return new MqttArrival(topic, payload, packetId, isResent, other, arrivedNanos);
+  }
+
+  /** Returns it for the time after its connection. */
+  MqttArrival withoutPacketId() {
+    return new MqttArrival(topic, payload, NO_ID, isResent, kind, arrivedNanos);
+  }
+}

@@ -1,0 +1,44 @@
+package dev.sorcha.peer.sinks;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The user property by which a route recognises a message that any bridge has written. It is bound
+ * to the topic and the payload, so a device's reply does not inherit it by copying the properties.
+ */
+final class MqttLoopMark {
+
+  static final String NAME = "sorcha-mark";
+
+  /** A bridge of version 0.4.0 writes these, but no mark. */
+  private static final Set<String> RELEASED_NAMES = Set.of("sorcha-id", "sorcha-topic");
+
+  private MqttLoopMark() {}
+
+  /** Whether {@link #isEcho} reads the user property with this name. */
+  static boolean reads(String name) {
+    return name.equals(NAME) || RELEASED_NAMES.contains(name);
+  }
+
+  /** Returns the topic's length and a checksum. RabbitMQ turns dots into slashes, so this does. */
+  static String of(String topic, byte[] payload) {
+    return "%s-%08x"
+        .formatted(topic.length(), MqttArrival.checksum(topic.replace('.', '/'), payload));
+  }
+
+  /**
+   * Whether a bridge has written this payload in this topic, to which a broker may add a prefix.
+   */
+  static boolean isEcho(String topic, byte[] payload, Map<String, String> properties) {
+    String mark = properties.get(NAME);
+    if (mark == null) {
+      return properties.keySet().containsAll(RELEASED_NAMES);
+    }
+    if (!mark.matches("[0-9]{1,5}-.*")) {
+      return false;
+    }
+    int start = topic.length() - Integer.parseInt(mark, 0, mark.indexOf('-'), 10);
+    return start >= 0 && mark.equals(of(topic.substring(start), payload));
+  }
+}

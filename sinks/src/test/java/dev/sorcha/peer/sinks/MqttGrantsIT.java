@@ -1,0 +1,115 @@
+package dev.sorcha.peer.sinks;
+
+import static dev.sorcha.peer.sinks.BridgeRig.numbers;
+import static dev.sorcha.peer.sinks.BridgeRig.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.client.Message;
+import dev.sorcha.peer.sinks.StrictBroker.Publication;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A route works with a broker that grants less than the bridge asks for. */
+@Timeout(300)
+@Tag("system")
+final class MqttGrantsIT {
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path root;
+
+  @Test
+  void routeDoesNotLingerWhileTheBrokersWindowIsFull() throws Exception {
+    try (BridgeRig rig = new BridgeRig(root, new BrokerLimits().window(10))) {
+      Program bridge = rig.route("sensors/#", "1h");
+
+      rig.publish(0, 500, 1);
+
+      // Only a last batch that does not fill the window may linger.
+      assertThat(rig.readings(491)).isEqualTo(numbers(0, 491));
+      assertThat(bridge.count("seems to send at most 10 unacknowledged")).isOne();
+    }
+  }
+
+  @Test
+  void shorterSessionIsReportedOnce() throws Exception {
+    try (BridgeRig rig = new BridgeRig(root, new BrokerLimits().sessionSeconds(86_400))) {
+      Program bridge = rig.route("sensors/#", "0s");
+
+      rig.broker.restart();
+      bridge.awaitText("subscribed to", 2);
+
+      assertThat(bridge.count("for only 86400 s")).isOne();
+    }
+  }
+
+  @Test
+  void routeWorksWithQos0IfTheBrokerGrantsNoMore() throws Exception {
+    try (BridgeRig rig = new BridgeRig(root, new BrokerLimits().grantedQos(0))) {
+      Program bridge = rig.route("sensors/#", "0s");
+
+      rig.publish(0, 3, 1);
+
+      assertThat(rig.readings(3)).isEqualTo(numbers(0, 3));
+      assertThat(bridge.count("grants only QoS 0")).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void renamedTopicIsImportedUnderItsNewName(boolean hasSubscriptionIds) throws Exception {
+    BrokerLimits limits = new BrokerLimits().dotsToSlashes();
+    limits.hasSubscriptionIds = hasSubscriptionIds;
+    try (BridgeRig rig = new BridgeRig(root, limits)) {
+      assertThat(rig.route("v1.2/#", "0s").stop()).isEqualTo(143);
+      rig.broker.publish("v1.2/x", "queued");
+      Program bridge = rig.route("v1.2/#", "0s");
+      rig.broker.publish("v1.2/x", "live");
+
+      assertThat(rig.node.awaitMessages("readings", 2))
+          .map(Message::headers)
+          .containsOnly(Map.of("mqtt-topic", "v1/2/x"));
+      assertThat(bridge.count("such as v1/2/x")).isOne();
+    }
+  }
+
+  @Test
+  void waitingRouteKeepsNoFormerConnectionOfAShortenedSession() throws Exception {
+    try (BridgeRig rig = new BridgeRig(root, new BrokerLimits().sessionSeconds(86_400))) {
+      rig.spoilToken();
+      Program bridge = rig.route("sensors/#", "0s");
+
+      rig.broker.publish(new Publication("sensors/camera", new byte[7 << 20], 1, List.of()));
+
+      until(() -> rig.broker.connects() >= 9 || !bridge.isAlive());
+      assertThat(bridge.output()).doesNotContain("OutOfMemoryError");
+      assertThat(rig.broker.inFlight()).isOne();
+    }
+  }
+
+  @Test
+  void userPropertiesTakeNoMemory() throws Exception {
+    try (BridgeRig rig = new BridgeRig(root, new BrokerLimits())) {
+      Program bridge = rig.route("sensors/#", "1h");
+      var empty = Collections.nCopies(2_000, Map.entry("", ""));
+      var repeated = Collections.nCopies(500_000, Map.entry("sorcha-id", ""));
+
+      for (int i = 0; i < 800; i++) {
+        rig.broker.publish(new Publication("sensors/a", new byte[1], 0, empty));
+      }
+      rig.broker.publish(new Publication("sensors/a", new byte[1], 0, repeated));
+      until(() -> rig.broker.queued() == 0 || !bridge.isAlive());
+
+      assertThat(bridge.stop()).as(bridge.output()).isEqualTo(143);
+      assertThat(rig.readings(801)).hasSize(801);
+    }
+  }
+}
