@@ -81,6 +81,10 @@ final class BridgeRig implements AutoCloseable {
     return node.awaitMessages("readings", count).stream().map(Message::text).toList();
   }
 
+  void killNode() {
+    network.kill(0);
+  }
+
   /** Makes the node refuse the bridges that start from now on. */
   void spoilToken() throws IOException {
     Files.writeString(tokenFile(), "wrong");

@@ -108,6 +108,34 @@ final class MqttLossesIT {
   }
 
   @Test
+  void gatheredMessagesAreCountedIfTheNodeIsAwayAtTheStop() throws Exception {
+    try (BridgeRig rig = new BridgeRig(root, new BrokerLimits())) {
+      Program bridge = rig.route("sensors/#", "1h");
+      rig.publish(0, 100, 0);
+      until(() -> rig.broker.queued() == 0);
+      rig.killNode();
+
+      assertThat(bridge.stop()).isEqualTo(143);
+
+      assertThat(bridge.output()).contains("(stopped 100)");
+    }
+  }
+
+  @Test
+  void stopInAFloodLosesNothingThatTheBrokerHasSent() throws Exception {
+    try (BridgeRig rig = new BridgeRig(root, new BrokerLimits())) {
+      Program bridge = rig.route("sensors/#", "1s");
+      int count = 8_000;
+      rig.publish(0, count, 0);
+      until(() -> rig.broker.queued() == 0);
+
+      assertThat(bridge.stop()).isEqualTo(143);
+
+      assertThat(rig.readings(count)).as(bridge.output()).isEqualTo(numbers(0, count));
+    }
+  }
+
+  @Test
   void loopGuardSkipsWhatAnyBridgeWroteAndLetsRepliesPass() throws Exception {
     try (BridgeRig rig = new BridgeRig(root, new BrokerLimits().dotsToSlashes())) {
       Program importer = rig.route("#", "0s");
