@@ -73,7 +73,7 @@ def test_a_child_uses_an_inherited_peer_and_leaves_the_rest_to_its_parent(progra
                 assert next(messages).text == "child"
         """
     output, errors = programs.run(source, gevent)
-    assert (output.count("after a fork: get a new one"), errors) == (3, "")
+    assert (output.count("get a new one from the Peer"), errors) == (3, "")
     assert programs.stored() == ["before", "child", "parent"]
 
 
@@ -214,16 +214,32 @@ def test_several_peers_and_asyncio_work_under_gevent(programs: Programs) -> None
     assert programs.stored()[-1] == "exit"
 
 
-def test_gevent_without_its_select_is_refused(programs: Programs) -> None:
-    output, _ = programs.run("""
+def test_a_peer_works_after_a_late_patch_and_reports_what_it_cannot_wait_for(programs: Programs) -> None:
+    output, errors = programs.run("""
         import gevent.monkey
-        gevent.monkey.patch_all(select=False, ssl=False)
-        try:
-            Peer(NODE).topic(TOPIC).publish("a")
-        except RuntimeError as error:
-            print(error)
+        peer = Peer(NODE)
+        peer.topic(TOPIC, linger=3600).send("early")
+        gevent.monkey.patch_all(ssl=False)
+        peer.topic(TOPIC).publish("a")
+        subscriber = peer.topic(TOPIC).subscriber(TOPIC, after=0)
+        subscriber.consume(lambda _: subscriber.stop())
+        peer.topic(TOPIC, linger=3600).send("b").add_done_callback(lambda _: print("called"))
         """)
-    assert "without select=False" in output
+    assert output == "called\n" and "1 messages may be unpublished: call gevent's patch_all() before" in errors
+    assert programs.stored() == ["a", "b"]
+
+
+def test_a_partial_patch_of_gevent_is_refused(programs: Programs) -> None:
+    for excluded in ("select", "thread"):
+        output, _ = programs.run(f"""
+            import gevent.monkey
+            gevent.monkey.patch_all({excluded}=False, ssl=False)
+            try:
+                Peer(NODE).topic(TOPIC).publish("a")
+            except RuntimeError as error:
+                print(error)
+            """)
+        assert "without excluding either" in output
 
 
 @pytest.mark.parametrize("worker", ["sync", "gthread", "gevent"])
@@ -247,5 +263,5 @@ def test_the_workers_of_gunicorn_use_a_preloaded_peer_and_send_when_they_end(pro
                 build_opener(ProxyHandler({})).open(url, timeout=SECONDS).close()
             server.terminate()
             _, errors = server.communicate(timeout=SECONDS)
-    assert "Traceback" not in errors
+    assert "Traceback" not in errors, errors
     assert sorted(programs.stored()) == ["loaded"] + 4 * ["published"] + 4 * ["sent"]

@@ -32,7 +32,7 @@ class Engine:
         raise TypeError("a Peer cannot be copied or passed to another process: create one in that process")
 
     def in_this_process(self) -> "Engine":
-        """Returns this engine, or after a fork a new one. The parent's waiting messages remain the parent's job."""
+        """Returns this engine, or a new one after a fork or gevent's patch. The waiting messages stay with this one."""
         if not self.loop.is_inherited:
             return self
         if self._is_closed:
@@ -57,8 +57,13 @@ class Engine:
         return has_room
 
     def close(self, timeout: float | None) -> None:
-        if self._is_closed or self.loop.is_inherited:
+        if self._is_closed:
+            return
+        if self.loop.is_inherited:
             self._is_closed = True
+            forget(self._close_at_exit)
+            if count := self.loop.count_unsent():
+                log.warning("%d messages may be unpublished: call gevent's patch_all() before you create a Peer", count)
             return
         self.loop.require_other_thread()
         end = None if timeout is None else time.monotonic() + timeout

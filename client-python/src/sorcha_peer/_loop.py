@@ -50,7 +50,9 @@ class _Selector(_PrivateSelector):
 class Loop(asyncio.SelectorEventLoop):
     def __init__(self, defer_log: Callable[[logging.LogRecord], None]) -> None:
         """`defer_log` gets what is logged on the loop, because a log handler may wait for the loop."""
-        _require_cooperative_select()
+        self._is_greenlet = _is_patched("threading")
+        if self._is_greenlet != _is_patched("select"):
+            raise RuntimeError("gevent must patch both threads and select: call patch_all() without excluding either")
         self.defer_log = defer_log
         self._turns = _Selector()
         self._sockets: weakref.WeakSet[socket.socket] = weakref.WeakSet()
@@ -58,8 +60,13 @@ class Loop(asyncio.SelectorEventLoop):
         _loops.add(self)
 
     @property
-    def is_inherited(self) -> bool:
+    def is_forked(self) -> bool:
         return self._turns.process != os.getpid()
+
+    @property
+    def is_inherited(self) -> bool:
+        """Whether it dates from before a fork, or before gevent's patch, whose waits a real thread cannot end."""
+        return self.is_forked or self._is_greenlet != _is_patched("threading")
 
     def serve(self) -> None:
         """Runs until `stop`, and then cancels the remaining tasks and closes the loop."""
@@ -75,7 +82,7 @@ class Loop(asyncio.SelectorEventLoop):
         await super().sock_connect(sock, address)
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:
-        if not self.is_inherited:  # A child would complain that its parent's connections are not closed.
+        if not self.is_forked:  # A child would complain that its parent's connections are not closed.
             super().call_exception_handler(context)
 
     def disown(self) -> None:
@@ -88,10 +95,9 @@ class Loop(asyncio.SelectorEventLoop):
                     os.dup2(unconnected.fileno(), each.fileno(), inheritable=False)
 
 
-def _require_cooperative_select() -> None:
-    monkey = sys.modules.get("gevent.monkey")
-    if monkey and monkey.is_module_patched("threading") and not monkey.is_module_patched("select"):
-        raise RuntimeError("gevent has patched threads but not select: call patch_all() without select=False")
+def _is_patched(module: str) -> bool:
+    is_module_patched = getattr(sys.modules.get("gevent.monkey"), "is_module_patched", None)
+    return bool(is_module_patched and is_module_patched(module))
 
 
 def _disown_loops() -> None:

@@ -57,7 +57,7 @@ class Reader(Generator[Any, None, None]):
     def send(self, value: None) -> Any:
         source, start = self._source, time.monotonic()
         while not self._is_closed:
-            self._loop.require_own_process()
+            self._loop.require_not_inherited()
             if not source.ready:
                 self._wait(source.time_left(start))
             elif not isinstance(item := source.ready.popleft(), Gap):

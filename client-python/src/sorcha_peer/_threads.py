@@ -54,15 +54,19 @@ class LoopThread:
     def is_usable(self) -> bool:
         return self._end is None and not self.is_inherited
 
-    def require_own_process(self) -> None:
+    def count_unsent(self) -> int:
+        """Returns how many messages of this process's `send` have no outcome yet."""
+        return 0 if self._loop.is_forked else sum(isinstance(each, ReceiptFuture) for each in list(self._watched))
+
+    def require_not_inherited(self) -> None:
         if self.is_inherited:
             raise RuntimeError(
-                "a subscriber, iterator or future cannot be used after a fork: get a new one from the Peer"
+                "this subscriber, iterator or future predates a fork or gevent's patch: get a new one from the Peer"
             )
 
     def require_other_thread(self) -> None:
         """Call this before a wait. The garbage collector can run the application's code on any thread."""
-        self.require_own_process()
+        self.require_not_inherited()
         if asyncio._get_running_loop() is self._loop:
             raise RuntimeError("a Peer cannot wait on its own thread, as in a finalizer: use send, or another thread")
 
@@ -74,7 +78,7 @@ class LoopThread:
 
     def call(self, function: Callable[[], object], may_share_wake_up: bool = False) -> None:
         """Runs a function on the loop, after those of earlier calls."""
-        self.require_own_process()
+        self.require_not_inherited()
         if self._end:
             raise copy_of(self._end)
         self._calls.append(function)
@@ -89,7 +93,7 @@ class LoopThread:
                 raise
 
     def start(self, work: Callable[[], Coroutine[Any, Any, T]]) -> "Job[T]":
-        self.require_own_process()
+        self.require_not_inherited()
         job = Job(self, work)
         self.watch(job.outcome)
         self.call(job.begin)
@@ -321,7 +325,7 @@ class ReceiptFuture(concurrent.futures.Future[Receipt]):
         self._callback_thread = callbacks
 
     def add_done_callback(self, fn: Callable[[concurrent.futures.Future[Receipt]], object]) -> None:
-        self._loop_thread.require_own_process()
+        self._loop_thread.require_not_inherited()
         super().add_done_callback(lambda future: self._callback_thread.add(partial(fn, future)))
 
     def result(self, timeout: float | None = None) -> Receipt:
