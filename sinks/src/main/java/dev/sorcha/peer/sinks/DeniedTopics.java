@@ -127,7 +127,7 @@ final class DeniedTopics {
       return true;
     } catch (DestinationException failure) {
       switch (failure.kind()) {
-        case REFUSED -> onRefused(message);
+        case REFUSED, CLOSED -> onRefused(message);
         case UNFIT -> {}
         case OUTAGE, GONE -> throw failure;
       }

@@ -223,7 +223,7 @@ final class Forwarder {
 
   /** Counts a refusal against its transaction. An outage neither counts nor resets the count. */
   private boolean isLastAttempt(List<Delivery> tried, DestinationException failure) {
-    if (failure.kind() != Kind.REFUSED && failure.kind() != Kind.UNFIT) {
+    if (failure.kind() == Kind.OUTAGE || failure.kind() == Kind.GONE) {
       return false;
     }
     singlyThrough = Math.max(singlyThrough, tried.getLast().sequence());

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
@@ -33,7 +34,7 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>A broker may refuse a message with a DISCONNECT, which does not name the message, and may be
  * about the login instead. So it counts against a message only if that was the first and only one
- * of its connection.
+ * of its connection. RabbitMQ denies a topic by closing the connection without any DISCONNECT.
  */
 final class MqttSink implements Sink {
 
@@ -160,6 +161,8 @@ final class MqttSink implements Sink {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof Mqtt5DisconnectException ended) {
         return DISCONNECTS.getOrDefault(ended.getMqttMessage().getReasonCode(), Kind.OUTAGE);
+      } else if (cause instanceof ConnectionClosedException) {
+        return Kind.CLOSED;
       }
     }
     return Kind.OUTAGE;

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * <p>That limit is shared by all origins, so it leaves out what a working destination refuses too:
  * an unfit transaction, a message in one of a broker's {@link DeniedTopics}, and an envelope, which
  * any member may publish.
+ *
+ * <p>A closed connection may be a mere outage, so it rejects only a message in a denied topic.
  */
 final class RejectionPolicy {
 
@@ -34,8 +36,8 @@ final class RejectionPolicy {
   /** The rejections that count, since the last transaction that was written. */
   private int rejections;
 
-  /** The transaction that only the limit has just kept from its rejection. */
-  private Optional<Delivery> atLimit = Optional.empty();
+  /** The transaction that has just been kept only because the destination may be broken. */
+  private Optional<Delivery> inDoubt = Optional.empty();
 
   /**
    * @param maxAttempts the number of refusals after which a transaction is rejected; empty for
@@ -63,10 +65,10 @@ final class RejectionPolicy {
     if (refusals < maxAttempts.getAsInt()) {
       return false;
     }
-    if (rejections < maxRejections || refused.isEnvelope()) {
+    if (kind == Kind.REFUSED && (rejections < maxRejections || refused.isEnvelope())) {
       return true;
     }
-    atLimit = Optional.of(refused);
+    inDoubt = Optional.of(refused);
     return false;
   }
 
@@ -91,21 +93,21 @@ final class RejectionPolicy {
   }
 
   /**
-   * Returns whether the destination proves to work, although the last refusal has met the limit.
+   * Returns whether the destination proves to work, after the last refusal has left that in doubt.
    * The sink must be closed.
    *
    * @param isDue whether the sink will write a later delivery
    */
   boolean clearsDestination(Predicate<Delivery> isDue) throws InterruptedException {
-    if (atLimit.isEmpty()) {
+    if (inDoubt.isEmpty()) {
       return false;
     }
-    Delivery refused = atLimit.get();
-    atLimit = Optional.empty();
+    Delivery refused = inDoubt.get();
+    inDoubt = Optional.empty();
     if (deniedTopics.isPresent() && deniedTopics.get().acceptsLater(refused, isDue)) {
       return true;
     }
-    if (refusals == maxAttempts.orElseThrow()) {
+    if (rejections == maxRejections && refusals == maxAttempts.orElseThrow()) {
       LOG.error(
           "rejected {} transactions in a row, so the destination may be broken; {} is"
               + " retried instead. Check the destination and its credentials. If the transactions"

@@ -226,7 +226,11 @@ final class BrokerConnection {
 
   private void refuse(int reason) {
     broker.refusals.add(reason);
-    disconnect(reason);
+    if (limits.explainsRefusals) {
+      disconnect(reason);
+    } else {
+      end();
+    }
   }
 
   boolean isOf(String id) {

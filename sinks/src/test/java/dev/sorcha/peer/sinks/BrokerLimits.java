@@ -18,6 +18,7 @@ final class BrokerLimits {
   int queue = 1_000_000;
   int grantedQos = 1;
   boolean hasSubscriptionIds = true;
+  boolean explainsRefusals = true;
   Predicate<String> isDenied = _ -> false;
   UnaryOperator<String> renaming = UnaryOperator.identity();
 
@@ -55,6 +56,12 @@ final class BrokerLimits {
   /** Answers a message in such a topic with DISCONNECT 0x87. */
   BrokerLimits denying(Predicate<String> topics) {
     isDenied = topics;
+    return this;
+  }
+
+  /** Refuses by closing the connection without a DISCONNECT, as RabbitMQ does. */
+  BrokerLimits silently() {
+    explainsRefusals = false;
     return this;
   }
 

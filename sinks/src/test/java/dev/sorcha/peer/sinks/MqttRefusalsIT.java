@@ -192,6 +192,34 @@ final class MqttRefusalsIT {
   }
 
   @Test
+  void closedConnectionRefusesAMessageOnceTheBrokerHasAcceptedALaterOne() throws Exception {
+    publish("a", "1");
+    publish("secret", "denied");
+    publish("a", "2");
+    limits.denying("out/secret"::equals).silently();
+    Program bridge = start("max-attempts: 2");
+
+    awaitEnd(bridge, 1);
+
+    assertThat(received()).containsExactly("1", "2", "end");
+  }
+
+  @Test
+  void brokerThatClosesTheConnectionAtEveryMessageMakesTheBridgeRejectNothing() throws Exception {
+    AtomicBoolean isBroken = new AtomicBoolean(true);
+    IntStream.range(0, 3).forEach(i -> publish("a/" + i, "" + i));
+    limits.denying(_ -> isBroken.get()).silently();
+    Program bridge = start("max-attempts: 1");
+    await().atMost(PATIENCE).until(() -> broker.refusals().size() > 6);
+
+    isBroken.set(false);
+    await().atMost(PATIENCE).until(() -> received().contains("2"));
+    awaitEnd(bridge, 0);
+
+    assertThat(received()).containsExactly("0", "1", "2", "end");
+  }
+
+  @Test
   void bridgeThatMayNotRejectSkipsNothing() throws Exception {
     publish("a", "first");
     publish("a", "x".repeat(5_000));
