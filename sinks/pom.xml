@@ -72,12 +72,11 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-base</artifactId>
     </dependency>
-    <!-- For the keys of NATS accounts. -->
+    <!-- For the keys of NATS accounts, and the older forms of the bridge's private key. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
       <version>${version.bouncycastle}</version>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

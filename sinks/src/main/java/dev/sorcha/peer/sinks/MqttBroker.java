@@ -2,6 +2,7 @@ package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
@@ -12,6 +13,7 @@ import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5ConnectBuilder;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
 import io.reactivex.schedulers.Schedulers;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +32,7 @@ record MqttBroker(
     int port,
     boolean isTls,
     Optional<TrustManagerFactory> authorities,
+    Optional<ClientCertificate> certificate,
     Optional<String> username,
     Optional<String> password) {
 
@@ -56,7 +59,12 @@ record MqttBroker(
             .applicationScheduler(Schedulers.from(Runnable::run))
             .applyExecutorConfig();
     if (isTls) {
-      builder = builder.sslConfig().trustManagerFactory(authorities.orElse(null)).applySslConfig();
+      builder =
+          builder
+              .sslConfig()
+              .trustManagerFactory(authorities.orElse(null))
+              .keyManagerFactory(certificate.map(ClientCertificate::keys).orElse(null))
+              .applySslConfig();
     }
     if (username.isPresent()) {
       var login = Mqtt5SimpleAuth.builder().username(username.get());
@@ -74,8 +82,22 @@ record MqttBroker(
     try {
       return client.connect(request.keepAlive(KEEP_ALIVE_SECONDS).build()).get();
     } catch (ExecutionException failed) {
-      throw new IOException("cannot connect to " + this + ": " + reason(failed));
+      throw new IOException("cannot connect to " + this + ": " + reason(failed) + hint(failed));
     }
+  }
+
+  /** A broker that refuses a certificate may only close the connection. */
+  private String hint(ExecutionException failed) {
+    Optional<String> invalidity = certificate.flatMap(it -> it.invalidityAt(Instant.now()));
+    if (invalidity.isPresent()) {
+      return " (" + invalidity.get() + ")";
+    }
+    if (!isTls || !(failed.getCause() instanceof ConnectionClosedException)) {
+      return "";
+    }
+    return certificate.isPresent()
+        ? " (check that the broker accepts mqtt.certificate)"
+        : " (if the broker requires a client certificate, set mqtt.certificate)";
   }
 
   /** Sends what is queued and ends the connection, if it is still open. */

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Section of the MQTT bridge, which has one direction or both.
  *
  * @param ca file with the certificates that may sign the broker's; null for those of the runtime
+ * @param certificate file with the bridge's {@link ClientCertificate}; null for none
+ * @param key file with its private key; null if that is in the same file
  * @param fromBroker the routes into the node
  * @param metrics the address at which {@link MqttMetrics} serves their counts; null for none
  * @param toBroker the {@link MqttTemplate} for the messages of the node
@@ -33,6 +35,8 @@ record MqttSettings(
     @Nullable String username,
     @Nullable String password,
     @Nullable Path ca,
+    @Nullable Path certificate,
+    @Nullable Path key,
     @Nullable List<@Nullable Route> fromBroker,
     @Nullable String metrics,
     @Nullable String toBroker)
@@ -86,17 +90,17 @@ record MqttSettings(
     List<MqttImporter> importers = new ArrayList<>();
     Set<String> topics = new HashSet<>();
     for (Route each : routes) {
-      String key = "mqtt.from-broker." + importers.size();
-      Route route = require(each, key, "filters and a topic");
-      String topic = topic(route, key + ".topic", peer);
+      String path = "mqtt.from-broker." + importers.size();
+      Route route = require(each, path, "filters and a topic");
+      String topic = topic(route, path + ".topic", peer);
       if (!topics.add(topic)) {
-        throw new ConfigException(key + ".topic", "has two routes (list its filters in one)");
+        throw new ConfigException(path + ".topic", "has two routes (list its filters in one)");
       }
-      List<MqttTopicFilter> filters = filters(route, key + ".filters");
+      List<MqttTopicFilter> filters = filters(route, path + ".filters");
       Duration linger =
           route.linger() == null
               ? Duration.ZERO
-              : Settings.duration(route.linger(), key + ".linger", "0s", "1h");
+              : Settings.duration(route.linger(), path + ".linger", "0s", "1h");
       String clientId = clientId(subscriber) + ":" + topic;
       importers.add(
           new MqttImporter(
@@ -139,18 +143,32 @@ record MqttSettings(
     return filters;
   }
 
-  private MqttBroker broker() throws ConfigException {
+  MqttBroker broker() throws ConfigException {
     String expected = "mqtt://HOST[:PORT] or mqtts://HOST[:PORT], without a user";
     URI address = require(url, "mqtt.url", expected);
+    // URI finds no host in a name with an underscore, such as that of a service in a Docker stack.
+    URI parsed = URI.create(address.toString().replace('_', 'x'));
     if (!address.toString().matches("(?i)mqtts?://[^/@?#]+/?")
-        || address.getHost() == null
-        || address.getPort() == 0
-        || address.getPort() > 65_535) {
+        || parsed.getHost() == null
+        || parsed.getPort() == 0
+        || parsed.getPort() > 65_535) {
       throw invalid("mqtt.url", expected);
     }
+    String host = address.getRawAuthority().substring(0, parsed.getHost().length());
     boolean isTls = "mqtts".equalsIgnoreCase(address.getScheme());
-    if (ca != null && !isTls) {
-      throw new ConfigException("mqtt.ca", "needs a URL with mqtts://, because mqtt:// has no TLS");
+    if (isTls && host.contains("_")) {
+      throw new ConfigException(
+          "mqtt.url",
+          "Java cannot verify a certificate for a host name with an underscore (expected: another"
+              + " name or an IP address that the broker's certificate has)");
+    }
+    if (!isTls && (ca != null || certificate != null)) {
+      throw new ConfigException(
+          ca != null ? "mqtt.ca" : "mqtt.certificate",
+          "needs a URL with mqtts://, because mqtt:// has no TLS");
+    }
+    if (key != null && certificate == null) {
+      throw new ConfigException("mqtt.key", "needs 'certificate'");
     }
     if (password != null && username == null) {
       throw new ConfigException("mqtt.password", "needs 'username'");
@@ -163,10 +181,13 @@ record MqttSettings(
     }
     int defaultPort = isTls ? TLS_PORT : PLAIN_PORT;
     return new MqttBroker(
-        address.getHost().replaceAll("[\\[\\]]", ""),
-        address.getPort() < 0 ? defaultPort : address.getPort(),
+        host.replaceAll("[\\[\\]]", ""),
+        parsed.getPort() < 0 ? defaultPort : parsed.getPort(),
         isTls,
         authorities,
+        certificate == null
+            ? Optional.empty()
+            : Optional.of(ClientCertificate.read(certificate, Optional.ofNullable(key))),
         Optional.ofNullable(username),
         Optional.ofNullable(password));
   }

@@ -32,6 +32,10 @@ final class Program implements AutoCloseable {
   /** Starts a Java program of the class path. */
   static Program java(Path log, String mainClass, String... arguments) throws IOException {
     Command jvm = Command.smallJvm("-Xmx256m", "-cp", Command.CLASS_PATH);
+    if (mainClass.equals(Main.class.getName())) {
+      // The shipped program has the JDK's TLS, but this class path also has the node's BoringSSL.
+      jvm.arguments("-Dio.netty.handler.ssl.noOpenSsl=true");
+    }
     // In a run that measures coverage, the program's lines count too.
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> option.startsWith("-javaagent:") && option.contains("jacoco"))

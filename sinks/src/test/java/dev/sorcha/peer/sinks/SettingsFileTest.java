@@ -1,5 +1,6 @@
 package dev.sorcha.peer.sinks;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -209,6 +210,11 @@ final class SettingsFileTest {
         "url: mqtt://u:hunter2@b~  to-broker: a~topics: a | 4: mqtt.url: not valid",
         "url: mqtt://b~  ca: a.pem~  to-broker: a~topics: a | 5: mqtt.ca: needs a URL with mqtts",
         "url: mqtts://b~  ca: a.pem~  to-broker: a~topics: a | 5: mqtt.ca: cannot be read",
+        "url: mqtt://b~  certificate: a~  to-broker: a~topics: a | 5: mqtt.certificate: needs a"
+            + " URL",
+        "url: mqtts://b~  key: a~  to-broker: a~topics: a | 5: mqtt.key: needs 'certificate'",
+        "url: mqtts://a_b~  to-broker: a~topics: a | 4: mqtt.url: Java cannot verify",
+        "url: mqtt://a_b:70000~  to-broker: a~topics: a | 4: mqtt.url: not valid",
         "url: mqtt://b~  password: hunter2~  to-broker: a~topics: a | 5: mqtt.password: needs",
         "url: mqtt://b~  from-broker:~  - | 5: mqtt.from-broker.0: missing",
         "url: mqtt://b~  from-broker:~  - {filter: a} | 6: mqtt.from-broker.0.filter: unknown key",
@@ -226,6 +232,17 @@ final class SettingsFileTest {
     assertThat(mistake("subscriber: a~data-dir: a~mqtt:~  " + lines))
         .contains("sink.yaml:" + message)
         .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mqtt://site_broker, site_broker:1883",
+    "mqtt://_a.b_:1884/, _a.b_:1884",
+    "mqtts://[::1], ::1:8883"
+  })
+  void brokersHostMayHaveUnderscores(String url, String address) throws Exception {
+    assertThat(requireNonNull(read("mqtt: {url: '" + url + "'}").mqtt()).broker())
+        .hasToString("the broker at " + address);
   }
 
   @Test
