@@ -171,6 +171,7 @@ run_long_class() {
   local seed=${2:-$((RANDOM * 30000 + RANDOM))}
   local options=("-Dseed=$seed")
   need_system_tools
+  [ "$1" != RabbitMqBridgeIT ] || need_from_conda rabbitmq-server
   echo "verify: to repeat this run: ./verify --part $1 --seed $seed"
   # Ten thousand simulated nodes with their tables take 9 GB.
   [ -z "$(find sim/src/test -name "$1.java")" ] || options+=(-Xmx11g -XX:-UseSerialGC -XX:+UseParallelGC)

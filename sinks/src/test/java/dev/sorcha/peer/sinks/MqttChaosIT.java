@@ -104,7 +104,7 @@ final class MqttChaosIT {
       if (fault == Fault.LINE) {
         line.cut();
         send(aboard, share);
-        await().atMost(Mosquitto.TIMEOUT).until(line::hasRefusedADial);
+        await().atMost(InstalledBroker.TIMEOUT).until(line::hasRefusedADial);
         assertThat(arrivals.output().contains(expected.getLast())).as("bypassed").isFalse();
         line.repair();
       } else {
@@ -163,7 +163,7 @@ final class MqttChaosIT {
     arguments.add("--data-dir=" + root.resolve("hub"));
     Path log = root.resolve(words[1] + ".log");
     Program command = keep(Program.java(log, NODE, arguments.toArray(String[]::new)));
-    await().atMost(Mosquitto.TIMEOUT).until(() -> !command.isAlive());
+    await().atMost(InstalledBroker.TIMEOUT).until(() -> !command.isAlive());
     assertThat(command.exitCode()).as(command.output()).isZero();
     return command.output();
   }
