@@ -110,8 +110,8 @@ final class LateRepairTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void indexThatPassedItBeforeARestartReadsItAfterTheRepair(boolean stopsAtTheRepair) {
+  @ValueSource(strings = {"runs on", "stops", "is killed"})
+  void indexThatPassedItBeforeARestartReadsItAfterTheRepair(String atTheRepair) {
     Transcript transcript =
         Script.runWithTopics(
             Scenario.small(true, 0),
@@ -128,12 +128,16 @@ final class LateRepairTest {
               script.pass(Script.EXCHANGE);
               script.restart(node);
               script.lifetime.world.start(origin);
-              if (stopsAtTheRepair) {
+              if (!atTheRepair.equals("runs on")) {
                 var store = node.running().orElseThrow().store;
                 for (int i = 0; i < 6_000 && store.gaps().repairs() == 0; i++) {
                   script.pass(Duration.ofMillis(10));
                 }
-                script.restart(node);
+                if (atTheRepair.equals("is killed")) {
+                  crash(script, node, /* losesPower= */ false);
+                } else {
+                  script.restart(node);
+                }
               }
               script.pass(Script.EXCHANGE);
               script.publish(origin, 1);

@@ -22,7 +22,8 @@ public record IndexProgress(
     OptionalLong endNoticedAt,
     long rebuiltThrough,
     long importedThrough,
-    Uptime uptime) {
+    Uptime uptime,
+    RescanState rescan) {
 
   /** The stored form of an empty {@link #endNoticedAt}. */
   private static final long NO_END_NOTICE = -1;
@@ -30,7 +31,14 @@ public record IndexProgress(
   /** The progress of an empty index, which has to read all that the log has not pruned. */
   public static IndexProgress ofEmptyIndex(long prunedThrough, long knownSince, long endOfLog) {
     return new IndexProgress(
-        0, prunedThrough, knownSince, OptionalLong.empty(), endOfLog, 0, Uptime.ZERO);
+        0,
+        prunedThrough,
+        knownSince,
+        OptionalLong.empty(),
+        endOfLog,
+        0,
+        Uptime.ZERO,
+        RescanState.NONE);
   }
 
   /** Whether nothing has happened since an earlier progress except that the log was read on. */
@@ -44,7 +52,8 @@ public record IndexProgress(
                 endNoticedAt,
                 rebuiltThrough,
                 importedThrough,
-                uptime));
+                uptime,
+                rescan));
   }
 
   void write(IndexConnection on) throws SQLException {
@@ -60,9 +69,11 @@ public record IndexProgress(
             importedThrough,
             uptime.runningMillis(),
             uptime.upToDateMillis()));
+    rescan.write(on);
   }
 
   static Optional<IndexProgress> read(IndexConnection on) throws SQLException {
+    RescanState rescan = RescanState.read(on);
     return on.first("SELECT * FROM progress")
         .map(Row::checked)
         .map(row ->
@@ -75,6 +86,7 @@ public record IndexProgress(
                     : OptionalLong.of(row.number(3)),
                 row.number(4),
                 row.number(5),
-                new Uptime(row.number(6), row.number(7))));
+                new Uptime(row.number(6), row.number(7)),
+                rescan));
   }
 }

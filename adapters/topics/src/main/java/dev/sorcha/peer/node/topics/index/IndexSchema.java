@@ -4,7 +4,8 @@ import dev.sorcha.peer.node.store.sql.Schema;
 import java.util.List;
 
 /**
- * The tables of {@code topics.db}. {@link IndexInvariant} states what holds between them.
+ * The tables of {@code topics.db}. {@link IndexInvariant} states what holds between them. {@link
+ * RescanState} adds one more when it needs it.
  *
  * <p>A <em>listing</em> is a topic together with the trust in its publishers. The members' messages
  * in the topic {@code stock} have the listing {@code stock}, and those of strangers have {@code

@@ -7,13 +7,19 @@ import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.store.log.Horizon;
 import dev.sorcha.peer.node.topics.index.IndexProgress;
 import dev.sorcha.peer.node.topics.index.IndexWriter;
+import dev.sorcha.peer.node.topics.index.RescanState;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Turns each gap of the log into one notice for the readers of topics. */
 final class GapNotices {
   private static final long NONE = Long.MAX_VALUE;
+
+  /** The prime of the 64-bit FNV hash. */
+  private static final long DIGEST_FACTOR = 0x100000001b3L;
 
   interface RebuildListener {
     void onRebuilt(long notice, long prunedThrough);
@@ -46,31 +52,55 @@ final class GapNotices {
 
   private long repairs;
 
+  /** See {@link RescanState.PassedDamage}. */
+  private long damageDigest;
+
+  private boolean wasRepairedBeforeStart;
+
   GapNotices(TransactionStore store, IndexProgress saved) {
     this.store = store;
     this.scannedThrough = saved.gapsThrough();
     this.endNoticedAt = saved.endNoticedAt();
+    this.seeksEnvelopes = saved.rebuiltThrough() > 0 || !saved.rescan().followsRepair();
     // An earlier run may have passed damage that is still to be repaired.
-    store.gaps().all().stream()
-        .map(KnownGaps.Entry::gap)
+    damagedIn(store.gaps())
         .filter(gap -> gap.after() < saved.indexedThrough())
         .forEach(this::noteDamage);
-    this.seeksEnvelopes = saved.rebuiltThrough() > 0 || !isAtDamage(saved.indexedThrough());
+    // A repair may also have come with the start, or just before a crash.
+    saved
+        .rescan()
+        .passed()
+        .filter(it -> it.digest() != digestOf(store.gaps()))
+        .ifPresent(it -> {
+          damagedFrom = Math.min(damagedFrom, it.from());
+          damageDigest = it.digest();
+          wasRepairedBeforeStart = true;
+        });
   }
 
-  /** A second scan that has stopped there follows a repair, and so has had all intact envelopes. */
-  private boolean isAtDamage(long cursor) {
-    return store.gaps().all().stream()
+  private static Stream<Gap> damagedIn(KnownGaps gaps) {
+    return gaps.all().stream()
         .map(KnownGaps.Entry::gap)
-        .anyMatch(
-            it -> it.cause() == Gap.Cause.DAMAGED && it.after() <= cursor && cursor < it.through());
+        .filter(gap -> gap.cause() == Gap.Cause.DAMAGED);
+  }
+
+  private static long digestOf(KnownGaps gaps) {
+    return damagedIn(gaps)
+        .flatMapToLong(gap -> LongStream.of(gap.after(), gap.through()))
+        .reduce(0, (digest, sequence) -> digest * DIGEST_FACTOR + sequence);
   }
 
   private void noteDamage(Gap gap) {
     if (gap.cause() == Gap.Cause.DAMAGED && damagedFrom == NONE) {
+      KnownGaps gaps = store.gaps();
       damagedFrom = gap.after() + 1;
-      repairs = store.gaps().repairs();
+      repairs = gaps.repairs();
+      damageDigest = digestOf(gaps);
     }
+  }
+
+  private boolean hasUnreadRepair(KnownGaps gaps) {
+    return wasRepairedBeforeStart || gaps.repairs() != repairs;
   }
 
   /** The scan passes a gap. A second scan reports only what may have taken an envelope. */
@@ -148,12 +178,24 @@ final class GapNotices {
 
   /** Returns the first sequence that has to be read again, if damage has been repaired. */
   OptionalLong takeRepaired() {
-    if (damagedFrom == NONE || store.gaps().repairs() == repairs) {
+    if (damagedFrom == NONE || !hasUnreadRepair(store.gaps())) {
       return OptionalLong.empty();
     }
     long from = damagedFrom;
     damagedFrom = NONE;
+    wasRepairedBeforeStart = false;
     return OptionalLong.of(from);
+  }
+
+  /** What the next start must know while the scan is at this sequence. */
+  RescanState rescanState(long cursor) {
+    Optional<RescanState.PassedDamage> passed = Optional.empty();
+    if (damagedFrom != NONE) {
+      KnownGaps gaps = store.gaps();
+      damageDigest = hasUnreadRepair(gaps) ? damageDigest : digestOf(gaps);
+      passed = Optional.of(new RescanState.PassedDamage(damagedFrom, damageDigest));
+    }
+    return new RescanState(passed, cursor < scannedThrough && !seeksEnvelopes);
   }
 
   /** The sequence after which a repair may yet give the index an envelope that the scan passed. */
@@ -164,12 +206,11 @@ final class GapNotices {
     KnownGaps gaps = store.gaps();
     Horizon.Marks marks = store.pruningMarks();
     long pruned = Math.min(marks.own(), marks.peers());
-    if (damagedFrom > pruned || gaps.repairs() != repairs) {
+    if (damagedFrom > pruned || hasUnreadRepair(gaps)) {
       return damagedFrom - 1;
     }
-    return gaps.all().stream()
-        .map(KnownGaps.Entry::gap)
-        .filter(gap -> gap.cause() == Gap.Cause.DAMAGED && gap.through() > pruned)
+    return damagedIn(gaps)
+        .filter(gap -> gap.through() > pruned)
         .mapToLong(Gap::after)
         .min()
         .orElse(NONE);

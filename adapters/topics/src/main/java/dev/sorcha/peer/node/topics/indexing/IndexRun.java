@@ -315,7 +315,8 @@ public final class IndexRun {
         notices.endNoticedAt(),
         judge.rebuiltThrough(),
         judge.importedThrough(),
-        judge.now());
+        judge.now(),
+        notices.rescanState(scanner.cursor()));
   }
 
   /** Whether the index has all that the log had at the start. */

@@ -60,7 +60,8 @@ final class PostingsTest {
       change(random);
     }
     var progress =
-        new IndexProgress(it.sequence, 0, 0, OptionalLong.empty(), 0, 0, new Uptime(0, 0));
+        new IndexProgress(
+            it.sequence, 0, 0, OptionalLong.empty(), 0, 0, new Uptime(0, 0), RescanState.NONE);
     it.file.commit(progress);
     it.file.write(on ->
         on.execute(
