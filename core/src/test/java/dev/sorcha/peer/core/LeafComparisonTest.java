@@ -483,7 +483,8 @@ final class LeafComparisonTest {
             targets.stream()
                 .map(it -> new Comparison.Lack(it.end(), delivered, true, notBefore))
                 .toList(),
-            Duration.ZERO)
+            Duration.ZERO,
+            /* hasDamage= */ true)
         : new Comparison.AskEnds("", 0);
   }
 

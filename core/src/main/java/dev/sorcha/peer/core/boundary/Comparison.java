@@ -91,8 +91,10 @@ public final class Comparison {
    *
    * @param indexAge how far back the index knows what the hub has had; negative if the clock has
    *     been set back to before that
+   * @param hasDamage whether the log has damaged records, which may be what the index lacks
    */
-  public record Lacks(PeerId origin, List<Lack> lacks, Duration indexAge) implements Result {
+  public record Lacks(PeerId origin, List<Lack> lacks, Duration indexAge, boolean hasDamage)
+      implements Result {
     public Lacks {
       lacks = List.copyOf(lacks);
     }

@@ -205,7 +205,7 @@ final class LeafComparison {
           offer.envelopes().stream()
               .filter(it -> !isPriorityPass || it.sizeBytes() <= PriorityTopics.MAX_ENVELOPE_BYTES)
               .toList();
-      awaited.addAll(hub.fetch(leaf, wanted, now, out));
+      awaited.addAll(hub.fetch(leaf, wanted, lacks.orElseThrow().hasDamage(), now, out));
       known = awaited.stream().filter(hub::isStored).toList();
     } else {
       step = Step.FAILED;

@@ -44,8 +44,13 @@ public final class LeafComparisons {
     /** Whether bodies that a leaf announced a while ago are still on their way. */
     boolean awaitsBodiesOf(PeerId leaf, Instant now);
 
-    /** Requests envelopes through {@link LeafIntake}, and returns those that it may take. */
-    List<TxId> fetch(PeerId leaf, List<Announcement> envelopes, Instant now, Effects out);
+    /**
+     * Requests envelopes through {@link LeafIntake}, and returns those that it may take.
+     *
+     * @param hasDamage whether a known envelope may be damaged; otherwise it is stored or pruned
+     */
+    List<TxId> fetch(
+        PeerId leaf, List<Announcement> envelopes, boolean hasDamage, Instant now, Effects out);
 
     /** How far back the log recognises IDs; empty if it has forgotten none, or cannot tell. */
     Optional<Duration> memoryAge(Instant now);

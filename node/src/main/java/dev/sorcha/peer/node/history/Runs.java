@@ -107,17 +107,20 @@ record Runs(List<Run> all) {
   SlowPeriods slowPeriods() {
     ClockJumps jumps = ClockJumps.find(Duration.ZERO, starts());
     List<SlowPeriods.Period> periods = new ArrayList<>();
-    for (int i = 1; i < all.size(); i++) {
+    // Only a row whose own clock was right tells when the slow ones before it had ended.
+    long endedBy = all.isEmpty() ? 0 : all.getLast().startedAt().toEpochMilli();
+    for (int i = all.size() - 1; i > 0; i--) {
       Run before = all.get(i - 1);
       Run next = all.get(i);
       boolean isStep = next.id() == before.id();
       Duration lag = isStep ? next.pause() : jumps.correctionAt(next.position());
+      long from = before.startedAt().toEpochMilli();
       if (isStep || (lag.isPositive() && before.position() < next.position())) {
-        periods.add(
-            new SlowPeriods.Period(
-                before.startedAt().toEpochMilli(),
-                next.startedAt().minus(Times.shorter(lag, next.pause())).toEpochMilli(),
-                lag.toMillis()));
+        long until = next.startedAt().minus(Times.shorter(lag, next.pause())).toEpochMilli();
+        endedBy = Math.max(endedBy, until + lag.toMillis());
+        periods.addFirst(new SlowPeriods.Period(from, until, lag.toMillis(), endedBy));
+      } else if (!lag.isPositive()) {
+        endedBy = from;
       }
     }
     return new SlowPeriods(periods);

@@ -133,6 +133,36 @@ final class StreamComparisonTest {
     assertThat(ends("").ends()).isEmpty();
   }
 
+  @Test
+  void findingEndsWhenTheSuppliedMessageTurnsOutToFollowPrunedOnes() throws Exception {
+    hub.arrive("1:1");
+    hub.pruneThrough(1);
+    leaf.arrive("1:1");
+    hub.stop();
+    Database.delete(hub.folder.resolve(FileNames.TOPICS));
+    hub.start();
+    connect(hub);
+    long now = System.currentTimeMillis();
+    var second =
+        new EnvelopeHeader(
+            "stock",
+            1,
+            2,
+            0,
+            0,
+            now + 1_000,
+            hub.store.firstKnown().orElseThrow().receivedAt().toEpochMilli());
+    leaf.arrive(IndexedNode.MILL, second);
+    assertThat(offered(0)).containsExactly("1:1", "1:2");
+
+    hub.arrive(IndexedNode.MILL, second);
+    hub.resultOf(hub.topics.release(IndexedNode.ALL, Optional.empty()));
+    hub.pass(2);
+
+    assertThat(hub.delivered()).endsWith("1:2 began earlier");
+    assertThat(hub.topics.facts().unrecovered()).isEmpty();
+  }
+
   /** The hub remembers one day. The clocks are in days after the date of the envelope. */
   @ParameterizedTest
   @CsvSource({"0, 0, 1:2", "2, 2, ''", "0, 9, 1:2", "9, 0, 1:2"})
@@ -152,8 +182,10 @@ final class StreamComparisonTest {
     hub.arrive("1:1");
     leaf.arrive("1:1 1:2");
     Duration lag = DAY.multipliedBy(9);
-    var period = new SlowPeriods.Period(leaf.born, System.currentTimeMillis(), lag.toMillis());
     Instant corrected = Instant.now().plus(lag);
+    var period =
+        new SlowPeriods.Period(
+            leaf.born, System.currentTimeMillis(), lag.toMillis(), corrected.toEpochMilli());
     leaf.wallMillis = corrected.toEpochMilli();
     limit = Optional.of(new Comparison.AgeLimit(DAY, corrected));
     assertThat(offered(0)).isEmpty();

@@ -143,7 +143,8 @@ public final class LeafRecovery implements LeafComparisons.Hub {
 
   /** Gossip never hears of an oversized envelope, because it would report a gap to all readers. */
   @Override
-  public List<TxId> fetch(PeerId leaf, List<Announcement> envelopes, Instant now, Effects out) {
+  public List<TxId> fetch(
+      PeerId leaf, List<Announcement> envelopes, boolean hasDamage, Instant now, Effects out) {
     int maxBytes = LeafIntake.maxBytes(config.gossip().maxTransactionBytes());
     List<Announcement> taken = envelopes.stream().filter(it -> it.sizeBytes() <= maxBytes).toList();
     List<TxId> ids = taken.stream().map(Announcement::id).toList();
@@ -154,8 +155,8 @@ public final class LeafRecovery implements LeafComparisons.Hub {
       }
     }
     for (Announcement what : taken) {
-      // A known record may be damaged. A request for custody makes gossip check its bytes.
-      boolean wantsCustody = gossip.holdings().isSeen(what.id());
+      // A request for custody makes gossip fetch a known record again unless its bytes are intact.
+      boolean wantsCustody = hasDamage && gossip.holdings().isSeen(what.id());
       gossip.onAnnounce(leaf, List.of(what), wantsCustody, now, out);
     }
     return ids;

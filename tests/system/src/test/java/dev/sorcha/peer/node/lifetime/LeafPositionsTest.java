@@ -236,6 +236,27 @@ final class LeafPositionsTest {
     });
   }
 
+  /** The start shows that the clock was behind, but not how long the hub had been silent before. */
+  @Test
+  void whatASlowClockHasPrunedIsAGapAlsoIfOnlyTheNextStartCorrectsIt() {
+    live((script, hub, shop) -> {
+      script.publish(hub, 1);
+      script.pass(Script.EXCHANGE);
+      script.stop(shop);
+      script.skip(Duration.ofMinutes(20));
+      receive(script, shop, "stock,orders");
+      script.bootWithClock(hub, DAY.multipliedBy(-20));
+      script.publish(hub, "orders", 0);
+      script.submit(hub, 600);
+      assertThat(hub.holds(script.envelopes().getLast().id())).isFalse();
+      script.bootWithClock(hub, Duration.ZERO);
+      script.restart(shop);
+      script.pass(Script.EVICTION);
+
+      expect(script, shop, 1, "0");
+    });
+  }
+
   /** The index learns of pruning up to a second after the log. */
   @Test
   void whatWasPrunedJustBeforeTheGrantIsNoGap() {

@@ -102,6 +102,37 @@ final class LeafRecoveryTest {
     });
   }
 
+  @Test
+  void hubWithANewIndexDoesNotFetchTheSalesThatItHasPrunedAndStillKnows() {
+    Transcript life =
+        Script.runWithTopics(
+            Scenario.small(true, 0, 10_000),
+            Messaging.Bug.NONE,
+            script -> {
+              Node hub = script.start();
+              Node other = script.start();
+              Node shop = script.startLeaf(hub);
+              script.submit(hub, 1);
+              script.publish(shop, 1);
+              Tracked first = script.envelopes().getLast();
+              script.pass(Script.EXCHANGE);
+              for (int i = 0; i < 400 && hub.holds(first.id()); i++) {
+                script.publish(other, "orders", 7_000);
+              }
+              assertThat(hub.holds(first.id())).as("the first sale is stored").isFalse();
+              script.publish(shop, 1);
+              script.pass(Script.EXCHANGE);
+
+              script.restartWithoutIndex(hub);
+              script.pass(Duration.ofMinutes(1));
+
+              assertThat(shop.holds(first.id())).isTrue();
+              assertThat(script.lifetime.world.holdings.copies(hub, first)).hasSize(1);
+              assertThat(unrecovered(hub)).isEmpty();
+            });
+    assertThat(life.broken()).as(life::toString).isEmpty();
+  }
+
   /** The import leaves the log with a sale whose successor the hub has had and forgotten. */
   @Test
   void hubWithANewIndexDoesNotFetchASaleThatItHasForgotten() {

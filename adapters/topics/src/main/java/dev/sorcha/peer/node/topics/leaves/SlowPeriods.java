@@ -17,9 +17,10 @@ public record SlowPeriods(List<Period> all) {
    *
    * @param from its beginning by the slow clock
    * @param until its end by that clock
-   * @param lag how far the clock was behind
+   * @param lag how far the clock was behind at least
+   * @param endedBy the latest time at which it can have ended
    */
-  public record Period(long from, long until, long lag) {}
+  public record Period(long from, long until, long lag, long endedBy) {}
 
   public SlowPeriods {
     all = List.copyOf(all);
@@ -37,8 +38,8 @@ public record SlowPeriods(List<Period> all) {
   }
 
   /**
-   * When an item arrived. A row of pruned envelopes has only the latest of their dates, so it may
-   * also stand for any earlier date of a slow period.
+   * When an item arrived. What is pruned counts as young as it can be, because nothing else would
+   * show its loss. Its row has only the latest date, and so may stand for all of a slow period.
    */
   long timeOf(LeafRows.Item item) {
     long date = item.time();
@@ -47,15 +48,15 @@ public record SlowPeriods(List<Period> all) {
     }
     return all.stream()
         .filter(it -> it.from() <= date)
-        .mapToLong(it -> Math.min(date, it.until()) + it.lag())
+        .mapToLong(Period::endedBy)
         .reduce(date, Math::max);
   }
 
-  /** The earliest date that is corrected to a time or to a later one. */
+  /** No item with an earlier date than this counts as arriving at a time or later. */
   long earliestDateFrom(long time) {
     return all.stream()
-        .filter(it -> it.until() + it.lag() >= time)
-        .mapToLong(it -> Math.max(it.from(), time - it.lag()))
+        .filter(it -> it.endedBy() >= time)
+        .mapToLong(Period::from)
         .reduce(time, Math::min);
   }
 }

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.LeafRows;
@@ -103,6 +104,8 @@ public final class StreamComparison {
       }
     }
     Duration indexAge = Duration.ofMillis(context.wallClock().millis() - knownSince);
-    return new Comparison.Lacks(origin.id(), lacks, indexAge);
+    boolean hasDamage =
+        context.store().gaps().all().stream().anyMatch(it -> it.gap().cause() == Gap.Cause.DAMAGED);
+    return new Comparison.Lacks(origin.id(), lacks, indexAge, hasDamage);
   }
 }

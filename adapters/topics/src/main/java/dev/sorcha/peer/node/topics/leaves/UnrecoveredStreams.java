@@ -70,10 +70,7 @@ public final class UnrecoveredStreams {
       List<Shortfall> remaining = new ArrayList<>();
       for (Shortfall shortfall : found.getOrDefault(origin, List.of())) {
         if (streams.read(
-            shortfall.stream(),
-            it ->
-                RecoveryRule.lackOf(it, shortfall.target(), RecoveryRule.Memory.COMPLETE)
-                    .isPresent())) {
+            shortfall.stream(), it -> RecoveryRule.staysIncomplete(it, shortfall.target()))) {
           remaining.add(shortfall);
         }
       }

@@ -131,11 +131,20 @@ public final class OriginStream {
    * node. A range that begins above 1 follows numbers that were given up, and may be empty.
    */
   List<NumberRange> settled() {
+    return settled(beginning == Beginning.SETTLED);
+  }
+
+  /** The same once the origin has offered what precedes the first envelope. */
+  List<NumberRange> settledAfterOffer() {
+    return settled(beginning != Beginning.LOST);
+  }
+
+  private List<NumberRange> settled(boolean includesBeginning) {
     List<NumberRange> ranges = new ArrayList<>();
     epochs.entrySet().stream()
         .sorted(Comparator.comparingLong(it -> it.getValue().lastTime()))
         .forEach(it -> ranges.addAll(it.getValue().delivered(it.getKey())));
-    for (int i = 0; i < ranges.size() && beginning == Beginning.SETTLED; i++) {
+    for (int i = 0; i < ranges.size() && includesBeginning; i++) {
       NumberRange range = ranges.get(i);
       ranges.set(i, new NumberRange(range.epoch(), 1, range.last()));
       if (range.first() <= range.last()) {

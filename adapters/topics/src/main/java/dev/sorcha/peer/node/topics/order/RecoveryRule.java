@@ -18,7 +18,7 @@ public final class RecoveryRule {
    * @param hasForgottenIds whether it has had older ones
    */
   public record Memory(long streamsSince, long firstIdAt, boolean hasForgottenIds) {
-    public static final Memory COMPLETE = new Memory(0, 0, false);
+    private static final Memory COMPLETE = new Memory(0, 0, false);
 
     /** It would recognise every envelope that it has got since then. */
     long idsSince() {
@@ -49,6 +49,11 @@ public final class RecoveryRule {
   /** Compares a hub's stream with the leaf's end. */
   public static Optional<Comparison.Lack> lackOf(
       OriginStream stream, Comparison.Target target, Memory memory) {
+    return lackOf(stream, stream.settled(), target, memory);
+  }
+
+  private static Optional<Comparison.Lack> lackOf(
+      OriginStream stream, List<NumberRange> settled, Comparison.Target target, Memory memory) {
     Comparison.End end = target.end();
     if (stream.isEmpty()) {
       return lackOfUnknown(end, target.passedByMembers(), memory);
@@ -60,7 +65,7 @@ public final class RecoveryRule {
     }
     // Newer messages must not change the result, because the hub waits until it stays the same.
     List<Comparison.Range> unwanted = new ArrayList<>();
-    for (NumberRange range : stream.settled()) {
+    for (NumberRange range : settled) {
       long limit = range.epoch() == end.epoch() ? end.number() : Long.MAX_VALUE;
       if (range.first() <= limit) {
         unwanted.add(
@@ -79,6 +84,11 @@ public final class RecoveryRule {
           case LOST -> new Comparison.Lack(end, unwanted, true, memory.streamsSince());
           case UNCONFIRMED -> new Comparison.Lack(end, unwanted, true, memory.firstIdAt());
         });
+  }
+
+  /** Whether a stream is incomplete although its leaf has supplied what it can. */
+  public static boolean staysIncomplete(OriginStream stream, Comparison.Target target) {
+    return lackOf(stream, stream.settledAfterOffer(), target, Memory.COMPLETE).isPresent();
   }
 
   /**
