@@ -169,6 +169,29 @@ def test_a_log_handler_that_publishes_does_not_hide_lost_messages(programs: Prog
     assert "1 messages in orders may be unpublished" in errors
 
 
+def test_a_stopped_queue_listener_does_not_hide_lost_messages(programs: Programs) -> None:
+    _, errors = programs.run("""
+        import logging.handlers, queue
+        logging.basicConfig(handlers=[logging.handlers.QueueHandler(queue.SimpleQueue())])
+        Peer("nowhere").topic("orders").send("a")
+        """)
+    assert "1 messages in orders may be unpublished" in errors
+
+
+def test_ctrl_c_at_the_end_does_not_keep_another_peer_from_sending(programs: Programs) -> None:
+    _, errors = programs.run("""
+        def interrupt(_):
+            signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
+            threading.Event().wait()
+
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+        Peer(NODE).topic(TOPIC, linger=3600).send("first").add_done_callback(interrupt)
+        Peer(NODE).topic(TOPIC, linger=3600).send("second")
+        """)
+    assert "KeyboardInterrupt" in errors
+    assert programs.stored() == ["first", "second"]
+
+
 def test_a_signal_handler_can_publish_while_its_thread_sends(programs: Programs) -> None:
     assert programs.run("""
         import sorcha_peer

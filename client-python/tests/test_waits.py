@@ -4,7 +4,7 @@ import asyncio
 import logging
 import threading
 from collections.abc import Iterator
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -84,6 +84,45 @@ def test_the_death_of_the_clients_thread_reaches_its_callers(programs: Programs)
         """)
     assert output.count("MemoryError(): create a new Peer") == 3
     assert "1 messages may be unpublished" in errors
+
+
+def test_ctrl_c_at_any_point_of_a_call_does_not_block_the_clients_thread(programs: Programs) -> None:
+    programs.run("""
+        import itertools
+
+        def is_interrupted(call, point):
+            events = itertools.count()
+
+            def interrupt(frame, event, argument):
+                # Python runs a signal's handler when a function begins, and when a built-in one has returned.
+                if event in ("call", "c_return") and next(events) == point:
+                    raise KeyboardInterrupt
+
+            try:
+                sys.setprofile(interrupt)
+                call()
+                sys.setprofile(None)
+            except (KeyboardInterrupt, RuntimeError):  # An interrupted Condition.wait can raise the latter.
+                return True
+            return False
+
+        with Peer(NODE) as peer:
+            topic = peer.topic(TOPIC)
+            for call in (lambda: topic.send("a").add_done_callback(id), lambda: topic.publish("a"), peer.flush):
+                point = 0
+                while is_interrupted(call, point):
+                    point += 1
+                assert point > 10
+            topic.publish("last")
+        """)
+    assert programs.stored()[-1] == "last"
+
+
+def test_waiting_for_several_futures_ends_if_one_is_cancelled(peer: Peer, name: str) -> None:
+    futures = [peer.topic(name, linger=3600).send(text) for text in "ab"]
+    assert futures[0].cancel() and futures[0].cancel()
+    peer.flush()
+    assert not wait(futures, 0).not_done
 
 
 def test_closing_does_not_make_room_for_a_blocked_sender(fake: FakeNode) -> None:

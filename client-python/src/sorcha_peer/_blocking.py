@@ -19,7 +19,7 @@ from ._options import FailurePolicy, Shared, Wait, select
 from ._outgoing import Payload, prepare, to_bytes
 from ._readers import Reader, Source
 from ._subscription import Subscription
-from ._threads import ReceiptFuture, serve_handlers
+from ._threads import ReceiptFuture, SharedFuture, serve_handlers
 
 T = TypeVar("T")
 Item = TypeVar("Item", Message, Delivery)
@@ -165,7 +165,7 @@ class Topic:
         """
         engine = self._peer._engine()
         engine.loop.require_other_thread()
-        future: Future[Receipt] = Future()
+        future: Future[Receipt] = SharedFuture()
         message = prepare(self._settings.single_name, payload, headers, key, wait, 0, future)
         message.is_awaited = True
         engine.enqueue(message, future)

@@ -45,7 +45,7 @@ class Engine:
         return heir
 
     def enqueue(self, message: Outgoing, future: Future[Receipt]) -> bool:
-        """Returns whether there certainly is room for more."""
+        """Returns whether there certainly is room for more. The engine must come from `in_this_process`."""
         publisher = self.client.publisher
         if not message.is_awaited and not self._has_sent:
             self._has_sent = True
@@ -53,7 +53,7 @@ class Engine:
                 log.warning("%s, so the messages of send are lost unless you call flush", reason)
         self.loop.watch(future)
         has_room = publisher.memory.take(message)
-        self.loop.call(partial(publisher.add, message), may_share_wake_up=not message.is_awaited)
+        self.loop.call_unchecked(partial(publisher.add, message), may_share_wake_up=not message.is_awaited)
         return has_room
 
     def close(self, timeout: float | None) -> None:

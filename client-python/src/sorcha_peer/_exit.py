@@ -1,11 +1,16 @@
 """Runs the package's last work when a process ends, including a child of `multiprocessing`, which skips `atexit`."""
 
 import atexit
+import logging
 import multiprocessing
 import multiprocessing.util
 import os
 import threading
 from collections.abc import Callable
+from contextlib import ExitStack
+from logging.handlers import QueueHandler
+
+from ._api import log
 
 # Each has the ID of its process, because a fork copies this table.
 _duties: dict[Callable[[], object], int] = {}
@@ -31,9 +36,19 @@ def why_unguarded() -> str | None:
 def _run_duties() -> None:
     global _has_run
     _has_run = True
-    for duty in list(_duties):
-        if _duties.pop(duty, None) == os.getpid():
-            duty()
+    # The stack runs the other duties even if Ctrl-C interrupts one.
+    with ExitStack() as stack:
+        # A queue's listener has stopped by now, or may not get to the report of lost messages.
+        if logging.lastResort and any(isinstance(each, QueueHandler) for each in log.handlers + log.root.handlers):
+            log.addHandler(logging.lastResort)
+            stack.callback(log.removeHandler, logging.lastResort)
+        for duty in reversed(list(_duties)):
+            stack.callback(_run_duty, duty)
+
+
+def _run_duty(duty: Callable[[], object]) -> None:
+    if _duties.pop(duty, None) == os.getpid():
+        duty()
 
 
 def _working_threads() -> list[threading.Thread]:

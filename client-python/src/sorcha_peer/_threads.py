@@ -15,7 +15,8 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
 from functools import partial
-from typing import Any, Generic, TypeVar
+from operator import attrgetter
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ._api import log
 from ._errors import PeerError, closed, copy_of
@@ -30,6 +31,24 @@ _MAX_WAITING_RECORDS = 1024
 _LOG_SECONDS = 5
 
 
+class _Condition(threading.Condition):
+    """The standard one enters and exits in Python code, where Ctrl-C can leave it locked, which would stall the loop."""
+
+    if not TYPE_CHECKING:
+        __enter__ = property(attrgetter("_lock.__enter__"))
+        __exit__ = property(attrgetter("_lock.__exit__"))
+
+
+class SharedFuture(concurrent.futures.Future[T]):
+    """A future that the loop can complete even if Ctrl-C has interrupted a call of one of its methods."""
+
+    _condition: threading.Condition
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._condition.__class__ = _Condition  # Creating a second one would slow down `send`.
+
+
 class LoopThread:
     """An event loop in a thread of its own. When that thread ends for any reason, so does every wait for it.
 
@@ -41,6 +60,7 @@ class LoopThread:
         self._logs = _LogThread()
         self._calls: deque[Callable[[], object]] = deque()
         self._watched: set[concurrent.futures.Future[Any]] = set()
+        self._unwatch = self._watched.discard  # All futures share this object.
         self._is_woken = False
         self._end: PeerError | None = None
         self._thread = threading.Thread(target=self._serve, name="sorcha-peer", daemon=True)
@@ -73,12 +93,17 @@ class LoopThread:
     def watch(self, future: concurrent.futures.Future[Any]) -> None:
         """Fails the future if the loop ends first. A `call` must follow, which raises if it has ended already."""
         if self._end is None:
+            # This comes first, because in Python 3.14 Ctrl-C can leave any lock held at the start of a `with` block.
+            concurrent.futures.Future.add_done_callback(future, self._unwatch)
             self._watched.add(future)
-            concurrent.futures.Future.add_done_callback(future, self._watched.discard)
 
-    def call(self, function: Callable[[], object], may_share_wake_up: bool = False) -> None:
+    def call(self, function: Callable[[], object]) -> None:
         """Runs a function on the loop, after those of earlier calls."""
         self.require_not_inherited()
+        self.call_unchecked(function, may_share_wake_up=False)
+
+    def call_unchecked(self, function: Callable[[], object], may_share_wake_up: bool) -> None:
+        """Saves a system call if the caller has just seen that the loop is not inherited."""
         if self._end:
             raise copy_of(self._end)
         self._calls.append(function)
@@ -147,7 +172,7 @@ class Job(Generic[T]):
     """A coroutine on a `LoopThread`. Its outcome is set only when it has ended, even after `cancel`."""
 
     def __init__(self, loop: LoopThread, work: Callable[[], Coroutine[Any, Any, T]]) -> None:
-        self.outcome: concurrent.futures.Future[T] = concurrent.futures.Future()
+        self.outcome: SharedFuture[T] = SharedFuture()
         self._loop = loop
         self._work = work
 
@@ -221,7 +246,7 @@ class CallbackThread:
     def __init__(self, name: str) -> None:
         self._name = name
         self._process = os.getpid()
-        self._changed = threading.Condition()
+        self._changed = _Condition()
         self._waiting: deque[Callable[[], object]] = deque()
         self._thread: threading.Thread | None = None
         self._is_closed = False
@@ -316,8 +341,10 @@ def _handle(record: logging.LogRecord) -> None:
             logging.lastResort.handle(record)
 
 
-class ReceiptFuture(concurrent.futures.Future[Receipt]):
+class ReceiptFuture(SharedFuture[Receipt]):
     """A future whose callbacks run on a `CallbackThread`, and that refuses a wait which could never end."""
+
+    _has_told_waiters = False
 
     def __init__(self, loop: LoopThread, callbacks: CallbackThread) -> None:
         super().__init__()
@@ -327,6 +354,16 @@ class ReceiptFuture(concurrent.futures.Future[Receipt]):
     def add_done_callback(self, fn: Callable[[concurrent.futures.Future[Receipt]], object]) -> None:
         self._loop_thread.require_not_inherited()
         super().add_done_callback(lambda future: self._callback_thread.add(partial(fn, future)))
+
+    def cancel(self) -> bool:
+        """Also tells `wait` and `as_completed`, which is otherwise the task of an executor."""
+        if not super().cancel():
+            return False
+        with self._condition:
+            if not self._has_told_waiters:
+                self._has_told_waiters = True
+                self.set_running_or_notify_cancel()
+        return True
 
     def result(self, timeout: float | None = None) -> Receipt:
         if not self.done():
