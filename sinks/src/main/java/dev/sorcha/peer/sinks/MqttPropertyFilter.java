@@ -1,5 +1,6 @@
 package dev.sorcha.peer.sinks;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoder;
@@ -7,13 +8,17 @@ import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoderContext;
 import com.hivemq.client.internal.mqtt.codec.decoder.MqttDecoderException;
 import com.hivemq.client.internal.mqtt.codec.decoder.MqttMessageDecoder;
 import com.hivemq.client.internal.mqtt.codec.decoder.MqttMessageDecoders;
+import com.hivemq.client.internal.mqtt.datatypes.MqttTopicImpl;
+import com.hivemq.client.internal.mqtt.datatypes.MqttUtf8StringImpl;
 import com.hivemq.client.internal.mqtt.datatypes.MqttVariableByteInteger;
 import com.hivemq.client.internal.mqtt.message.MqttMessage;
 import com.hivemq.client.mqtt.mqtt5.message.Mqtt5MessageType;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.lang.reflect.Field;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +29,8 @@ import java.util.Set;
  * The library would disconnect at such a message on every attempt, so one device could block its
  * route for good. It has no public way to tolerate them. It would also make several objects of each
  * user property, of which one packet can have two million.
+ *
+ * <p>It replaces an invalid topic for the same reason. RabbitMQ passes on any bytes as a topic.
  */
 record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDecoder {
 
@@ -38,6 +45,9 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
   private static final int USER_PROPERTY = 0x26;
 
   private static final int QOS_FLAGS = 0b0110;
+
+  /** The library accepts this control character in a topic, but no header does. */
+  private static final String UNFIT = "\u0001";
 
   /** Takes effect for the packets after the CONNACK. All connections share their decoders. */
   static synchronized void install(Channel connection) {
@@ -62,7 +72,7 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
   @Override
   public MqttMessage decode(int flags, ByteBuf packet, MqttDecoderContext context)
       throws MqttDecoderException {
-    Optional<ByteBuf> filtered = withoutUnused(flags, packet.duplicate());
+    Optional<ByteBuf> filtered = repaired(flags, packet.duplicate());
     if (filtered.isEmpty()) {
       return decoder.decode(flags, packet, context);
     }
@@ -70,12 +80,13 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
     return decoder.decode(flags, filtered.get(), context);
   }
 
-  /** Returns empty if there is nothing to remove, or if the library must report the packet. */
-  private static Optional<ByteBuf> withoutUnused(int flags, ByteBuf in) {
+  /** Returns empty if there is nothing to change, or if the library must report the packet. */
+  private static Optional<ByteBuf> repaired(int flags, ByteBuf in) {
     try {
       int start = in.readerIndex();
-      skipString(in).skipBytes((flags & QOS_FLAGS) == 0 ? 0 : Short.BYTES);
-      ByteBuf head = in.slice(start, in.readerIndex() - start);
+      byte[] givenTopic = readString(in);
+      byte[] topic = validTopic(givenTopic);
+      ByteBuf packetId = in.readSlice((flags & QOS_FLAGS) == 0 ? 0 : Short.BYTES);
       ByteBuf properties = in.readSlice(MqttVariableByteInteger.decode(in));
       ByteBuf kept = Unpooled.buffer(properties.readableBytes());
       Set<String> names = new HashSet<>();
@@ -85,15 +96,31 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
           kept.writeBytes(properties, from, properties.readerIndex() - from);
         }
       }
-      if (kept.readableBytes() == properties.capacity()) {
+      if (kept.readableBytes() == properties.capacity() && Arrays.equals(topic, givenTopic)) {
         return Optional.empty();
       }
-      ByteBuf out = Unpooled.buffer(in.writerIndex() - start).writeBytes(head);
+      ByteBuf out = Unpooled.buffer(in.writerIndex() - start);
+      out.writeShort(topic.length).writeBytes(topic).writeBytes(packetId);
       MqttVariableByteInteger.encode(kept.readableBytes(), out);
       return Optional.of(out.writeBytes(kept).writeBytes(in));
     } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns a topic that the library accepts. RabbitMQ delivers an asterisk as a plus sign, so this
+   * turns it back. Any other invalid topic becomes one that the route skips as unfit.
+   */
+  private static byte[] validTopic(byte[] topic) {
+    if (MqttTopicImpl.of(topic) != null) {
+      return topic;
+    }
+    String bytes = new String(topic, ISO_8859_1).replace('+', '*');
+    if (MqttTopicImpl.of(bytes.getBytes(ISO_8859_1)) == null) {
+      bytes = bytes.replaceAll("#|\\P{Print}|^$", UNFIT);
+    }
+    return bytes.getBytes(ISO_8859_1);
   }
 
   /**
@@ -111,15 +138,22 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
       case TOPIC_ALIAS -> in.skipBytes(Short.BYTES);
       case USER_PROPERTY -> {
         String name = in.readCharSequence(in.readUnsignedShort(), UTF_8).toString();
-        skipString(in);
-        return MqttLoopMark.reads(name) && names.add(name);
+        if (!MqttLoopMark.reads(name)) {
+          skipString(in);
+          return false;
+        }
+        return MqttUtf8StringImpl.of(readString(in)) != null && names.add(name);
       }
       default -> throw new IllegalArgumentException("property " + id);
     }
     return id == SUBSCRIPTION_ID || id == TOPIC_ALIAS;
   }
 
-  private static ByteBuf skipString(ByteBuf in) {
-    return in.skipBytes(in.readUnsignedShort());
+  private static byte[] readString(ByteBuf in) {
+    return ByteBufUtil.getBytes(in.readSlice(in.readUnsignedShort()));
+  }
+
+  private static void skipString(ByteBuf in) {
+    in.skipBytes(in.readUnsignedShort());
   }
 }

@@ -166,6 +166,29 @@ final class MqttLossesIT {
     }
   }
 
+  /** RabbitMQ checks no topic that it passes on, and turns each asterisk into a plus sign. */
+  @Test
+  void invalidTopicOrMarkDoesNotBlockTheRoute() throws Exception {
+    BrokerLimits limits = new BrokerLimits();
+    limits.renaming = name -> name.replace('*', '+');
+    try (BridgeRig rig = new BridgeRig(root, limits)) {
+      Program bridge = rig.route("#", "0s");
+      String mark = MqttLoopMark.of("shore/*", "on".getBytes(UTF_8));
+
+      publish(rig, "sensors/2*3", "renamed", List.of());
+      publish(rig, "shore/*", "on", List.of(Map.entry(MqttLoopMark.NAME, mark)));
+      List.of("sensors/#", "sensors/\0", "").forEach(it -> publish(rig, it, "unfit", List.of()));
+      publish(rig, "sensors/a", "last", List.of(Map.entry(MqttLoopMark.NAME, "\0")));
+      until(() -> rig.broker.queued() + rig.broker.inFlight() == 0 || bridge.count("failed") > 0);
+
+      assertThat(bridge.stop()).isEqualTo(143);
+      assertThat(bridge.output()).doesNotContain("failed").contains("(unfit-topic 3, loop 1)");
+      assertThat(rig.node.awaitMessages("readings", 2))
+          .map(it -> it.headers().get("mqtt-topic") + " " + it.text())
+          .containsExactly("sensors/2*3 renamed", "sensors/a last");
+    }
+  }
+
   private static void publish(
       BridgeRig rig, String topic, String text, List<Map.Entry<String, String>> properties) {
     rig.broker.publish(new Publication(topic, text.getBytes(UTF_8), 1, properties));
