@@ -81,16 +81,21 @@ final class MqttGrantsIT {
     }
   }
 
+  /** An attempt needs several copies of the message, so only a pause shows what stays. */
   @Test
   void waitingRouteKeepsNoFormerConnectionOfAShortenedSession() throws Exception {
     try (BridgeRig rig = new BridgeRig(root, new BrokerLimits().sessionSeconds(86_400))) {
       rig.spoilToken();
       Program bridge = rig.route("sensors/#", "0s");
 
-      rig.broker.publish(new Publication("sensors/camera", new byte[7 << 20], 1, List.of()));
+      long idleBytes = bridge.liveBytes();
+      int size = 3 << 20;
+
+      rig.broker.publish(new Publication("sensors/camera", new byte[size], 1, List.of()));
 
       until(() -> rig.broker.connects() >= 9 || !bridge.isAlive());
       assertThat(bridge.output()).doesNotContain("OutOfMemoryError");
+      until(() -> bridge.liveBytes() < idleBytes + 3L * size);
       assertThat(rig.broker.inFlight()).isOne();
     }
   }

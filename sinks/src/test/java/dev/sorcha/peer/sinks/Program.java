@@ -112,6 +112,18 @@ final class Program implements AutoCloseable {
     return output().lines().filter(line -> line.contains(text)).count();
   }
 
+  /** The bytes of a Java program's heap that survive a full collection. */
+  long liveBytes() {
+    String histogram =
+        Command.of(Command.jdkProgram("jcmd"), process.pid(), "GC.class_histogram").output();
+    return Pattern.compile("(?m)^Total +\\d+ +(\\d+)")
+        .matcher(histogram)
+        .results()
+        .mapToLong(total -> Long.parseLong(total.group(1)))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("jcmd printed no histogram: " + histogram));
+  }
+
   boolean isAlive() {
     return process.isAlive();
   }
