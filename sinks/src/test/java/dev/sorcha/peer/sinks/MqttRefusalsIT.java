@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class MqttRefusalsIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String REJECTED = "rejected message";
   private static final String STOPPED = "the destination may be broken";
 
@@ -79,9 +79,9 @@ final class MqttRefusalsIT {
 
   /** Waits until the bridge has dealt with all messages so far. */
   private void awaitEnd(Program bridge, int rejections) throws IOException {
-    await().atMost(PATIENCE).until(() -> bridge.count(REJECTED) >= rejections);
+    await().atMost(TIMEOUT).until(() -> bridge.count(REJECTED) >= rejections);
     publish("end", "end");
-    await().atMost(PATIENCE).until(() -> received().contains("end"));
+    await().atMost(TIMEOUT).until(() -> received().contains("end"));
     assertThat(bridge.count(REJECTED)).isEqualTo(rejections);
   }
 
@@ -125,7 +125,7 @@ final class MqttRefusalsIT {
     limits.denying(_ -> hasExpired.getAndSet(false));
     Program bridge = start("max-attempts: 1");
     publish("a", "1");
-    await().atMost(PATIENCE).until(() -> received().contains("1"));
+    await().atMost(TIMEOUT).until(() -> received().contains("1"));
 
     hasExpired.set(true);
     publish("a", "2");
@@ -168,7 +168,7 @@ final class MqttRefusalsIT {
     limits.denying("out/secret"::equals);
     Program bridge = start("max-attempts: 1");
 
-    await().atMost(PATIENCE).until(() -> bridge.count(REJECTED) > 4);
+    await().atMost(TIMEOUT).until(() -> bridge.count(REJECTED) > 4);
 
     assertThat(received()).containsExactly("alarm");
   }
@@ -179,12 +179,12 @@ final class MqttRefusalsIT {
     IntStream.range(0, 10).forEach(i -> publish("a/" + i / 2, "" + i));
     limits.denying(_ -> isBroken.get());
     Program bridge = start("max-attempts: 1");
-    await().atMost(PATIENCE).until(() -> bridge.count(STOPPED) == 1);
+    await().atMost(TIMEOUT).until(() -> bridge.count(STOPPED) == 1);
     int refusals = broker.refusals().size();
-    await().atMost(PATIENCE).until(() -> broker.refusals().size() > refusals + 1);
+    await().atMost(TIMEOUT).until(() -> broker.refusals().size() > refusals + 1);
 
     isBroken.set(false);
-    await().atMost(PATIENCE).until(() -> received().contains("9"));
+    await().atMost(TIMEOUT).until(() -> received().contains("9"));
     awaitEnd(bridge, 3);
 
     assertThat(received()).containsExactly("3", "4", "5", "6", "7", "8", "9", "end");
@@ -210,10 +210,10 @@ final class MqttRefusalsIT {
     IntStream.range(0, 3).forEach(i -> publish("a/" + i, "" + i));
     limits.denying(_ -> isBroken.get()).silently();
     Program bridge = start("max-attempts: 1");
-    await().atMost(PATIENCE).until(() -> broker.refusals().size() > 6);
+    await().atMost(TIMEOUT).until(() -> broker.refusals().size() > 6);
 
     isBroken.set(false);
-    await().atMost(PATIENCE).until(() -> received().contains("2"));
+    await().atMost(TIMEOUT).until(() -> received().contains("2"));
     awaitEnd(bridge, 0);
 
     assertThat(received()).containsExactly("0", "1", "2", "end");
