@@ -38,6 +38,7 @@
     <module>adapters/base</module>
     <module>adapters/store</module>
     <module>adapters/topics</module>
+    <module>adapters/values</module>
     <module>adapters/net</module>
     <module>adapters/api</module>
     <module>adapters/telemetry</module>
@@ -273,6 +274,11 @@
       <dependency>
         <groupId>dev.sorcha.peer</groupId>
         <artifactId>sorcha-peer-topics</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sorcha.peer</groupId>
+        <artifactId>sorcha-peer-values</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -120,7 +120,7 @@ part_browser() {
 }
 
 part_coverage() {
-  local agent modules=core,sim,adapters/base,adapters/store,adapters/topics,adapters/net,adapters/api,adapters/telemetry,node,app,client,testkit,sinks
+  local agent modules=core,sim,adapters/base,adapters/store,adapters/topics,adapters/values,adapters/net,adapters/api,adapters/telemetry,node,app,client,testkit,sinks
   rm -f target/jacoco.exec
   need_system_tools
   build_modules -Pbrowser,coverage

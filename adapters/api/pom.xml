@@ -35,6 +35,10 @@
       <groupId>dev.sorcha.peer</groupId>
       <artifactId>sorcha-peer-topics</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.sorcha.peer</groupId>
+      <artifactId>sorcha-peer-values</artifactId>
+    </dependency>
     <!-- Health checks and reflection of the local API -->
     <dependency>
       <groupId>io.grpc</groupId>

@@ -102,6 +102,11 @@
       </dependency>
       <dependency>
         <groupId>dev.sorcha.peer</groupId>
+        <artifactId>sorcha-peer-values</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sorcha.peer</groupId>
         <artifactId>sorcha-peer-node</artifactId>
         <version>${project.version}</version>
       </dependency>

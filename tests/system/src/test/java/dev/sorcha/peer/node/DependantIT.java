@@ -31,6 +31,7 @@ class DependantIT {
           "adapters/wire",
           "adapters/store",
           "adapters/topics",
+          "adapters/values",
           "adapters/net",
           "adapters/api",
           "adapters/telemetry",

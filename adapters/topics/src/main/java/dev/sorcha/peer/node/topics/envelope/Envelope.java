@@ -87,7 +87,8 @@ public final class Envelope {
       messages.add(
           new MessageContent(
               content.getPayload(),
-              content.getHeadersCount() == 0 ? Map.of() : content.getHeadersMap()));
+              content.getHeadersCount() == 0 ? Map.of() : content.getHeadersMap(),
+              MessageMarks.of(content)));
     }
     return new MessageBatch(publication.getApplication(), publication.getRequestId(), messages);
   }
@@ -211,7 +212,7 @@ public final class Envelope {
     for (MessageContent message : batch.messages()) {
       Content.Builder content = Content.newBuilder().setPayload(message.payload());
       message.headers().forEach(content::putHeaders);
-      publication.addMessages(content.build());
+      publication.addMessages(message.marks().addTo(content).build());
     }
     return publication.build();
   }

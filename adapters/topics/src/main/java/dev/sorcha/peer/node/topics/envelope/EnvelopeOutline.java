@@ -42,10 +42,17 @@ public record EnvelopeOutline(PeerId key, EnvelopeHeader header, List<Slot> slot
    *
    * @param sizeBytes see {@link MessageContent#sizeBytes}
    */
-  public record Body(Map<String, String> headers, Payload payload, int sizeBytes) {
+  public record Body(
+      Map<String, String> headers, MessageMarks marks, Payload payload, int sizeBytes) {
 
     static Body of(MessageContent content) {
-      return new Body(content.headers(), Payload.of(content.payload()), content.sizeBytes());
+      return new Body(
+          content.headers(), content.marks(), Payload.of(content.payload()), content.sizeBytes());
+    }
+
+    /** Returns the same content with its payload in memory. */
+    public Body loaded() {
+      return new Body(headers, marks, Payload.of(payload.readAll()), sizeBytes);
     }
   }
 
@@ -96,17 +103,22 @@ public record EnvelopeOutline(PeerId key, EnvelopeHeader header, List<Slot> slot
 
   private static Body bodyOf(Payload content) {
     Map<String, String> headers = new HashMap<>();
+    Content.Builder numbers = Content.newBuilder();
     forEachField(
         content,
         field -> {
           if (field.isNested(Content.HEADERS_FIELD_NUMBER)) {
             // An entry of a map has its key in field 1, and its value in field 2.
             headers.put(textOf(last(field.value(), 1)), textOf(last(field.value(), 2)));
+          } else if (!hasLength(field.tag())) {
+            numbers
+                .mergeFrom(field.encoded().readAll())
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance());
           }
         });
     Payload payload = last(content, Content.PAYLOAD_FIELD_NUMBER);
-    MessageContent rest = new MessageContent(ByteString.EMPTY, headers);
-    return new Body(rest.headers(), payload, rest.sizeBytes() + payload.size());
+    var rest = new MessageContent(ByteString.EMPTY, headers, MessageMarks.of(numbers.build()));
+    return new Body(rest.headers(), rest.marks(), payload, rest.sizeBytes() + payload.size());
   }
 
   private static String textOf(Payload value) {

@@ -55,6 +55,16 @@ public record MessageBatch(String application, String requestId, List<MessageCon
           .headers()
           .forEach((name, value) ->
               digest.update((name + '\n' + value + '\n').getBytes(StandardCharsets.UTF_8)));
+      // Keys that were stored before there were marks must keep their fingerprints.
+      MessageMarks marks = message.marks();
+      if (!marks.equals(MessageMarks.NONE)) {
+        digest.update(
+            ByteBuffer.allocate(3 * Long.BYTES)
+                .putLong(marks.expiresAt())
+                .putLong(marks.tableVersion())
+                .putLong(marks.tableBase())
+                .flip());
+      }
     }
     return ByteBuffer.wrap(digest.digest()).getLong();
   }

@@ -12,7 +12,6 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeOutline;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeOutline.Body;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeOutline.Slot;
 import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
-import dev.sorcha.peer.node.topics.envelope.Payload;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.util.ArrayList;
@@ -104,7 +103,7 @@ public final class MessageOpener implements AutoCloseable {
     Slot slot = envelope.slots().get(index);
     Body body = slot.body().get();
     if (entry.sizeBytes() > Frame.MAX_WHOLE && body.payload().size() <= maxLoadedBytes) {
-      body = new Body(body.headers(), Payload.of(body.payload().readAll()), body.sizeBytes());
+      body = body.loaded();
     }
     return Optional.of(
         new OpenedMessage(
