@@ -93,6 +93,15 @@ final class Api {
         answer -> Json.parse(text(answer.body())));
   }
 
+  /** Sends a document with any method, and returns the document of the response. */
+  CompletableFuture<@Nullable Object> sendJson(String method, String path, byte[] body) {
+    Map<String, String> headers = Map.of("Content-Type", "application/json");
+    return send(
+        new Call(method, path, BodyPublishers.ofByteArray(body), headers),
+        this::wholeBody,
+        answer -> Json.parse(text(answer.body())));
+  }
+
   /** Returns the text of a response, and passes its first line on as soon as that arrives. */
   CompletableFuture<String> postForLines(
       String path, byte[] body, CompletableFuture<String> firstLine) {

@@ -103,6 +103,24 @@ final class HttpTransport implements Transport {
   }
 
   @Override
+  public CompletableFuture<ValuesReceipt> replaceValues(
+      String topic, Map<String, byte[]> values, long knownVersion) {
+    return new HttpValues(api).replace(topic, values, knownVersion);
+  }
+
+  @Override
+  public CompletableFuture<ValuesReceipt> updateValues(
+      String topic, Map<String, Optional<byte[]>> changes) {
+    return new HttpValues(api).update(topic, changes);
+  }
+
+  @Override
+  public CompletableFuture<Optional<ValueTable>> readValues(
+      String topic, String origin, String key, String after) {
+    return new HttpValues(api).read(topic, origin, key, after);
+  }
+
+  @Override
   public CompletableFuture<?> reject(
       String subscriber, long position, String reason, boolean countsExcess) {
     return post(

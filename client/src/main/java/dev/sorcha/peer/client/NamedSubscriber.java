@@ -223,7 +223,7 @@ public final class NamedSubscriber {
         countsExcess);
   }
 
-  private static void reportUncaught(Throwable error) {
+  static void reportUncaught(Throwable error) {
     Thread thread = Thread.currentThread();
     thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
   }

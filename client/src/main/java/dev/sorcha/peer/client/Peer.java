@@ -116,6 +116,24 @@ public interface Peer extends AutoCloseable {
     throw new UnsupportedOperationException("this implementation has no topics");
   }
 
+  /**
+   * Returns the node's own table of values in a topic. It needs a node of 0.5.0 or later.
+   *
+   * @param topic one name, such as {@code all.prices}
+   */
+  default Values values(String topic) {
+    throw new UnsupportedOperationException("this implementation has no tables of values");
+  }
+
+  /**
+   * Returns the node's copy of an origin's table, for reading.
+   *
+   * @param origin the certified name of a member, or a full ID
+   */
+  default Values values(String topic, String origin) {
+    throw new UnsupportedOperationException("this implementation has no tables of values");
+  }
+
   /** Returns the node's subscribers, ordered by name. */
   CompletionStage<List<SubscriberStatus>> subscribers();
 

@@ -44,6 +44,7 @@ public final class PeerClient implements Peer {
   private final Map<AcknowledgerKey, Acknowledger> acknowledgers = new ConcurrentHashMap<>();
   private final Set<DeliverySubscription> subscriptions = ConcurrentHashMap.newKeySet();
   private final Set<RunningConsumer> consumers = ConcurrentHashMap.newKeySet();
+  private final Set<ValueWatch> watches = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private record AcknowledgerKey(String name, boolean shared) {}
@@ -136,6 +137,16 @@ public final class PeerClient implements Peer {
       throw new IllegalArgumentException("limit: " + limit + " (expected: at least 1)");
     }
     return retrier.retried(() -> transport.topicPage(patterns, after, limit));
+  }
+
+  @Override
+  public Values values(String topic) {
+    return new Values(this, transport, retrier, topic, "");
+  }
+
+  @Override
+  public Values values(String topic, String origin) {
+    return new Values(this, transport, retrier, topic, Signers.requireOrigin(origin));
   }
 
   CompletionStage<PublishReceipt> publish(
@@ -265,6 +276,17 @@ public final class PeerClient implements Peer {
     return consumer;
   }
 
+  Consumer start(ValueWatch watch) {
+    watches.add(watch);
+    var unused = watch.ended().thenRun(() -> watches.remove(watch));
+    if (closed.get()) {
+      watch.ended().complete(null);
+      throw Retrier.closedError();
+    }
+    watch.start();
+    return watch;
+  }
+
   private Flow.Publisher<Delivery> publisher(long cursor, String hash) {
     return publisher(
         new Transport.Query(Optional.empty(), requireCursor(cursor), hash, 0, Duration.ZERO),
@@ -305,7 +327,9 @@ public final class PeerClient implements Peer {
     publications.onClosing();
     consumers.forEach(RunningConsumer::stop);
     subscriptions.forEach(DeliverySubscription::complete);
+    watches.forEach(ValueWatch::stop);
     consumers.forEach(consumer -> consumer.close(deadlineNanos));
+    watches.forEach(watch -> watch.close(deadlineNanos));
     try {
       for (DeliverySubscription subscription : subscriptions) {
         subscription.awaitHandler(deadlineNanos);

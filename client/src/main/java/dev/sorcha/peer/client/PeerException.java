@@ -275,6 +275,27 @@ public class PeerException extends RuntimeException {
     }
   }
 
+  /** The node does not know the table yet. {@link Values#get()} returns empty instead. */
+  public static final class TableUnknown extends PeerException {
+    TableUnknown(Refusal refusal) {
+      super(refusal);
+    }
+  }
+
+  /** The topic is not in the node's setting {@code Topics.Values}. */
+  public static final class ValuesOff extends PeerException {
+    ValuesOff(Refusal refusal) {
+      super(refusal);
+    }
+  }
+
+  /** The node has no table of its own to change, or has paused it. Replace the table first. */
+  public static final class NotOwner extends PeerException {
+    NotOwner(Refusal refusal) {
+      super(refusal);
+    }
+  }
+
   /** A defect of the node. Its log has the details. */
   public static final class Internal extends PeerException {
     Internal(Refusal refusal) {

@@ -59,6 +59,9 @@ record Refusal(String code, int status, String detail, long retryAfterMillis, Op
       case "BAD_TOPIC" -> new PeerException.BadTopic(this);
       case "KEY_REUSED" -> new PeerException.KeyReused(this);
       case "TOO_MANY_REJECTIONS" -> new PeerException.TooManyRejections(this);
+      case "TABLE_UNKNOWN" -> new PeerException.TableUnknown(this);
+      case "VALUES_OFF" -> new PeerException.ValuesOff(this);
+      case "NOT_OWNER" -> new PeerException.NotOwner(this);
       case "EMPTY" -> new PeerException.Empty(this);
       case "UNAUTHORIZED" -> new PeerException.Unauthorized(this);
       case "MISSING_RIGHT" -> new PeerException.MissingRight(this);

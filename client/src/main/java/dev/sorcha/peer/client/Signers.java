@@ -30,6 +30,15 @@ record Signers(List<String> origins, boolean validKeysOnly) {
     return new Signers(all, validKeysOnly);
   }
 
+  static String requireOrigin(String origin) {
+    if (!ORIGIN.matcher(origin).matches()) {
+      throw new IllegalArgumentException(
+          "origin: '%s' (expected: the name of a member, or an ID of 64 lowercase hex digits)"
+              .formatted(origin));
+    }
+    return origin;
+  }
+
   Signers withValidKeys() {
     return new Signers(origins, true);
   }

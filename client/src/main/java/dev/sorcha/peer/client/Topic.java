@@ -53,6 +53,10 @@ public final class Topic {
     this.linger = linger;
   }
 
+  static boolean isName(String text) {
+    return SINGLE.matcher(text).matches();
+  }
+
   private static String requirePatterns(String patterns) {
     List<String> all = Stream.of(patterns.split(",", -1)).map(String::strip).toList();
     if (!all.stream().allMatch(PATTERN.asMatchPredicate())) {

@@ -3,6 +3,7 @@ package dev.sorcha.peer.client;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,31 @@ public interface Transport {
   /** Lists a page of the topics. */
   default CompletableFuture<TopicPage> topicPage(String patterns, String after, int limit) {
     throw new UnsupportedOperationException("this transport has no topics");
+  }
+
+  /** Replaces the node's own table of values. The last known version is 0 if there is none. */
+  default CompletableFuture<ValuesReceipt> replaceValues(
+      String topic, Map<String, byte[]> values, long knownVersion) {
+    throw new UnsupportedOperationException("this transport has no tables of values");
+  }
+
+  /** Changes the node's own table of values. An empty Optional deletes its key. */
+  default CompletableFuture<ValuesReceipt> updateValues(
+      String topic, Map<String, Optional<byte[]>> changes) {
+    throw new UnsupportedOperationException("this transport has no tables of values");
+  }
+
+  /**
+   * Returns a table of values, or fails with {@link PeerException.TableUnknown}.
+   *
+   * @param origin empty for the node itself
+   * @param key the only key to return; empty for all
+   * @param after empty, or else an etag or {@code none}. The call then waits some seconds for a
+   *     difference, and its result is empty if the table still has that etag
+   */
+  default CompletableFuture<Optional<ValueTable>> readValues(
+      String topic, String origin, String key, String after) {
+    throw new UnsupportedOperationException("this transport has no tables of values");
   }
 
   /** Reports the error of a handler, and returns whether the item still needs an attempt. */

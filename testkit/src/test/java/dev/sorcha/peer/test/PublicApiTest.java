@@ -59,6 +59,7 @@ final class PublicApiTest {
       client.PeerException$MissingRight
       client.PeerException$NoSuchSubscriber
       client.PeerException$NotFound
+      client.PeerException$NotOwner
       client.PeerException$NotSent
       client.PeerException$QueueFull
       client.PeerException$ReadOnly
@@ -67,12 +68,14 @@ final class PublicApiTest {
       client.PeerException$SubscriberSuspended
       client.PeerException$SubscriberMoved
       client.PeerException$SubscriberTaken
+      client.PeerException$TableUnknown
       client.PeerException$TooLarge
       client.PeerException$TooManyRejections
       client.PeerException$TooManyStreams
       client.PeerException$TooManySubscribers
       client.PeerException$Unauthorized
       client.PeerException$Unreachable
+      client.PeerException$ValuesOff
       client.PeerException$WrongHost
       client.PublishReceipt
       client.Receipt
@@ -89,6 +92,9 @@ final class PublicApiTest {
       client.Transport$Outcome
       client.Transport$Query
       client.Transport$Source
+      client.ValueTable
+      client.Values
+      client.ValuesReceipt
       client.Verdict
       client.Wait
       node.embed.Delivery

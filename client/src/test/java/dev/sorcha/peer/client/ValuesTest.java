@@ -1,0 +1,121 @@
+package dev.sorcha.peer.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The cases that a real node cannot show quickly. {@code PeerContract} has the others. */
+@Timeout(120)
+final class ValuesTest {
+
+  private static final Duration LONG = Duration.ofMinutes(1);
+
+  private static String table(String etag) {
+    return "{\"etag\":\"" + etag + "\",\"complete\":true,\"values\":{\"tea\":\"" + etag + "\"}}";
+  }
+
+  @Test
+  void watchOutlastsAnUnknownTableAnOutageAndATimeoutButNotARefusal() throws IOException {
+    AtomicInteger step = new AtomicInteger();
+    List<String> seen = new CopyOnWriteArrayList<>();
+    CompletableFuture<Throwable> end = new CompletableFuture<>();
+    try (FakeNode node =
+            new FakeNode((exchange, request) -> {
+              switch (step.getAndIncrement()) {
+                case 0, 4 -> FakeNode.refuse(exchange, 404, "TABLE_UNKNOWN");
+                case 1 -> FakeNode.say(exchange, 200, table("a"));
+                case 2 -> exchange.sendResponseHeaders(304, -1);
+                case 3 -> FakeNode.refuse(exchange, 503, "SHUTTING_DOWN");
+                case 5 -> FakeNode.say(exchange, 200, table("b"));
+                default -> FakeNode.refuse(exchange, 409, "VALUES_OFF");
+              }
+            });
+        PeerClient client = node.client().build()) {
+      Consumer watch =
+          client
+              .values("prices", "office")
+              .watch(table -> seen.add(table.text("tea").orElseThrow()), end::complete);
+
+      assertThat(end).succeedsWithin(LONG).isInstanceOf(PeerException.ValuesOff.class);
+      assertThatThrownBy(watch::await).isInstanceOf(PeerException.ValuesOff.class);
+      assertThat(seen).containsExactly("a", "b");
+      assertThat(node.requests)
+          .map(it -> it.replace("GET /api/v1/values/prices?origin=office&after=", ""))
+          .containsExactly("none", "none", "a", "a", "a", "none", "b");
+    }
+  }
+
+  @Test
+  void exceptionOfTheHandlerEndsTheWatch() throws IOException {
+    try (FakeNode node =
+            new FakeNode((exchange, request) -> FakeNode.say(exchange, 200, table("a")));
+        PeerClient client = node.client().build()) {
+      Consumer watch =
+          client
+              .values("prices")
+              .watch(
+                  table -> {
+                    throw new NumberFormatException(table.etag());
+                  },
+                  error -> {});
+
+      assertThatThrownBy(watch::await).isInstanceOf(NumberFormatException.class);
+      assertThat(node.requests).hasSize(1);
+    }
+  }
+
+  @Test
+  void olderNodeIsAnErrorAndNotAnUnknownTable() throws IOException {
+    try (FakeNode node =
+            new FakeNode((exchange, request) -> FakeNode.refuse(exchange, 404, "NO_SUCH_PATH"));
+        PeerClient client = node.client().build()) {
+      Values prices = client.values("prices");
+
+      assertThat(prices.get()).failsWithin(LONG).withThrowableThat().withMessageContaining("0.5.0");
+      assertThat(prices.replace(Map.of()))
+          .failsWithin(LONG)
+          .withThrowableThat()
+          .withMessageContaining("0.5.0");
+    }
+  }
+
+  @Test
+  void pageOfAProxyIsAnErrorAndNotAnEmptyTable() throws IOException {
+    try (FakeNode node =
+            new FakeNode((exchange, request) -> FakeNode.say(exchange, 200, "<p>Sign in</p>"));
+        PeerClient client = node.client().patience(Duration.ZERO).build()) {
+      assertThat(client.values("prices").get())
+          .failsWithin(LONG)
+          .withThrowableThat()
+          .withMessageContaining("does not match");
+    }
+  }
+
+  @Test
+  void mistakesAreRefusedWithoutARequest() throws IOException {
+    try (FakeNode node = new FakeNode((exchange, request) -> {});
+        PeerClient client = node.client().build()) {
+      Values prices = client.values("prices");
+
+      assertThatThrownBy(() -> client.values("all.*")).hasMessageStartingWith("topic:");
+      assertThatThrownBy(() -> client.values("prices", "")).hasMessageStartingWith("origin:");
+      assertThatThrownBy(() -> client.values("prices", "office").update(Map.of("a", "b")))
+          .isInstanceOf(IllegalStateException.class);
+      for (String key : List.of("", "a\nb", "ä".repeat(513), "\ud800")) {
+        assertThatThrownBy(() -> prices.get(key)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> prices.replace(Map.of(key, "1")))
+            .isInstanceOf(IllegalArgumentException.class);
+      }
+      assertThat(node.requests).isEmpty();
+    }
+  }
+}
