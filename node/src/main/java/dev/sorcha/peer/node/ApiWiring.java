@@ -56,6 +56,7 @@ final class ApiWiring {
             node.setup().identity().id(),
             new Backend(context.mailbox(), node.store(), Waiter.BLOCKING),
             node.topics(),
+            node.values(),
             node.spans().callObserver(),
             monitor,
             new Control(node, new LogSwitch(), context.stop(), network));

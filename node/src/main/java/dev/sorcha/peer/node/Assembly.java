@@ -49,6 +49,7 @@ import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import dev.sorcha.peer.node.trust.TrustMaintenance;
+import dev.sorcha.peer.node.values.Values;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -309,6 +310,7 @@ final class Assembly {
             deliveries,
             adapters.engine().leaves(),
             () -> summaries.sizeLimit(core.status().get()));
+    Optional<Values> values = TopicWiring.startValues(context, topics);
     core.monitoring().watch(topics.resources());
     core.monitoring().metrics().watchMessages(topics::counts);
     HealthSources sources =
@@ -335,6 +337,7 @@ final class Assembly {
         adapters.spans(),
         adapters.store(),
         topics,
+        values,
         adapters.engine(),
         network,
         core.monitoring(),

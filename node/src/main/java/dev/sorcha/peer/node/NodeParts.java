@@ -15,6 +15,8 @@ import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import dev.sorcha.peer.node.trust.TrustMaintenance;
+import dev.sorcha.peer.node.values.Values;
+import java.util.Optional;
 
 /** The running parts of a node, on which its local API is built. */
 record NodeParts(
@@ -24,6 +26,7 @@ record NodeParts(
     NodeSpans spans,
     TransactionStore store,
     Topics topics,
+    Optional<Values> values,
     Engine engine,
     PeerNetwork network,
     Monitoring monitoring,

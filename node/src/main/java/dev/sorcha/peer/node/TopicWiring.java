@@ -7,6 +7,8 @@ import dev.sorcha.peer.node.api.service.ApiCallObserver;
 import dev.sorcha.peer.node.api.service.Backend;
 import dev.sorcha.peer.node.api.service.Waiter;
 import dev.sorcha.peer.node.api.service.publishing.Submitter;
+import dev.sorcha.peer.node.api.service.reading.TableMessages;
+import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.node.history.LeafService;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.lifecycle.StartContext;
@@ -19,14 +21,17 @@ import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import dev.sorcha.peer.node.trust.TrustMaintenance;
+import dev.sorcha.peer.node.values.Values;
 import dev.sorcha.peer.node.worker.WorkerThread;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
 
@@ -88,6 +93,23 @@ final class TopicWiring {
     topics.start(WorkerThread.own("topic-index", true), WorkerThread.own("topic-publish", true));
     neighbours.answerWith(topics);
     return topics;
+  }
+
+  /** Starts the tables of values. Without the setting, there is neither a thread nor a file. */
+  static Optional<Values> startValues(StartContext context, Topics topics) {
+    TopicSettings settings = context.settings().topics();
+    if (settings.values().isEmpty()) {
+      return Optional.empty();
+    }
+    Backend backend = new Backend(context.mailbox(), topics.context().store(), Waiter.BLOCKING);
+    Values values =
+        new Values(
+            topics,
+            new TableMessages(backend, topics),
+            new TopicFilter(settings.values()),
+            settings.valuesRepeat().time());
+    context.parts().add(values).start(WorkerThread.own("topic-values", true));
+    return Optional.of(values);
   }
 
   private static List<PeerId> membersNamed(TrustMaintenance trust, Set<String> names) {

@@ -20,6 +20,8 @@ import dev.sorcha.peer.node.api.service.subscribers.SubscriberControl;
 import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.node.api.service.subscribers.Verdicts;
 import dev.sorcha.peer.node.topics.Topics;
+import dev.sorcha.peer.node.values.Values;
+import java.util.Optional;
 
 /**
  * The services of one node. HTTP, gRPC and an embedding application all use these same instances.
@@ -40,6 +42,7 @@ public record Services(
     ContentCounter contents,
     Rejections rejections,
     SubscriberControl subscriberControl,
+    Optional<Values> values,
     Admin admin,
     NodeMonitor monitor) {
 
@@ -48,6 +51,7 @@ public record Services(
       PeerId self,
       Backend backend,
       Topics topics,
+      Optional<Values> values,
       ApiCallObserver observer,
       NodeMonitor monitor,
       NodeControl control) {
@@ -72,6 +76,7 @@ public record Services(
         rejections,
         new SubscriberControl(
             backend, reader, messages, stored, live, rejections, monitor::recordAction),
+        values,
         new Admin(backend, monitor, control),
         monitor);
   }

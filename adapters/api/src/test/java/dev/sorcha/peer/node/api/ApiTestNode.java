@@ -166,7 +166,9 @@ public final class ApiTestNode implements AutoCloseable {
     core.answer(
         Input.NeighboursAsked.class, _ -> new Report.Neighbours(true, false, List.of(), List.of()));
     topics.start(WorkerThread.own("topic-index", true), WorkerThread.own("topic-publish", true));
-    services = Services.of(ApiSamples.SELF, backend, topics, monitor, monitor, new Control());
+    services =
+        Services.of(
+            ApiSamples.SELF, backend, topics, Optional.empty(), monitor, monitor, new Control());
     apis = new TestApis(services, folder);
     core.answer(Input.SummariesAsked.class, _ -> new Report.Summaries(false, List.of(), List.of()));
     core.answer(Input.NodeAsked.class, _ -> new Report.Status(ApiSamples.status(peers, absent)));

@@ -149,11 +149,13 @@ public record Configuration(
       given.values().forEach(value -> value.texts().forEach(text -> check(value, text)));
       Optional.ofNullable(given.get(Keys.ROLES)).ifPresent(this::checkRoles);
       join().conflict().ifPresent(problems::add);
-      int patterns = all(Keys.PRIORITY).size();
-      if (patterns > TopicPatterns.MAX_PATTERNS) {
-        problems.add(
-            "%s: %d patterns (expected: at most %d)"
-                .formatted(Keys.PRIORITY.path(), patterns, TopicPatterns.MAX_PATTERNS));
+      for (Key<String> key : List.of(Keys.PRIORITY, Keys.VALUES)) {
+        int patterns = all(key).size();
+        if (patterns > TopicPatterns.MAX_PATTERNS) {
+          problems.add(
+              "%s: %d patterns (expected: at most %d)"
+                  .formatted(key.path(), patterns, TopicPatterns.MAX_PATTERNS));
+        }
       }
       if (!problems.isEmpty()) {
         throw new ConfigException(problems);
@@ -209,7 +211,11 @@ public record Configuration(
             changes.retention = retention();
             changes.topics =
                 new TopicSettings(
-                    value(Keys.MAX_WAIT), value(Keys.RETRY_WINDOW), all(Keys.PRIORITY));
+                    value(Keys.MAX_WAIT),
+                    value(Keys.RETRY_WINDOW),
+                    all(Keys.PRIORITY),
+                    all(Keys.VALUES),
+                    value(Keys.VALUES_REPEAT));
             changes.membership = membership();
             changes.link = link();
             changes.notInForce = notInForce();

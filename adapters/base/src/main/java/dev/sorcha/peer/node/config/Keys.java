@@ -293,6 +293,15 @@ final class Keys {
 
   static final Key<String> PRIORITY = list(TOPICS, "Priority", ValueType.topicPattern(), "");
 
+  static final Key<String> VALUES = list(TOPICS, "Values", ValueType.topicPattern(), "");
+
+  static final Key<RepeatInterval> VALUES_REPEAT =
+      key(
+          TOPICS,
+          "ValuesRepeat",
+          ValueType.repeatInterval(Duration.ofSeconds(1), Duration.ofDays(365)),
+          DEFAULT.topics().valuesRepeat());
+
   static final Key<Long> LEAF_RATE =
       key(
           TOPICS,

@@ -4,18 +4,31 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The settings of topics. Both durations are measured in uptime.
+ * The settings of topics. The first two durations are measured in uptime.
  *
  * @param maxWait the longest time for which a message waits for its predecessors
  * @param retryWindow the shortest time for which the node remembers an idempotency key
  * @param priority the patterns of the topics that overtake backlogs
+ * @param values the patterns of the topics whose tables of values the node keeps
+ * @param valuesRepeat how often it repeats the snapshots of its own tables
  */
-public record TopicSettings(Duration maxWait, Duration retryWindow, List<String> priority) {
+public record TopicSettings(
+    Duration maxWait,
+    Duration retryWindow,
+    List<String> priority,
+    List<String> values,
+    RepeatInterval valuesRepeat) {
   public static final TopicSettings DEFAULT =
       new TopicSettings(Duration.ofDays(1), Duration.ofMinutes(10));
 
   public TopicSettings {
     priority = List.copyOf(priority);
+    values = List.copyOf(values);
+  }
+
+  /** Settings without tables of values. */
+  public TopicSettings(Duration maxWait, Duration retryWindow, List<String> priority) {
+    this(maxWait, retryWindow, priority, List.of(), RepeatInterval.of(Duration.ofDays(1)));
   }
 
   /** Settings without priority topics. */

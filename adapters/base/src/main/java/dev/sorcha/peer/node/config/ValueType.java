@@ -84,6 +84,17 @@ record ValueType<T>(
                 .filter(time -> time.compareTo(min) >= 0 && time.compareTo(max) <= 0));
   }
 
+  /** A time in seconds or with a unit, or the word {@code never}. */
+  static ValueType<RepeatInterval> repeatInterval(Duration min, Duration max) {
+    ValueType<Duration> time = time(ChronoUnit.SECONDS, min, max);
+    return new ValueType<>(
+        time.expected() + ", or never",
+        text ->
+            text.equalsIgnoreCase("never")
+                ? Optional.of(RepeatInterval.NEVER)
+                : time.read(text).map(RepeatInterval::of));
+  }
+
   static ValueType<Boolean> flag() {
     return new ValueType<>(
         "true or false",

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.topics;
 
 import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.PeerId;
@@ -269,6 +270,28 @@ public final class Topics implements AutoCloseable {
   /** Completes with the index, shortly after the start. */
   public CompletableFuture<TopicIndex> index() {
     return indexer.opened().thenApply(_ -> index);
+  }
+
+  /** Completes when the index has all that the log had at the start. */
+  public CompletableFuture<Void> caughtUp() {
+    return indexer.caughtUp();
+  }
+
+  /** Sets who is told, on the indexer's thread, that the index is open or has grown. */
+  public void watchIndex(Runnable listener) {
+    index.watch(listener);
+    var _ = indexer.opened().thenRun(listener);
+  }
+
+  public TopicContext context() {
+    return context;
+  }
+
+  /** The limit for one request of this node, with its headers. */
+  public int maxMessageBytes() {
+    int envelope = context.maxTransactionBytes();
+    return (context.ownRights().isPresent() ? Math.min(envelope, Frame.MAX_WHOLE) : envelope)
+        - Envelope.MAX_OVERHEAD_BYTES;
   }
 
   public boolean isOpen() {

@@ -19,6 +19,7 @@ final class IndexTail {
 
   private long start;
   private volatile long last;
+  private volatile Runnable onShown = () -> {};
 
   long last() {
     return last;
@@ -56,6 +57,11 @@ final class IndexTail {
     } finally {
       lock.unlock();
     }
+    onShown.run();
+  }
+
+  void watch(Runnable listener) {
+    onShown = listener;
   }
 
   /** Returns the first entries that end in a range; empty if only the file has them. */

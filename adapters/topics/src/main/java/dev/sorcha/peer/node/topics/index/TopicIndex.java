@@ -92,6 +92,11 @@ public final class TopicIndex {
     notices = all;
   }
 
+  /** Sets who is told of new positions, on the indexer's thread. */
+  public void watch(Runnable listener) {
+    tail.watch(listener);
+  }
+
   /** Waits for a position after a cursor, and returns false after the timeout. */
   public boolean awaitAfter(long cursor, long nanos) throws InterruptedException {
     return tail.awaitAfter(cursor, nanos);

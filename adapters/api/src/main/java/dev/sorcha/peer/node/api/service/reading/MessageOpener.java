@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.api.service.reading;
 
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.Backend;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,8 @@ public final class MessageOpener implements AutoCloseable {
   private @Nullable Opened current;
   private Optional<OpenBody> file = Optional.empty();
 
-  private record Opened(TxId hash, Origin origin, EnvelopeHeader header, List<Slot> slots) {}
+  private record Opened(
+      TxId hash, PeerId signer, Origin origin, EnvelopeHeader header, List<Slot> slots) {}
 
   MessageOpener(DeliveryReader reader, Topics topics, int maxLoadedBytes) {
     this.reader = reader;
@@ -149,9 +152,15 @@ public final class MessageOpener implements AutoCloseable {
   private Opened unpack(IndexEntry entry, EnvelopeOutline envelope) {
     return new Opened(
         entry.hash(),
+        envelope.key(),
         topics.originOf(envelope.key()).in(envelope.header().topic()),
         envelope.header(),
         envelope.slots());
+  }
+
+  /** The key that signed the message that was opened last. */
+  PeerId signer() {
+    return Objects.requireNonNull(current).signer();
   }
 
   /** Frees the envelope. The opener can be used again. */

@@ -1,0 +1,69 @@
+package dev.sorcha.peer.node.values;
+
+import dev.sorcha.peer.core.model.PeerId;
+
+/**
+ * What this node knows about a table, without its values.
+ *
+ * @param signer the key that signed its latest message
+ * @param generation the rank of that key among those of the origin
+ * @param version 0 if this node has accepted no message of it
+ * @param isComplete whether the values are exactly those that the origin had at this version
+ * @param confirmedAt the signed time of the last accepted message, in Unix milliseconds
+ * @param snapshotAt the same for the last accepted snapshot, or 0
+ * @param isClaimed whether this node has run {@code replace} since its last restore
+ */
+public record Table(
+    TableId id,
+    PeerId signer,
+    int generation,
+    long version,
+    boolean isComplete,
+    long confirmedAt,
+    long snapshotAt,
+    boolean isClaimed,
+    Totals totals) {
+
+  /**
+   * Sums over the rows of a table.
+   *
+   * @param bytes their size in a snapshot
+   * @param checksum the sum of their checksums
+   */
+  public record Totals(int keys, long bytes, long checksum) {
+    static final Totals NONE = new Totals(0, 0, 0);
+
+    Totals plus(Entry row) {
+      return new Totals(keys + 1, bytes + TableJson.sizeOf(row), checksum + row.checksum());
+    }
+
+    Totals minus(Entry row) {
+      return new Totals(keys - 1, bytes - TableJson.sizeOf(row), checksum - row.checksum());
+    }
+  }
+
+  /** Returns a table of which nothing is known. */
+  static Table unknown(TableId id) {
+    return new Table(id, id.origin(), Integer.MIN_VALUE, 0, false, 0, 0, false, Totals.NONE);
+  }
+
+  /** Whether this node has accepted a message of it. */
+  public boolean isKnown() {
+    return version > 0;
+  }
+
+  /** A text that differs whenever the values, the version or the completeness do. */
+  public String etag() {
+    return "%x-%x-%s".formatted(version, totals.checksum(), isComplete ? "c" : "i");
+  }
+
+  Table with(Totals other) {
+    return new Table(
+        id, signer, generation, version, isComplete, confirmedAt, snapshotAt, isClaimed, other);
+  }
+
+  Table claimed() {
+    return new Table(
+        id, signer, generation, version, isComplete, confirmedAt, snapshotAt, true, totals);
+  }
+}

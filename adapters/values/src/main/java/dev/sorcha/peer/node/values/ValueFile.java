@@ -1,0 +1,169 @@
+package dev.sorcha.peer.node.values;
+
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.disk.DiskFiles;
+import dev.sorcha.peer.node.store.disk.FileIdentity;
+import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Sql;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection to {@code values.db}, which threads use in turn.
+ *
+ * <p>All changes go into one open transaction, in which readers see them at once. Any error undoes
+ * it, and the follower then begins again from the last commit, as it does after a crash.
+ */
+final class ValueFile implements AutoCloseable {
+
+  static final String NAME = "values.db";
+
+  /** 4 GiB, because the smallest rows take several times their bytes in a snapshot. */
+  private static final long MAX_PAGES = 1 << 20;
+
+  /** Statements with a result. */
+  interface Query<T> {
+    T on(ValueRows rows) throws SQLException;
+  }
+
+  private final Database database;
+  private final FileIdentity folder;
+  private final Runnable onFailure;
+
+  /** It is fair, because a busy follower would otherwise keep readers out. */
+  private final ReentrantLock lock = new ReentrantLock(true);
+
+  private @Nullable Connection connection;
+  private boolean isClosed;
+  private boolean isDamaged;
+  private volatile boolean hasChanges;
+  private volatile boolean hasFailed = true;
+
+  /**
+   * @param onFailure runs when any thread has met an error
+   */
+  ValueFile(Path dataDir, Runnable onFailure) {
+    this.database = new Database(dataDir.resolve(NAME), ValueRows.SCHEMA, MAX_PAGES);
+    this.folder = FileIdentity.ofFolder(dataDir);
+    this.onFailure = onFailure;
+  }
+
+  <T> T query(Query<T> query) throws StoreException {
+    return use(on -> query.on(new ValueRows(on)));
+  }
+
+  /** Makes changes that readers see together. Only the worker's thread calls it. */
+  <T> T change(Query<T> change) throws StoreException {
+    return use(on -> {
+      if (hasFailed) {
+        throw new SQLException("an earlier error has undone its latest changes");
+      }
+      if (!hasChanges) {
+        Sql.execute(on, "PRAGMA synchronous = FULL; BEGIN IMMEDIATE");
+        hasChanges = true;
+      }
+      try {
+        return change.on(new ValueRows(on));
+      } catch (RuntimeException halfDone) {
+        abandon();
+        throw halfDone;
+      }
+    });
+  }
+
+  /** Saves all changes with an fsync, together with the progress that they belong to. */
+  void commit(ValueRows.Progress progress) throws StoreException {
+    change(rows -> {
+      rows.commit(progress);
+      hasChanges = false;
+      return true;
+    });
+  }
+
+  private <T> T use(Sql.Query<T> query) throws StoreException {
+    lock.lock();
+    try {
+      if (connection == null) {
+        if (isClosed || folder.lost().isPresent()) {
+          throw new StoreException(NAME + " is closed, or its folder was replaced");
+        }
+        connection = database.openWriter();
+      }
+      return query.on(connection);
+    } catch (StoreException unopened) {
+      throw failed(unopened, Database.isDamage(unopened.getCause()));
+    } catch (SQLException failure) {
+      throw failed(
+          new StoreException(database.file(), "cannot be used", failure, "check the disk"),
+          Database.isDamage(failure));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private StoreException failed(StoreException failure, boolean isDamage) {
+    isDamaged |= isDamage;
+    // The worker retries its own failures at its own pace.
+    if (!hasFailed || isDamage) {
+      onFailure.run();
+    }
+    abandon();
+    return isDamaged
+        ? StoreException.temporary(NAME + " is damaged and is being rebuilt; try again", failure)
+        : failure;
+  }
+
+  /** Allows changes again, and returns whether a damaged file had to be deleted for that. */
+  boolean reopen() throws IOException {
+    lock.lock();
+    try {
+      boolean deletes = isDamaged && folder.lost().isEmpty();
+      abandon();
+      if (deletes) {
+        Database.delete(database.file());
+      }
+      isDamaged = false;
+      hasFailed = false;
+      return deletes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  boolean hasChanges() {
+    return hasChanges;
+  }
+
+  /** Whether {@link #reopen} must precede the next change. */
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  /** Undoes the changes since the last commit. */
+  void abandon() {
+    lock.lock();
+    try {
+      DiskFiles.close(connection);
+      connection = null;
+      hasChanges = false;
+      hasFailed = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+      abandon();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

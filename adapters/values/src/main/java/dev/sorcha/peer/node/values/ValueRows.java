@@ -1,0 +1,278 @@
+package dev.sorcha.peer.node.values;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.store.sql.Schema;
+import dev.sorcha.peer.node.store.sql.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+
+/** The tables of {@code values.db}, and all their SQL. A wrong checksum counts as damage. */
+final class ValueRows {
+
+  static final Schema SCHEMA =
+      new Schema(
+          "the tables of values",
+          0x53507661, // SPva
+          0,
+          List.of(
+              """
+              -- Table describes the columns.
+              CREATE TABLE tables (
+                number INTEGER PRIMARY KEY,
+                topic TEXT NOT NULL,
+                origin TEXT NOT NULL,
+                signer TEXT NOT NULL,
+                generation INTEGER NOT NULL,
+                version INTEGER NOT NULL,
+                is_complete INTEGER NOT NULL,
+                confirmed_at INTEGER NOT NULL,
+                snapshot_at INTEGER NOT NULL,
+                is_claimed INTEGER NOT NULL,
+                keys INTEGER NOT NULL,
+                bytes INTEGER NOT NULL,
+                checksum INTEGER NOT NULL,
+                UNIQUE (topic, origin)
+              ) STRICT;
+              CREATE INDEX tables_by_origin ON tables (origin);
+              CREATE TABLE entries (
+                table_number INTEGER NOT NULL,
+                key BLOB NOT NULL,
+                value BLOB NOT NULL,
+                checksum INTEGER NOT NULL,
+                PRIMARY KEY (table_number, key)
+              ) STRICT, WITHOUT ROWID;
+              -- Progress describes the columns.
+              CREATE TABLE progress (
+                id INTEGER PRIMARY KEY CHECK (id = 1),
+                cursor INTEGER NOT NULL,
+                patterns TEXT NOT NULL,
+                history INTEGER NOT NULL
+              ) STRICT;
+              """));
+
+  /** A scan holds so many rows, or rows of so many bytes and one more. */
+  private static final int PAGE_ROWS = 512;
+
+  private static final int PAGE_BYTES = 256 << 10;
+
+  /**
+   * How far the tables follow the topic index.
+   *
+   * @param cursor the position of the last message that was applied
+   * @param patterns the topics that were followed
+   * @param history the end of the latest restore or loss of the log that the tables have seen
+   */
+  record Progress(long cursor, String patterns, long history) {}
+
+  private final Connection on;
+
+  ValueRows(Connection on) {
+    this.on = on;
+  }
+
+  Optional<Progress> progress() throws SQLException {
+    return Sql.first(
+        on,
+        "SELECT cursor, patterns, history FROM progress",
+        row -> new Progress(row.getLong(1), row.getString(2), row.getLong(3)));
+  }
+
+  void commit(Progress progress) throws SQLException {
+    Sql.update(
+        on,
+        "REPLACE INTO progress VALUES (1, ?, ?, ?)",
+        progress.cursor(),
+        progress.patterns(),
+        progress.history());
+    Sql.execute(on, "COMMIT");
+  }
+
+  Optional<Table> table(TableId id) throws SQLException {
+    return select("topic = ? AND origin = ?", id.topic(), id.origin().hex()).stream().findFirst();
+  }
+
+  List<Table> tablesOf(PeerId origin) throws SQLException {
+    return select("origin = ? ORDER BY topic", origin.hex());
+  }
+
+  /** Returns the next tables, by topic and origin. */
+  List<Table> tablesAfter(String topic, String origin, int max) throws SQLException {
+    return select("(topic, origin) > (?, ?) ORDER BY topic, origin LIMIT ?", topic, origin, max);
+  }
+
+  private List<Table> select(String condition, Object... values) throws SQLException {
+    return Sql.list(on, "SELECT * FROM tables WHERE " + condition, ValueRows::tableOf, values);
+  }
+
+  private static Table tableOf(ResultSet row) throws SQLException {
+    try {
+      return new Table(
+          new TableId(row.getString(2), new PeerId(row.getString(3))),
+          new PeerId(row.getString(4)),
+          row.getInt(5),
+          row.getLong(6),
+          row.getBoolean(7),
+          row.getLong(8),
+          row.getLong(9),
+          row.getBoolean(10),
+          new Table.Totals(row.getInt(11), row.getLong(12), row.getLong(13)));
+    } catch (IllegalArgumentException _) {
+      throw damage();
+    }
+  }
+
+  void save(Table table) throws SQLException {
+    Sql.update(
+        on,
+        """
+        REPLACE INTO tables VALUES ((SELECT number FROM tables WHERE topic = ?1 AND origin = ?2),
+          ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)
+        """,
+        table.id().topic(),
+        table.id().origin().hex(),
+        table.signer().hex(),
+        table.generation(),
+        table.version(),
+        table.isComplete() ? 1 : 0,
+        table.confirmedAt(),
+        table.snapshotAt(),
+        table.isClaimed() ? 1 : 0,
+        table.totals().keys(),
+        table.totals().bytes(),
+        table.totals().checksum());
+  }
+
+  void delete(TableId id) throws SQLException {
+    long number = numberOf(id);
+    Sql.update(on, "DELETE FROM entries WHERE table_number = ?", number);
+    Sql.update(on, "DELETE FROM tables WHERE number = ?", number);
+  }
+
+  void dropClaims() throws SQLException {
+    Sql.update(on, "UPDATE tables SET is_claimed = 0 WHERE is_claimed");
+  }
+
+  ValueRule.Usage usage(PeerId origin) throws SQLException {
+    String sum = "SELECT sum(bytes + " + ValueRule.TABLE_OVERHEAD_BYTES + ") FROM tables";
+    return new ValueRule.Usage(
+        Sql.number(on, sum + " WHERE origin = ?", origin.hex()), Sql.number(on, sum));
+  }
+
+  /** Returns the rows of a table. It must be saved before they are changed. */
+  Entries entries(TableId id) throws SQLException {
+    return new Entries(numberOf(id));
+  }
+
+  private long numberOf(TableId id) throws SQLException {
+    return Sql.number(
+        on,
+        "SELECT number FROM tables WHERE topic = ? AND origin = ?",
+        id.topic(),
+        id.origin().hex());
+  }
+
+  /** Returns the snapshot of a table, after checking that no row is missing. */
+  ByteString snapshot(Table table) throws SQLException {
+    TableJson.Writer json = new TableJson.Writer();
+    Entries rows = entries(table.id());
+    for (Optional<Entry> row = rows.next(); row.isPresent(); row = rows.next()) {
+      json.add(row.get());
+    }
+    rows.requireAllRead(table);
+    return json.end();
+  }
+
+  private static SQLException damage() {
+    return new SQLiteException("a row does not match its checksum", SQLiteErrorCode.SQLITE_CORRUPT);
+  }
+
+  /** The keys and values of one table. */
+  final class Entries {
+    private final long number;
+    private final ArrayDeque<Entry> page = new ArrayDeque<>();
+    private ByteString scannedThrough = ByteString.EMPTY;
+    private long scannedChecksum;
+
+    private Entries(long number) {
+      this.number = number;
+    }
+
+    Optional<Entry> find(ByteString key) throws SQLException {
+      return Sql.first(
+          on,
+          "SELECT key, value, checksum FROM entries WHERE table_number = ? AND key = ?",
+          Entries::entryOf,
+          number,
+          key.toByteArray());
+    }
+
+    /** Returns the next row. Meanwhile only the last one and those before it may be changed. */
+    Optional<Entry> next() throws SQLException {
+      if (page.isEmpty()) {
+        readPage();
+      }
+      return Optional.ofNullable(page.poll());
+    }
+
+    private void readPage() throws SQLException {
+      Sql.withStatement(
+          on,
+          "SELECT key, value, checksum FROM entries WHERE table_number = ? AND key > ? ORDER BY"
+              + " key",
+          query -> {
+            query.setLong(1, number);
+            query.setBytes(2, scannedThrough.toByteArray());
+            try (ResultSet rows = query.executeQuery()) {
+              for (int bytes = 0; bytes < PAGE_BYTES && page.size() < PAGE_ROWS && rows.next(); ) {
+                Entry entry = entryOf(rows);
+                page.add(entry);
+                bytes += entry.value().orElseThrow().size();
+                scannedThrough = entry.key();
+                scannedChecksum += rows.getLong(3);
+              }
+            }
+            return true;
+          });
+    }
+
+    /** Checks, after the last row, that the scan has returned exactly those of the table. */
+    void requireAllRead(Table table) throws SQLException {
+      if (scannedChecksum != table.totals().checksum()) {
+        throw damage();
+      }
+    }
+
+    /** Sets or deletes a key. */
+    void apply(Entry entry) throws SQLException {
+      byte[] key = entry.key().toByteArray();
+      if (entry.value().isEmpty()) {
+        Sql.update(on, "DELETE FROM entries WHERE table_number = ? AND key = ?", number, key);
+      } else {
+        byte[] value = entry.value().get().toByteArray();
+        Sql.update(
+            on, "REPLACE INTO entries VALUES (?, ?, ?, ?)", number, key, value, entry.checksum());
+      }
+    }
+
+    private static Entry entryOf(ResultSet row) throws SQLException {
+      Entry entry = new Entry(bytesOf(row, 1), Optional.of(bytesOf(row, 2)));
+      if (entry.checksum() != row.getLong(3)) {
+        throw damage();
+      }
+      return entry;
+    }
+
+    private static ByteString bytesOf(ResultSet row, int column) throws SQLException {
+      byte[] bytes = row.getBytes(column);
+      return bytes == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(bytes);
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package dev.sorcha.peer.node.values;
+
+import dev.sorcha.peer.node.topics.publishing.PublishResult;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** What the worker tells other threads: that tables have changed, and what goes wrong. */
+final class ValueStatus {
+
+  /** A finding names only a few tables. */
+  private static final int MAX_NAMED = 16;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  private final AtomicLong changeCount = new AtomicLong();
+  private volatile Values.Facts facts = Values.Facts.NONE;
+
+  /** Only the worker's thread uses the other fields. */
+  private final Map<TableId, String> oversized = new LinkedHashMap<>();
+
+  private final Map<String, String> unrepeated = new LinkedHashMap<>();
+  private boolean hasChanged;
+  private boolean hasOwnChanged = true;
+  private String problem = "";
+
+  void onChanged() {
+    hasChanged = true;
+  }
+
+  void onOwnTableChanged() {
+    hasOwnChanged = true;
+  }
+
+  /** Notes the limit that a table has met, or that it has fitted. */
+  void onJudged(TableId table, Optional<String> excess) {
+    if (excess.isEmpty()) {
+      oversized.remove(table);
+    } else if (oversized.size() < MAX_NAMED) {
+      oversized.put(table, excess.get());
+    }
+  }
+
+  void onRepeatFailed(String topic, PublishResult failure) {
+    if (failure instanceof PublishResult.Refused(_, String detail)
+        && unrepeated.size() < MAX_NAMED) {
+      unrepeated.put(topic, detail);
+    }
+  }
+
+  void onPublished(String topic) {
+    unrepeated.remove(topic);
+  }
+
+  /** The tables are back at their last commit. Returns whether this begins a series of failures. */
+  boolean onFailure(String cause) {
+    boolean isFirst = problem.isEmpty();
+    problem = cause;
+    hasChanged = true;
+    hasOwnChanged = true;
+    return isFirst;
+  }
+
+  void onCommitted() {
+    problem = "";
+  }
+
+  boolean isFailing() {
+    return !problem.isEmpty();
+  }
+
+  /** Whether {@link #publish} needs a new list of the paused tables. */
+  boolean hasOwnChanged() {
+    return hasOwnChanged;
+  }
+
+  /** Shows other threads the result of a turn. */
+  void publish(Optional<List<String>> paused) {
+    hasOwnChanged &= paused.isEmpty();
+    facts =
+        new Values.Facts(
+            paused.orElse(facts.paused()),
+            new LinkedHashMap<>(oversized),
+            new LinkedHashMap<>(unrepeated),
+            problem);
+    if (hasChanged) {
+      hasChanged = false;
+      lock.lock();
+      try {
+        changeCount.incrementAndGet();
+        changed.signalAll();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  Values.Facts facts() {
+    return facts;
+  }
+
+  long changeCount() {
+    return changeCount.get();
+  }
+
+  boolean awaitChange(long seen, long nanos) throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      for (long left = nanos; changeCount.get() == seen && left > 0; ) {
+        left = changed.awaitNanos(left);
+      }
+      return changeCount.get() != seen;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package dev.sorcha.peer.node.values;
+
+import dev.sorcha.peer.node.lifecycle.Errors;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.Topics;
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.worker.Worker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the follower and the writer their turns, and begins again after an error. */
+final class ValueWorker implements Worker {
+
+  private static final Logger log = LoggerFactory.getLogger(ValueWorker.class);
+
+  /** A replay can take seconds, so a lasting failure must not repeat it all the time. */
+  private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(1);
+
+  private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
+
+  private final Topics topics;
+  private final TopicContext context;
+  private final TopicFilter patterns;
+  private final MessageSource source;
+  private final ValueFile file;
+  private final ValueWriter writer;
+  private final ValueStatus status;
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
+  private @Nullable ValueFollower follower;
+  private long retryDelay;
+  private long retryAt;
+  private volatile boolean isStopping;
+
+  ValueWorker(
+      Topics topics,
+      TopicFilter patterns,
+      MessageSource source,
+      ValueFile file,
+      ValueWriter writer,
+      ValueStatus status) {
+    this.topics = topics;
+    this.context = topics.context();
+    this.patterns = patterns;
+    this.source = source;
+    this.file = file;
+    this.writer = writer;
+    this.status = status;
+    this.retryAt = context.nanos().getAsLong();
+  }
+
+  @Override
+  public long turn() {
+    long now = context.nanos().getAsLong();
+    try {
+      if (isStopping) {
+        if (follower != null && file.hasChanges()) {
+          follower.commit();
+        }
+        return end();
+      }
+      if (retryAt - now > 0) {
+        writer.fail(status.facts().problem());
+        return retryAt - now;
+      }
+      return topics.isOpen() ? work(open()) : MAX_RETRY_DELAY.toNanos();
+    } catch (StoreException | IOException | RuntimeException failure) {
+      return isStopping ? end() : onFailure(failure);
+    }
+  }
+
+  private ValueFollower open() throws StoreException, IOException {
+    if (follower == null || file.hasFailed()) {
+      follower = null;
+      if (file.reopen()) {
+        log.warn("{} is damaged; the node rebuilds it from the stored messages", ValueFile.NAME);
+      }
+      status.onChanged();
+      status.onOwnTableChanged();
+      follower =
+          new ValueFollower(context, topics.index().resultNow(), patterns, source, file, status);
+    }
+    return follower;
+  }
+
+  private long work(ValueFollower current) throws StoreException {
+    // In this order, the follower's end covers all that the log had at the start.
+    boolean isIndexed = topics.caughtUp().isDone();
+    boolean isAtEnd = current.advance();
+    long pause = isAtEnd ? Long.MAX_VALUE : 0;
+    if (isAtEnd && isIndexed) {
+      pause = writer.work(current);
+    }
+    if (isAtEnd && status.isFailing()) {
+      // Only a commit shows that the failure is over.
+      current.commit();
+    }
+    status.publish(status.hasOwnChanged() ? Optional.of(paused()) : Optional.empty());
+    if (isAtEnd && isIndexed) {
+      started.complete(null);
+    }
+    return Math.clamp(current.untilCommit(), 0, pause);
+  }
+
+  private List<String> paused() throws StoreException {
+    return file.query(rows -> rows.tablesOf(context.ownId())).stream()
+        .filter(table -> patterns.matches(table.id().topic()))
+        .filter(table ->
+            ValueRule.roleOf(table, context.ownId(), context.signer().id())
+                == ValueRule.Role.PAUSED)
+        .map(table -> table.id().topic())
+        .toList();
+  }
+
+  private long onFailure(Exception failure) {
+    file.abandon();
+    if (status.onFailure(Errors.messageOf(failure))) {
+      log.error("cannot update the tables of values; the node retries", failure);
+      retryDelay = 0;
+    }
+    status.publish(Optional.empty());
+    writer.fail(Errors.messageOf(failure));
+    started.complete(null);
+    retryDelay = Math.clamp(2 * retryDelay, MIN_RETRY_DELAY.toNanos(), MAX_RETRY_DELAY.toNanos());
+    retryAt = context.nanos().getAsLong() + retryDelay;
+    return retryDelay;
+  }
+
+  private long end() {
+    file.close();
+    writer.fail("the node is stopping");
+    return OVER;
+  }
+
+  CompletableFuture<Void> started() {
+    return started;
+  }
+
+  void stop() {
+    isStopping = true;
+  }
+}

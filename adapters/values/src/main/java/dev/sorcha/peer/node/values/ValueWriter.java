@@ -1,0 +1,334 @@
+package dev.sorcha.peer.node.values;
+
+import com.google.protobuf.ByteString;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.Topics;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.envelope.MessageBatch;
+import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.node.topics.envelope.MessageMarks;
+import dev.sorcha.peer.node.topics.envelope.Payload;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.topics.publishing.PublishResult;
+import dev.sorcha.peer.node.topics.publishing.RequestChain;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * Publishes the writes and repeats of this node's own tables. Any thread may add a request, and the
+ * worker's thread does the rest, once the stored messages are applied.
+ *
+ * <p>Invariant: a table has at most one message whose outcome is unknown, so each change names the
+ * base that readers get.
+ */
+final class ValueWriter {
+
+  private static final int MAX_REQUESTS = 1_024;
+
+  /** A further message is built only while those in flight have fewer bytes. */
+  private static final int MAX_FLYING_BYTES = 1 << 20;
+
+  /** What a message takes beside its payload: its marks, its application and its key. */
+  private static final int MESSAGE_OVERHEAD_BYTES = 256;
+
+  /** The name under which repeats are published. */
+  private static final String APPLICATION = "values";
+
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+  /** How often repeats are looked for, unless their own interval is shorter. */
+  private static final Duration REPEAT_CHECK_INTERVAL = Duration.ofMinutes(1);
+
+  /** It is no record, because comparing two would compare all their entries. */
+  private static final class Request {
+    final Write write;
+    final CompletableFuture<Write.Result> result = new CompletableFuture<>();
+
+    Request(Write write) {
+      this.write = write;
+    }
+  }
+
+  /** A message from its first attempt until it is committed or certainly refused. */
+  private static final class Flight {
+    final MessageBatch batch;
+
+    /** Empty for a repeat. */
+    final Optional<Write.Done> done;
+
+    /** It holds no entries, because its caller may give up long before the outcome is known. */
+    final CompletableFuture<Write.Result> result;
+
+    final long time;
+    Optional<CompletableFuture<PublishResult>> attempt = Optional.empty();
+    boolean mayBeStored;
+    long retryAt;
+
+    Flight(
+        MessageBatch batch,
+        Optional<Write.Done> done,
+        CompletableFuture<Write.Result> result,
+        long time) {
+      this.batch = batch;
+      this.done = done;
+      this.result = result;
+      this.time = time;
+    }
+  }
+
+  private final Topics topics;
+  private final TopicContext context;
+  private final TopicFilter patterns;
+  private final Optional<Duration> repeat;
+  private final ValueFile file;
+  private final ValueStatus status;
+  private final Runnable wake;
+  private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
+  private final Map<String, Flight> flights = new LinkedHashMap<>();
+
+  /** The tables that the last check has found due for a repeat. */
+  private final Queue<TableId> due = new ArrayDeque<>();
+
+  private long checkAt;
+
+  ValueWriter(
+      Topics topics,
+      TopicFilter patterns,
+      Optional<Duration> repeat,
+      ValueFile file,
+      ValueStatus status,
+      Runnable wake) {
+    this.topics = topics;
+    this.context = topics.context();
+    this.patterns = patterns;
+    this.repeat = repeat;
+    this.file = file;
+    this.status = status;
+    this.wake = wake;
+    this.checkAt = context.nanos().getAsLong();
+  }
+
+  CompletableFuture<Write.Result> add(Write write) {
+    Request request = new Request(write);
+    if (!requests.offer(request)) {
+      return CompletableFuture.completedFuture(busy("too many writes wait; try again"));
+    }
+    // A caller that gives up frees its entries, and its write does not begin.
+    var _ = request.result.whenComplete((_, _) -> requests.remove(request));
+    wake.run();
+    return request.result;
+  }
+
+  /** Takes one turn, and returns the nanoseconds until the next one is due. */
+  long work(ValueFollower follower) throws StoreException {
+    for (String topic : List.copyOf(flights.keySet())) {
+      settle(follower, topic);
+    }
+    Set<String> waiting = new HashSet<>();
+    for (Request request : List.copyOf(requests)) {
+      String topic = request.write.topic();
+      if (!mayStart(topic) || waiting.contains(topic)) {
+        waiting.add(topic);
+      } else if (!request.result.isDone()) {
+        start(follower, request).ifPresent(request.result::complete);
+        requests.remove(request);
+      }
+    }
+    long now = context.nanos().getAsLong();
+    if (repeat.isPresent()) {
+      startRepeats(follower, repeat.get(), now);
+    }
+    long pause = repeat.isPresent() && due.isEmpty() ? checkAt - now : Long.MAX_VALUE;
+    return Math.max(0, flights.isEmpty() ? pause : Math.min(pause, RETRY_INTERVAL.toNanos()));
+  }
+
+  private boolean mayStart(String topic) {
+    return !flights.containsKey(topic)
+        && flights.values().stream().mapToLong(it -> it.batch.sizeBytes()).sum() < MAX_FLYING_BYTES;
+  }
+
+  /** Returns the result of a write that publishes nothing. */
+  private Optional<Write.Result> start(ValueFollower follower, Request request)
+      throws StoreException {
+    Write write = request.write;
+    Table table = follower.table(new TableId(write.topic(), context.ownId()));
+    if (!write.replaces() && !isOwner(table)) {
+      return Optional.of(new Write.NotOwner(file.query(it -> it.table(table.id())).isPresent()));
+    }
+    TableJson.Writer json = new TableJson.Writer();
+    Difference.Handler collector = write.replaces() ? _ -> {} : json::add;
+    Difference changes =
+        file.query(rows ->
+            Difference.of(rows, table, write.entries().iterator(), write.replaces(), collector));
+    int maxBytes = topics.maxMessageBytes() - MESSAGE_OVERHEAD_BYTES;
+    Optional<String> excess =
+        file.query(rows -> ValueFollower.excess(rows, table, changes, maxBytes));
+    if (excess.isPresent()) {
+      return excess.map(Write.TooLarge::new);
+    }
+    if (write.isDryRun() || (!write.replaces() && changes.size() == 0)) {
+      return Optional.of(new Write.Done(table.version(), changes.counts(), false));
+    }
+    if (write.replaces()) {
+      write.entries().forEach(json::add);
+    }
+    long now = context.wallClock().millis();
+    long version = ValueRule.nextVersion(table, context.signer().id(), write.knownVersion(), now);
+    var marks = new MessageMarks(0, version, write.replaces() ? 0 : table.version());
+    launch(
+        write.topic(),
+        new Flight(
+            batchOf(write.application(), json.end(), marks),
+            Optional.of(new Write.Done(version, changes.counts(), true)),
+            request.result,
+            now));
+    return Optional.empty();
+  }
+
+  private void startRepeats(ValueFollower follower, Duration interval, long now)
+      throws StoreException {
+    long millis = context.wallClock().millis();
+    if (due.isEmpty() && now - checkAt >= 0) {
+      checkAt = now + Math.min(interval.toNanos() / 4, REPEAT_CHECK_INTERVAL.toNanos());
+      file.query(rows -> rows.tablesOf(context.ownId())).stream()
+          .filter(table -> isRepeatDue(table, interval, millis))
+          .forEach(table -> due.add(table.id()));
+      // Without a link, the repeats of all its days would gather in the outbox.
+      if (!due.isEmpty() && !isLinked()) {
+        due.clear();
+      }
+    }
+    // One at a time, so that they leave room for writes.
+    while (!due.isEmpty() && flights.values().stream().allMatch(it -> it.done.isPresent())) {
+      Table table = follower.table(due.remove());
+      if (mayStart(table.id().topic()) && isRepeatDue(table, interval, millis)) {
+        ByteString snapshot = file.query(rows -> rows.snapshot(table));
+        MessageBatch batch =
+            batchOf(APPLICATION, snapshot, new MessageMarks(0, table.version(), 0));
+        launch(
+            table.id().topic(),
+            new Flight(batch, Optional.empty(), new CompletableFuture<>(), millis));
+      }
+    }
+  }
+
+  private boolean isRepeatDue(Table table, Duration interval, long millis) {
+    return patterns.matches(table.id().topic())
+        && isOwner(table)
+        && ValueRule.isRepeatDue(table, interval, millis);
+  }
+
+  private boolean isOwner(Table table) {
+    return ValueRule.roleOf(table, context.ownId(), context.signer().id()) == ValueRule.Role.OWNER;
+  }
+
+  private boolean isLinked() {
+    Neighbourhood neighbours = context.neighbours().now();
+    return neighbours.hasLink() || !neighbours.leaves().isEmpty();
+  }
+
+  private MessageBatch batchOf(String application, ByteString payload, MessageMarks marks) {
+    String key = "values-%016x".formatted(context.random().nextLong());
+    return new MessageBatch(
+        application, key, List.of(new MessageContent(payload, Map.of(), marks)));
+  }
+
+  private void launch(String topic, Flight flight) {
+    flights.put(topic, flight);
+    CompletableFuture<PublishResult> attempt =
+        topics.publish(topic, flight.batch, false, new RequestChain());
+    flight.attempt = Optional.of(attempt);
+    var _ = attempt.whenComplete((_, _) -> wake.run());
+  }
+
+  private void settle(ValueFollower follower, String topic) throws StoreException {
+    Flight flight = Objects.requireNonNull(flights.get(topic));
+    long now = context.nanos().getAsLong();
+    if (flight.attempt.isEmpty()) {
+      if (now - flight.retryAt >= 0) {
+        launch(topic, flight);
+      }
+    } else if (flight.attempt.get().isDone()) {
+      PublishResult outcome = flight.attempt.get().resultNow();
+      if (outcome instanceof PublishResult.Published) {
+        // After an error, the flight remains, and this is repeated.
+        commit(follower, topic, flight);
+        flights.remove(topic);
+        status.onPublished(topic);
+        flight.done.ifPresent(flight.result::complete);
+        return;
+      }
+      if (isCertain(outcome, flight.mayBeStored)) {
+        flights.remove(topic);
+      }
+      flight.attempt = Optional.empty();
+      flight.mayBeStored = true;
+      flight.retryAt = now + RETRY_INTERVAL.toNanos();
+      if (flight.done.isEmpty()) {
+        status.onRepeatFailed(topic, outcome);
+      }
+      flight.result.complete(new Write.Unpublished(outcome));
+    }
+  }
+
+  /** Whether a failure shows that no attempt can reach the log. */
+  private static boolean isCertain(PublishResult failure, boolean mayBeStored) {
+    return failure instanceof PublishResult.Refused(var code, _)
+        && (code == Report.Refusal.TOO_LARGE
+            || !(mayBeStored
+                || code == Report.Refusal.STORAGE_ERROR
+                || code == Report.Refusal.SHUTTING_DOWN));
+  }
+
+  /** The index may hold the message back behind a hole, so this does not wait for it. */
+  private void commit(ValueFollower follower, String topic, Flight flight) throws StoreException {
+    PeerId key = context.signer().id();
+    TableId id = new TableId(topic, context.ownId());
+    MessageContent content = flight.batch.messages().getFirst();
+    Table before = follower.table(id);
+    boolean isApplied =
+        before.signer().equals(key)
+            && before.version() == content.marks().tableVersion()
+            && before.isComplete()
+            && before.confirmedAt() >= flight.time;
+    if (!isApplied) {
+      int generation = context.origins().apply(key).generation();
+      Payload payload = Payload.of(content.payload());
+      follower.apply(
+          new TableMessage(id, key, generation, false, content.marks(), flight.time, payload));
+    }
+    if (flight.done.isPresent() && content.marks().tableBase() == 0) {
+      Table table = follower.table(id);
+      file.change(rows -> {
+        rows.save(table.claimed());
+        return true;
+      });
+      status.onOwnTableChanged();
+    }
+    follower.commit();
+  }
+
+  /** Responds to all callers. Messages in flight go on, so their outcome is unknown. */
+  void fail(String cause) {
+    List.copyOf(requests).forEach(request -> request.result.complete(busy(cause)));
+    flights.values().forEach(flight -> flight.result.complete(busy(cause)));
+  }
+
+  private static Write.Result busy(String cause) {
+    return new Write.Unpublished(new PublishResult.Busy(cause));
+  }
+}

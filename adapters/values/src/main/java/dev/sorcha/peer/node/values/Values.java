@@ -1,0 +1,205 @@
+package dev.sorcha.peer.node.values;
+
+import com.google.protobuf.ByteString;
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.Topics;
+import dev.sorcha.peer.node.topics.context.TopicContext;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
+import dev.sorcha.peer.node.topics.index.OriginFilter;
+import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.worker.Turns;
+import dev.sorcha.peer.node.worker.WorkerRunner;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** The tables of values of one node. Any thread may use it, and its reads may block on the disk. */
+public final class Values implements AutoCloseable {
+
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
+  private static final int TABLES_PER_PAGE = 256;
+
+  /**
+   * A table with values, as they were at one moment.
+   *
+   * @param json an object in the form of {@link TableJson}
+   */
+  public record Content(Table table, ByteString json) {}
+
+  /**
+   * What health checks need to know.
+   *
+   * @param paused the topics of this node's tables that wait for {@code replace}
+   * @param oversized some tables that have met a limit, with its description
+   * @param unrepeated some topics whose repeat was refused, with the reason
+   * @param problem why the tables do not follow the messages; empty if they do
+   */
+  public record Facts(
+      List<String> paused,
+      Map<TableId, String> oversized,
+      Map<String, String> unrepeated,
+      String problem) {
+    public static final Facts NONE = new Facts(List.of(), Map.of(), Map.of(), "");
+  }
+
+  private final Topics topics;
+  private final TopicContext context;
+  private final TopicFilter patterns;
+  private final Turns turns = new Turns();
+  private final ValueStatus status = new ValueStatus();
+  private final ValueFile file;
+  private final ValueWriter writer;
+  private final ValueWorker worker;
+
+  /**
+   * @param patterns the topics whose tables this node keeps
+   * @param repeat how often it repeats the snapshots of its own; empty for never
+   */
+  public Values(
+      Topics topics, MessageSource source, TopicFilter patterns, Optional<Duration> repeat) {
+    this.topics = topics;
+    this.context = topics.context();
+    this.patterns = patterns;
+    this.file = new ValueFile(context.dataDir(), turns::wake);
+    this.writer = new ValueWriter(topics, patterns, repeat, file, status, turns::wake);
+    this.worker = new ValueWorker(topics, patterns, source, file, writer, status);
+  }
+
+  /** Starts the worker, which waits for the disk. */
+  public void start(WorkerRunner runner) {
+    topics.watchIndex(turns::wake);
+    var _ = topics.caughtUp().thenRun(turns::wake);
+    runner.begin(turns, worker);
+  }
+
+  /**
+   * Completes when the messages that were stored at the start are applied, or that has failed.
+   * Earlier reads may return a table that is older than one before a crash.
+   */
+  public CompletableFuture<Void> started() {
+    return worker.started().copy();
+  }
+
+  public TopicFilter patterns() {
+    return patterns;
+  }
+
+  /**
+   * Writes to one of this node's tables, after its earlier writes. Does not block. The future may
+   * complete on a thread of the node, and cancelling it withdraws a write that has not begun.
+   *
+   * @throws IllegalArgumentException if the topic is not among the {@link #patterns}
+   */
+  public CompletableFuture<Write.Result> write(Write write) {
+    if (!patterns.matches(write.topic())) {
+      throw new IllegalArgumentException("this node keeps no values of " + write.topic());
+    }
+    return writer.add(write);
+  }
+
+  /** Returns what is known about a table; empty if it is unknown. */
+  public Optional<Table> table(TableId id) throws StoreException {
+    return file.query(rows -> rows.table(id)).filter(this::isVisible);
+  }
+
+  /** Returns a table with all its values, which take up to {@link ValueRule#MAX_TABLE_BYTES}. */
+  public Optional<Content> read(TableId id) throws StoreException {
+    return file.query(rows -> {
+      Optional<Table> table = rows.table(id).filter(this::isVisible);
+      return table.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Content(table.get(), rows.snapshot(table.get())));
+    });
+  }
+
+  /** Returns a table with the value of one key, if it has that. See {@link Entry#keyOf}. */
+  public Optional<Content> read(TableId id, ByteString key) throws StoreException {
+    return file.query(rows -> {
+      Optional<Table> table = rows.table(id).filter(this::isVisible);
+      TableJson.Writer json = new TableJson.Writer();
+      rows.entries(id).find(key).ifPresent(json::add);
+      return table.map(it -> new Content(it, json.end()));
+    });
+  }
+
+  private boolean isVisible(Table table) {
+    return table.isKnown() && patterns.matches(table.id().topic());
+  }
+
+  /**
+   * Lists known tables by topic and origin.
+   *
+   * @param afterTopic with the origin's ID in hex, the place after which to begin; may be empty
+   */
+  public List<Table> tables(String afterTopic, String afterOrigin, Predicate<Table> wanted, int max)
+      throws StoreException {
+    List<Table> found = new ArrayList<>();
+    List<Table> page = page(afterTopic, afterOrigin);
+    while (!page.isEmpty()) {
+      page.stream().filter(this::isVisible).filter(wanted).forEach(found::add);
+      TableId last = page.getLast().id();
+      page = found.size() < max ? page(last.topic(), last.origin().hex()) : List.of();
+    }
+    return found.stream().limit(max).toList();
+  }
+
+  private List<Table> page(String topic, String origin) throws StoreException {
+    return file.query(rows -> rows.tablesAfter(topic, origin, TABLES_PER_PAGE));
+  }
+
+  /** The origin of this node's own tables. */
+  public PeerId ownId() {
+    return context.ownId();
+  }
+
+  /**
+   * Finds an origin by its certified name, its ID or one of its keys. A name that was given again
+   * stands for the present member.
+   *
+   * @return empty for an unknown name
+   * @throws IllegalArgumentException with a message for the user
+   */
+  public Optional<PeerId> origin(String nameOrId) {
+    return context.resolve(OriginFilter.of(List.of(nameOrId), false)).ids().stream()
+        .map(topics::originOf)
+        .min(Comparator.comparing(origin -> origin.standing() == Origin.Standing.REMOVED))
+        .map(Origin::id);
+  }
+
+  public ValueRule.Role roleOf(Table table) {
+    return ValueRule.roleOf(table, context.ownId(), context.signer().id());
+  }
+
+  /** A number that rises after any table has changed. Take it before a read. */
+  public long changeCount() {
+    return status.changeCount();
+  }
+
+  /** Waits for another {@link #changeCount}, and returns false after the timeout. */
+  public boolean awaitChange(long seen, long nanos) throws InterruptedException {
+    return status.awaitChange(seen, nanos);
+  }
+
+  /** Does not block. */
+  public Facts facts() {
+    return status.facts();
+  }
+
+  /** Saves the tables. The topics must still be open. */
+  @Override
+  public void close() {
+    worker.stop();
+    turns.wake();
+    try {
+      var _ = turns.join(STOP_TIMEOUT);
+    } catch (InterruptedException interruption) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
