@@ -19,6 +19,7 @@ import dev.sorcha.peer.node.peerport.Traffic;
 import dev.sorcha.peer.node.store.events.EventFile;
 import java.net.URI;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
@@ -29,6 +30,7 @@ final class ApiMonitor implements NodeMonitor {
   private final NodeParts node;
   private final Metrics metrics;
   private final Instant startedAt;
+  private final InstantSource wallClock;
   private volatile String telemetry = "";
 
   ApiMonitor(StartContext context, NodeParts node) {
@@ -36,6 +38,7 @@ final class ApiMonitor implements NodeMonitor {
     this.node = node;
     this.metrics = node.monitoring().metrics();
     this.startedAt = context.clock().instant();
+    this.wallClock = context.wallClock();
   }
 
   /** Sets the address of metrics and probes, which is known once their port is bound. */
@@ -90,6 +93,11 @@ final class ApiMonitor implements NodeMonitor {
   @Override
   public String networkName() {
     return node.setup().rules().network();
+  }
+
+  @Override
+  public Instant latestTime() {
+    return node.network().port().clockOffset().latest(wallClock.instant());
   }
 
   @Override

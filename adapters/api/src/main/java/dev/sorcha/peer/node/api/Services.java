@@ -57,7 +57,7 @@ public record Services(
       NodeControl control) {
     DeliveryReader reader = new DeliveryReader(backend, observer);
     Submitter submitter = new Submitter(self, backend, observer, monitor::countOversizedSubmission);
-    MessageReader messages = new MessageReader(backend, reader, topics);
+    MessageReader messages = new MessageReader(backend, reader, topics, monitor::latestTime);
     var live = new LiveSubscribers(backend);
     var stored =
         new StoredSubscribers(backend, reader, topics, monitor::recordAction, monitor::backlogs);

@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.facts.Trail;
 import dev.sorcha.peer.node.store.events.EventFile;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -34,6 +35,7 @@ public final class TestMonitor implements NodeMonitor, ApiCallObserver, AutoClos
   private volatile Trail trail = Trail.NOTHING;
   private volatile PeerNames names = PeerNames.NONE;
   private volatile Runnable onHandedOver = () -> {};
+  private volatile InstantSource clock = InstantSource.system();
   private @Nullable EventFile events;
 
   TestMonitor(Path folder) {
@@ -52,6 +54,16 @@ public final class TestMonitor implements NodeMonitor, ApiCallObserver, AutoClos
   /** Sets an action that a stream's thread runs after each row that it has written. */
   public void onHandedOver(Runnable action) {
     onHandedOver = action;
+  }
+
+  /** Stops the clock by which deadlines pass, at this time. */
+  public void setLatestTime(Instant time) {
+    clock = InstantSource.fixed(time);
+  }
+
+  @Override
+  public Instant latestTime() {
+    return clock.instant();
   }
 
   public int oversizedSubmissions() {

@@ -106,7 +106,7 @@ final class IndexRebuildTest {
             new StartPoint.After(0, ""),
             Optional.empty(),
             Optional.empty());
-    var reader = new MessageReader(run.backend, log, run.topics);
+    var reader = new MessageReader(run.backend, log, run.topics, run::wallTime);
     try (Feed feed = subscriptions.read(ShareOwner.EMBEDDED, reader, query).feed()) {
       return feed.next(Duration.ofNanos(1));
     } catch (InterruptedException e) {

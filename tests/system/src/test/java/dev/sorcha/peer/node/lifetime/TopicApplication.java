@@ -93,7 +93,7 @@ final class TopicApplication {
       record.rollBack();
     }
     DeliveryReader log = new DeliveryReader(run.backend, ApiCallObserver.NOBODY);
-    MessageReader reader = new MessageReader(run.backend, log, run.topics);
+    MessageReader reader = new MessageReader(run.backend, log, run.topics, run::wallTime);
     var live = new LiveSubscribers(run.backend);
     var subscribers = new StoredSubscribers(run.backend, log, run.topics, (_, _) -> {}, List::of);
     try {

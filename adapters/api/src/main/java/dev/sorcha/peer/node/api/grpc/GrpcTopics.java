@@ -6,6 +6,8 @@ import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
 import dev.sorcha.peer.node.api.model.TopicJson;
+import dev.sorcha.peer.node.api.service.ApiException;
+import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.publishing.CopyWait;
 import dev.sorcha.peer.node.api.service.publishing.Publications;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
@@ -23,6 +25,7 @@ import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import dev.sorcha.peer.node.topics.publishing.RequestChain;
 import dev.sorcha.peer.wire.node.v1.ChangeSubscriberTopicsRequest;
 import dev.sorcha.peer.wire.node.v1.ChangeSubscriberTopicsResponse;
+import dev.sorcha.peer.wire.node.v1.ExpiringMessage;
 import dev.sorcha.peer.wire.node.v1.ListTopicsRequest;
 import dev.sorcha.peer.wire.node.v1.ListTopicsResponse;
 import dev.sorcha.peer.wire.node.v1.MessageGroup;
@@ -70,13 +73,7 @@ final class GrpcTopics {
 
   Publications.Pending start(PublishRequest request, Grant caller, RequestChain chain) {
     caller.requirePublish(Publications.requireTopic(request.getTopic()));
-    List<MessageContent> messages = new ArrayList<>(request.getMessagesCount());
-    for (NewMessage message : request.getMessagesList()) {
-      messages.add(
-          Publications.content(
-              message.getPayload(),
-              message.getHeadersCount() == 0 ? Map.of() : message.getHeadersMap()));
-    }
+    List<MessageContent> messages = contentsOf(request);
     CopyWait wait =
         CopyWait.ofSigned(
             request.getCopies(),
@@ -84,6 +81,27 @@ final class GrpcTopics {
     return services
         .publications()
         .start(request.getTopic(), messages, caller.name(), request.getRequestId(), wait, chain);
+  }
+
+  private static List<MessageContent> contentsOf(PublishRequest request) {
+    // An older node would publish the one list and drop the other.
+    if (request.getMessagesCount() > 0 && request.getExpiringMessagesCount() > 0) {
+      throw new ApiException(
+          ErrorCode.BAD_PARAMETER, "messages, expiring_messages: both given (expected: only one)");
+    }
+    List<MessageContent> messages = new ArrayList<>(request.getMessagesCount());
+    for (NewMessage message : request.getMessagesList()) {
+      messages.add(
+          Publications.content(
+              message.getPayload(),
+              message.getHeadersCount() == 0 ? Map.of() : message.getHeadersMap()));
+    }
+    for (ExpiringMessage message : request.getExpiringMessagesList()) {
+      messages.add(
+          Publications.content(
+              message.getPayload(), message.getHeadersMap(), Optional.of(message.getExpiresAt())));
+    }
+    return messages;
   }
 
   static PublishResponse responseOf(Publications.Outcome outcome) {
@@ -295,7 +313,9 @@ final class GrpcTopics {
             .setOvertaken(message.row().isOvertaken())
             .setIdempotencyKey(message.idempotencyKey())
             .setRequestIndex(message.requestIndex())
-            .setBeganEarlier(message.beganEarlier());
+            .setBeganEarlier(message.beganEarlier())
+            .setExpiresAt(message.expiresAt())
+            .setExpired(message.isExpired());
     message.content().headers().forEach(built::putHeaders);
     for (NumberRange range : message.missing()) {
       built.addMissing(

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Parses the binary body of {@code POST /messages}, which {@code docs/reference/messages.md}
@@ -22,6 +23,9 @@ final class BulkBody {
 
   private static final int MAX_TOPICS = 256;
   private static final int MAX_MESSAGES = 4_096;
+
+  /** A bit in the count of headers, so that nodes before 0.5.0 refuse the message. */
+  private static final int HAS_DEADLINE = 0x8000;
 
   private final ByteBuffer rest;
   private int messageCount;
@@ -62,15 +66,22 @@ final class BulkBody {
     requireAtMost("messages", messageCount, MAX_MESSAGES);
     List<MessageContent> messages = new ArrayList<>(count);
     while (messages.size() < count) {
-      Map<String, String> headers = readHeaders();
-      messages.add(Publications.content(readBytes(require(Integer.BYTES).getInt()), headers));
+      messages.add(readMessage());
     }
     return Publications.batchOf(messages, application, key);
   }
 
-  private Map<String, String> readHeaders() {
+  private MessageContent readMessage() {
+    int head = readCount();
+    Optional<Long> expiresAt =
+        (head & HAS_DEADLINE) == 0 ? Optional.empty() : Optional.of(require(Long.BYTES).getLong());
+    Map<String, String> headers = readHeaders(head & ~HAS_DEADLINE);
+    return Publications.content(readBytes(require(Integer.BYTES).getInt()), headers, expiresAt);
+  }
+
+  private Map<String, String> readHeaders(int count) {
     Map<String, String> headers = new HashMap<>();
-    for (int left = readCount(); left > 0; left--) {
+    for (int left = count; left > 0; left--) {
       if (left > TopicLimits.MAX_HEADERS || headers.put(readText(), readText()) != null) {
         throw invalid("at most " + TopicLimits.MAX_HEADERS + " headers, with different names");
       }

@@ -125,6 +125,9 @@ final class OpenApi {
     for (Operation.Query query : operation.query()) {
       Map<String, Object> parameter =
           schema("name", query.name(), "in", query.isHeader() ? "header" : "query");
+      if (query.isRequired()) {
+        parameter.put("required", true);
+      }
       parameter.put("description", query.meaning());
       parameter.put("schema", query.schema());
       parameters.add(parameter);

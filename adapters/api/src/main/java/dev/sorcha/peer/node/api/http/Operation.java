@@ -38,14 +38,18 @@ record Operation(
    *
    * @param schema its JSON Schema
    */
-  record Query(String name, Map<String, Object> schema, String meaning, boolean isHeader) {
+  record Query(String name, Map<String, Object> schema, String meaning, boolean isHeader, boolean isRequired) {
 
     Query(String name, Map<String, Object> schema, String meaning) {
-      this(name, schema, meaning, false);
+      this(name, schema, meaning, false, false);
     }
 
     static Query header(String name, String meaning) {
-      return new Query(name, Schemas.schema("type", "string"), meaning, true);
+      return new Query(name, Schemas.schema("type", "string"), meaning, true, false);
+    }
+
+    Query required() {
+      return new Query(name, schema, meaning, isHeader, true);
     }
 
     static Query[] copyWait() {

@@ -40,6 +40,8 @@ final class PublishRoutes {
 
   private static final String HEADER_PREFIX = "sorcha-header-";
 
+  private static final String EXPIRES_AT = "expiresAt";
+
   /** The JSON of a batch: 1 MiB in Base64, and room for headers. */
   private static final int MAX_JSON_BYTES = 4 << 20;
 
@@ -59,16 +61,50 @@ final class PublishRoutes {
     publish(
         ctx,
         maxBodyBytes,
+        () -> refuseDeadline(ctx),
         body -> List.of(Publications.content(UnsafeByteOperations.unsafeWrap(body), headers(ctx))));
+  }
+
+  /** This is a route of its own, because nodes before 0.5.0 ignore unknown parameters. */
+  void expiring(Context ctx) throws IOException {
+    publish(
+        ctx,
+        maxBodyBytes,
+        () -> requireDeadline(ctx),
+        body ->
+            List.of(
+                Publications.content(
+                    UnsafeByteOperations.unsafeWrap(body),
+                    headers(ctx),
+                    Optional.of(requireDeadline(ctx)))));
+  }
+
+  private static long requireDeadline(Context ctx) {
+    if (ctx.queryParams(EXPIRES_AT).size() != 1) {
+      throw new ApiException(
+          ErrorCode.BAD_PARAMETER, "expiresAt (expected: one deadline in Unix milliseconds)");
+    }
+    return Parameter.millis(ctx, EXPIRES_AT).orElseThrow();
+  }
+
+  /** A caller that relied on the parameter would publish a message that never expires. */
+  private static void refuseDeadline(Context ctx) {
+    if (ctx.queryParam(EXPIRES_AT) != null) {
+      throw new ApiException(
+          ErrorCode.BAD_PARAMETER,
+          "expiresAt: not a parameter of this route (expected: POST /topics/{topic}/expiring, or a"
+              + " deadline in each message of a batch)");
+    }
   }
 
   void several(Context ctx) throws IOException {
     publish(
         ctx,
         MAX_JSON_BYTES,
+        () -> refuseDeadline(ctx),
         body ->
             JsonBody.of(body, EXAMPLE, "messages")
-                .objects("messages", "text", "data", "headers")
+                .objects("messages", "text", "data", "headers", EXPIRES_AT)
                 .map(PublishRoutes::content)
                 .toList());
   }
@@ -78,11 +114,16 @@ final class PublishRoutes {
     Grant caller = ApiAuthorizer.callerOf(ctx);
     BulkPublication bulk;
     List<BulkPublication.TopicOutcome> stored;
+    Runnable headerCheck =
+        () -> {
+          refuseKeyHeader(ctx);
+          refuseDeadline(ctx);
+        };
     try (PublishedBodies.Request request = bodies.open(caller.name())) {
       bulk =
           start(
               caller,
-              read(ctx, request, Publications.MAX_BATCH_BYTES, () -> refuseKeyHeader(ctx)),
+              read(ctx, request, Publications.MAX_BATCH_BYTES, headerCheck),
               Parameter.copyWait(ctx));
       stored = bulk.awaitStored();
     }
@@ -156,11 +197,14 @@ final class PublishRoutes {
     }
   }
 
-  private void publish(Context ctx, int maxBytes, Function<byte[], List<MessageContent>> parser)
+  private void publish(Context ctx, int maxBytes, Runnable queryCheck, Function<byte[], List<MessageContent>> parser)
       throws IOException {
     Grant caller = ApiAuthorizer.callerOf(ctx);
     String topic = ctx.pathParam("topic");
-    Runnable headerCheck = () -> caller.requirePublish(Publications.requireTopic(topic));
+    Runnable headerCheck = () -> {
+      caller.requirePublish(Publications.requireTopic(topic));
+      queryCheck.run();
+    };
     try (PublishedBodies.Request request = bodies.open(caller.name())) {
       Publications.Pending pending =
           publications.start(
@@ -239,6 +283,6 @@ final class PublishRoutes {
     } catch (IllegalArgumentException malformed) {
       throw new ApiException(ErrorCode.BAD_PARAMETER, "data (expected: Base64)");
     }
-    return Publications.content(payload, message.textsByName("headers"));
+    return Publications.content(payload, message.textsByName("headers"), message.number(EXPIRES_AT));
   }
 }

@@ -17,6 +17,7 @@ import dev.sorcha.peer.node.api.service.reading.MessageQuery;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.node.api.service.reading.TopicQuery;
+import dev.sorcha.peer.node.topics.envelope.MessageMarks;
 import io.javalin.http.Handler;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,24 @@ final class TopicOperations {
                   "Publish the body as a message",
                   on -> on.publish::one)
               .forTopics()
+              .with(Query.copyWait())
+              .with(IDEMPOTENCY_KEY)
+              .mayTake(PAYLOAD)
+              .answers(202, TopicJson.Published.class)
+              .answers(200, TopicJson.Published.class),
+          Operation.of(
+                  "publishExpiring",
+                  "POST /api/v1/topics/{topic}/expiring",
+                  Right.SUBMIT,
+                  "Publish the body as a message with a deadline",
+                  on -> on.publish::expiring)
+              .forTopics()
+              .with(
+                  number(
+                      "expiresAt",
+                      1,
+                      MessageMarks.MAX,
+                      "The deadline in Unix milliseconds, which a retry must repeat").required())
               .with(Query.copyWait())
               .with(IDEMPOTENCY_KEY)
               .mayTake(PAYLOAD)

@@ -68,6 +68,8 @@ public final class TopicJson {
    * @param beganEarlier only on this node's first message of an origin and topic that has older
    *     ones
    * @param keyStatus valid, retired or unknown, as of its arrival; absent before version 0.3.0
+   * @param expiresAt only if it has a deadline
+   * @param expired only if the node judges that it must no longer be acted on
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Message(
@@ -95,7 +97,9 @@ public final class TopicJson {
       @Nullable String idempotencyKey,
       @Nullable Integer requestIndex,
       @Nullable Boolean beganEarlier,
-      @Nullable String keyStatus) {
+      @Nullable String keyStatus,
+      @Nullable Long expiresAt,
+      @Nullable Boolean expired) {
 
     public static Message of(OpenedMessage message) {
       var payload = message.content().payload().readAll();
@@ -139,7 +143,9 @@ public final class TopicJson {
           hasKey ? message.idempotencyKey() : null,
           hasKey ? message.requestIndex() : null,
           message.beganEarlier() ? true : null,
-          message.keyStatus().word());
+          message.keyStatus().word(),
+          message.expiresAt() == 0 ? null : message.expiresAt(),
+          message.isExpired() ? true : null);
     }
 
     /** Writes the JSON of a message. A large payload goes from the disk to the stream in parts. */
@@ -172,9 +178,13 @@ public final class TopicJson {
     public static final String SCHEMA = "messages/v1";
   }
 
-  /** A message to publish, with either {@code text} or {@code data} in Base64. */
+  /**
+   * A message to publish, with either {@code text} or {@code data} in Base64.
+   *
+   * @param expiresAt its deadline, which a retry must repeat unchanged
+   */
   public record NewMessage(
-      @Nullable String text, @Nullable String data, @Nullable Map<String, String> headers) {}
+      @Nullable String text, @Nullable String data, @Nullable Map<String, String> headers, @Nullable Long expiresAt) {}
 
   /** A request that publishes several messages, all or none. */
   public record NewMessages(List<NewMessage> messages) {}

@@ -279,6 +279,7 @@ final class OpenApiIT {
             .replaceAll("\\{name}/(rejections|failures|move|skip|topics|extend)", "shop/$1")
             .replace("{name}", "orders")
             .replace("{topic}", "stock")
+            .replace("/expiring", "/expiring?expiresAt=1")
             .replace("{invitation}", "lab-2")
             .replace("{member}", "lab-2");
     String sent = operation.method().equals("GET") ? "" : body;

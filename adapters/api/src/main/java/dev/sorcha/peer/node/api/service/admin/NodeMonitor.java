@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.Measured;
 import dev.sorcha.peer.node.facts.Trail;
 import dev.sorcha.peer.node.store.events.EventFile;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -33,6 +34,9 @@ public interface NodeMonitor {
 
   /** Returns the name of the node's network; empty for the unnamed one. */
   String networkName();
+
+  /** Returns the later of this node's time and that of its linked peers. Does not block. */
+  Instant latestTime();
 
   /** Returns the measurements for the success criteria. Does not block. */
   Measured measured();

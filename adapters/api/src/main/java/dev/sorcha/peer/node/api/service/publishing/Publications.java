@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.node.topics.envelope.MessageMarks;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import dev.sorcha.peer.node.topics.publishing.RequestChain;
@@ -73,8 +74,20 @@ public final class Publications {
    * @throws ApiException with BAD_PARAMETER
    */
   public static MessageContent content(ByteString payload, Map<String, String> headers) {
+    return content(payload, headers, Optional.empty());
+  }
+
+  /**
+   * Creates a message with a deadline in Unix milliseconds. It may have passed, because a retry can
+   * be late.
+   *
+   * @throws ApiException with BAD_PARAMETER
+   */
+  public static MessageContent content(
+      ByteString payload, Map<String, String> headers, Optional<Long> expiresAt) {
     try {
-      return new MessageContent(payload, headers);
+      return new MessageContent(
+          payload, headers, expiresAt.map(MessageMarks::expiringAt).orElse(MessageMarks.NONE));
     } catch (IllegalArgumentException invalid) {
       throw new ApiException(ErrorCode.BAD_PARAMETER, Errors.messageOf(invalid));
     }
@@ -178,7 +191,7 @@ public final class Publications {
               ErrorCode.KEY_REUSED,
               "an earlier request had the idempotency key '"
                   + key
-                  + "' and other messages; use a new key in place of that one");
+                  + "' and other messages or deadlines; use a new key in place of that one");
     };
   }
 

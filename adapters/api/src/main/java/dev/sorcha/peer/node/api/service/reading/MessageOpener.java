@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeOutline.Slot;
 import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.order.Origin;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class MessageOpener implements AutoCloseable {
 
   private final DeliveryReader reader;
   private final Topics topics;
+  private final InstantSource clock;
   private final int maxLoadedBytes;
 
   private final Map<TxId, Transaction> ahead = new HashMap<>();
@@ -43,9 +45,10 @@ public final class MessageOpener implements AutoCloseable {
   private record Opened(
       TxId hash, PeerId signer, Origin origin, EnvelopeHeader header, List<Slot> slots) {}
 
-  MessageOpener(DeliveryReader reader, Topics topics, int maxLoadedBytes) {
+  MessageOpener(DeliveryReader reader, Topics topics, InstantSource clock, int maxLoadedBytes) {
     this.reader = reader;
     this.topics = topics;
+    this.clock = clock;
     this.maxLoadedBytes = maxLoadedBytes;
   }
 
@@ -108,6 +111,10 @@ public final class MessageOpener implements AutoCloseable {
     if (entry.sizeBytes() > Frame.MAX_WHOLE && body.payload().size() <= maxLoadedBytes) {
       body = body.loaded();
     }
+    // The clock asks every link, which a message without a deadline need not pay for.
+    boolean isExpired =
+        body.marks().expiresAt() != 0
+            && body.marks().isExpired(envelope.header().time(), clock.millis());
     return Optional.of(
         new OpenedMessage(
             row,
@@ -119,7 +126,8 @@ public final class MessageOpener implements AutoCloseable {
             slot.requestId(),
             slot.requestIndex(),
             body,
-            deliveries));
+            deliveries,
+            isExpired));
   }
 
   private @Nullable Opened load(IndexEntry entry, boolean mayRecover) {

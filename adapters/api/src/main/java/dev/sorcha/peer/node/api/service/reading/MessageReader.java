@@ -19,6 +19,7 @@ import dev.sorcha.peer.node.topics.index.TopicSummaries;
 import dev.sorcha.peer.node.topics.indexing.TopicStatus;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class MessageReader {
   private final Backend backend;
   private final DeliveryReader reader;
   private final Topics topics;
+  private final InstantSource clock;
 
   /**
    * An open feed.
@@ -45,10 +47,14 @@ public final class MessageReader {
    */
   public record Reading(Feed feed, OptionalLong cursor) {}
 
-  public MessageReader(Backend backend, DeliveryReader reader, Topics topics) {
+  /**
+   * @param clock by which deadlines pass
+   */
+  public MessageReader(Backend backend, DeliveryReader reader, Topics topics, InstantSource clock) {
     this.backend = backend;
     this.reader = reader;
     this.topics = topics;
+    this.clock = clock;
   }
 
   TopicIndex index() {
@@ -174,12 +180,12 @@ public final class MessageReader {
 
   /** Returns an opener that leaves payloads above 1 MiB on the disk until they are read. */
   public MessageOpener opener() {
-    return new MessageOpener(reader, topics, Frame.MAX_WHOLE);
+    return new MessageOpener(reader, topics, clock, Frame.MAX_WHOLE);
   }
 
   /** Returns an opener that loads every payload, for an application in the node's process. */
   public MessageOpener loadingOpener() {
-    return new MessageOpener(reader, topics, Integer.MAX_VALUE);
+    return new MessageOpener(reader, topics, clock, Integer.MAX_VALUE);
   }
 
   /** Returns what this node keeps of each origin in the requested topics that a caller may read. */

@@ -18,6 +18,7 @@ import java.util.List;
  * @param idempotencyKey the key of the request that published it, or empty
  * @param requestIndex its place in that request, from 0
  * @param deliveries see {@link Feed#deliveries}
+ * @param isExpired the node's judgement when it opened the message
  */
 public record OpenedMessage(
     Delivered row,
@@ -29,7 +30,8 @@ public record OpenedMessage(
     String idempotencyKey,
     int requestIndex,
     EnvelopeOutline.Body content,
-    int deliveries) {
+    int deliveries,
+    boolean isExpired) {
 
   public TxId id() {
     return Envelope.messageId(entry.identity(), index);
@@ -37,6 +39,11 @@ public record OpenedMessage(
 
   public long number() {
     return header.firstNumber() + index;
+  }
+
+  /** The deadline in Unix milliseconds, or 0 for none. */
+  public long expiresAt() {
+    return content.marks().expiresAt();
   }
 
   /** The earlier messages of its origin and topic that the node has stopped waiting for. */
@@ -64,6 +71,8 @@ public record OpenedMessage(
         && index == previous.index + 1
         && requestIndex == previous.requestIndex + 1
         && content.headers().equals(previous.content.headers())
+        && expiresAt() == previous.expiresAt()
+        && isExpired == previous.isExpired
         && row.gap().isEmpty()
         && !row.isRetry()
         && !previous.row.isRetry()

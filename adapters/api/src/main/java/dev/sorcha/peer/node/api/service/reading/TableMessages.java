@@ -10,6 +10,8 @@ import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.values.MessageSource;
 import dev.sorcha.peer.node.values.TableId;
 import dev.sorcha.peer.node.values.TableMessage;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** Reads the snapshots and changes of tables like any other stored messages. One thread uses it. */
@@ -18,9 +20,10 @@ public final class TableMessages implements MessageSource {
   private final MessageOpener opener;
 
   public TableMessages(Backend backend, Topics topics) {
+    // Tables disregard deadlines, so any clock will do.
     this.opener =
         new MessageOpener(
-            new DeliveryReader(backend, ApiCallObserver.NOBODY), topics, Frame.MAX_WHOLE);
+            new DeliveryReader(backend, ApiCallObserver.NOBODY), topics, InstantSource.fixed(Instant.EPOCH), Frame.MAX_WHOLE);
   }
 
   @Override
