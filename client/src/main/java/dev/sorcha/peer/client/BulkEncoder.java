@@ -1,7 +1,9 @@
 package dev.sorcha.peer.client;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -10,6 +12,9 @@ import java.util.Map;
  * describes.
  */
 final class BulkEncoder {
+
+  /** A bit in the count of headers. */
+  private static final int HAS_DEADLINE = 0x8000;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -32,7 +37,8 @@ final class BulkEncoder {
   }
 
   private void writeMessage(OutgoingMessage message) {
-    writeShort(message.headers().size());
+    writeShort(message.headers().size() | (message.expiresAt().isPresent() ? HAS_DEADLINE : 0));
+    message.expiresAt().map(Instant::toEpochMilli).ifPresent(this::writeLong);
     for (Map.Entry<String, String> header : message.headers().entrySet()) {
       writeText(header.getKey());
       writeText(header.getValue());
@@ -46,6 +52,10 @@ final class BulkEncoder {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     writeShort(bytes.length);
     out.writeBytes(bytes);
+  }
+
+  private void writeLong(long value) {
+    out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
   }
 
   private void writeShort(int value) {

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -119,10 +120,12 @@ public record Message(
 
   /** Copies the collections. */
   public Message {
-    headers =
-        headers.isEmpty()
-            ? Collections.emptyMap()
-            : Collections.unmodifiableMap(new TreeMap<>(headers));
+    if (!(headers instanceof ExpiringHeaders)) {
+      headers =
+          headers.isEmpty()
+              ? Collections.emptyMap()
+              : Collections.unmodifiableMap(new TreeMap<>(headers));
+    }
     missing = List.copyOf(missing);
   }
 
@@ -172,12 +175,41 @@ public record Message(
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
+  /** Returns the deadline that the origin has signed, if there is one. */
+  public Optional<Instant> expiresAt() {
+    return headers instanceof ExpiringHeaders expiring
+        ? Optional.of(expiring.deadline())
+        : Optional.empty();
+  }
+
+  /**
+   * Whether the message must no longer be acted on: the node judged so when it delivered it, or
+   * this machine's clock has now reached the deadline.
+   */
+  public boolean isExpired() {
+    return headers instanceof ExpiringHeaders expiring && expiring.isExpired();
+  }
+
+  /**
+   * Returns a copy with a deadline, for example to test a handler. The deadline is not a component,
+   * so {@link #equals} ignores it. A message that is built from this one's {@link #headers} has it
+   * too.
+   *
+   * @param isFlagged whether the node has judged the message expired
+   */
+  public Message withExpiry(Instant deadline, boolean isFlagged) {
+    return new Message(
+        position, id, topic, origin, epoch, number, order, publishedAt, receivedAt, application,
+        envelope, new ExpiringHeaders(headers, Objects.requireNonNull(deadline), isFlagged), bytes, missing, gap, isRetry,
+        idempotencyKey, requestIndex, beganEarlier, keyStatus);
+  }
+
   /** Reads the node's JSON, which has the payload unless that came raw. */
   static Message of(Map<?, ?> json, Optional<byte[]> raw) {
-
     Map<String, String> headers = new TreeMap<>();
     Json.members(json.get("headers"))
         .forEach((name, value) -> headers.put(String.valueOf(name), String.valueOf(value)));
+    long deadline = Json.number(json, "expiresAt", 0);
     return new Message(
         Json.number(json, "position", 0),
         Json.text(json, "id", ""),
@@ -190,7 +222,10 @@ public record Message(
         Instant.ofEpochMilli(Json.number(json, "receivedAt", 0)),
         Json.text(json, "application", ""),
         Json.text(json, "envelope", ""),
-        headers,
+        deadline == 0
+            ? headers
+            : new ExpiringHeaders(
+                headers, Instant.ofEpochMilli(deadline), Json.flag(json, "expired")),
         raw.orElseGet(() -> payloadOf(json)),
         Json.list(json, "missing").stream()
             .map(Json::members)
@@ -208,7 +243,7 @@ public record Message(
         KeyStatus.of(Json.text(json, "keyStatus", "")));
   }
 
-  /** Returns the next message of the same request, which has the same headers. */
+  /** Returns the next message of the same request, which has the same headers and deadline. */
   Message next(String nextId, byte[] payload) {
     return new Message(
         position + 1,

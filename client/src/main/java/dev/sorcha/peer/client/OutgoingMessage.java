@@ -1,8 +1,11 @@
 package dev.sorcha.peer.client;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -14,24 +17,29 @@ public final class OutgoingMessage {
   private static final int MAX_HEADERS = 16;
   private static final int MAX_HEADER_BYTES = 2_048;
 
+  /** The latest deadline, whose milliseconds stay exact in JSON. */
+  private static final Instant MAX_DEADLINE = Instant.ofEpochMilli((1L << 53) - 1);
+
   private final byte[] bytes;
   private final Map<String, String> headers;
   private final String key;
+  private final Optional<Instant> expiresAt;
 
-  private OutgoingMessage(byte[] bytes, Map<String, String> headers, String key) {
+  private OutgoingMessage(byte[] bytes, Map<String, String> headers, String key, Optional<Instant> expiresAt) {
     this.bytes = bytes;
     this.headers = headers;
     this.key = key;
+    this.expiresAt = expiresAt;
   }
 
   /** Returns a message with a copy of these bytes, which may be none. */
   public static OutgoingMessage of(byte[] payload) {
-    return new OutgoingMessage(payload.clone(), Map.of(), "");
+    return new OutgoingMessage(payload.clone(), Map.of(), "", Optional.empty());
   }
 
   /** Returns a message with a text in UTF-8. */
   public static OutgoingMessage of(String text) {
-    return new OutgoingMessage(text.getBytes(StandardCharsets.UTF_8), Map.of(), "");
+    return new OutgoingMessage(text.getBytes(StandardCharsets.UTF_8), Map.of(), "", Optional.empty());
   }
 
   /**
@@ -54,7 +62,7 @@ public final class OutgoingMessage {
     }
     Map<String, String> all = new TreeMap<>(headers);
     all.put(name, value);
-    OutgoingMessage message = new OutgoingMessage(bytes, Collections.unmodifiableMap(all), key);
+    OutgoingMessage message = new OutgoingMessage(bytes, Collections.unmodifiableMap(all), key, expiresAt);
     if (all.size() > MAX_HEADERS || message.headerBytes() > MAX_HEADER_BYTES) {
       throw new IllegalArgumentException("headers (expected: at most 16, of 2,048 bytes in total)");
     }
@@ -73,7 +81,28 @@ public final class OutgoingMessage {
       throw new IllegalArgumentException(
           "key (expected: 1 to 128 ASCII characters without spaces or quotes)");
     }
-    return new OutgoingMessage(bytes, headers, idempotencyKey);
+    return new OutgoingMessage(bytes, headers, idempotencyKey, expiresAt);
+  }
+
+  /**
+   * Sets a deadline, after which {@linkplain TopicSubscriber#onExpired consumers} no longer act on
+   * the message. It is still stored and delivered. To repeat a message {@linkplain #withKey with a
+   * key}, give it the same deadline. A node before 0.5.0 refuses the message.
+   *
+   * @param deadline is rounded down to milliseconds, and may have passed
+   */
+  public OutgoingMessage withExpiry(Instant deadline) {
+    if (deadline.isBefore(Instant.ofEpochMilli(1)) || deadline.isAfter(MAX_DEADLINE)) {
+      throw new IllegalArgumentException(
+          "deadline: " + deadline + " (expected: 1 to 2^53 - 1 in Unix milliseconds)");
+    }
+    return new OutgoingMessage(
+        bytes, headers, key, Optional.of(deadline.truncatedTo(ChronoUnit.MILLIS)));
+  }
+
+  /** Returns the deadline, if it has one. */
+  public Optional<Instant> expiresAt() {
+    return expiresAt;
   }
 
   /** Returns the payload, without a copy. */

@@ -60,8 +60,20 @@ final class RunningConsumer implements Consumer {
   static final class Unwanted extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final boolean countsExcess;
+
     Unwanted(String reason) {
+      this(reason, false);
+    }
+
+    private Unwanted(String reason, boolean countsExcess) {
       super(reason, null, false, false);
+      this.countsExcess = countsExcess;
+    }
+
+    /** After an absence, any number of messages may have expired. They must not stop a consumer. */
+    static Unwanted expired() {
+      return new Unwanted("expired", true);
     }
   }
 
@@ -279,8 +291,12 @@ final class RunningConsumer implements Consumer {
   }
 
   private boolean reject(Delivery delivery, Exception thrown) {
+    NamedSubscriber rejecting =
+        thrown instanceof Unwanted unwanted && unwanted.countsExcess
+            ? subscriber.countExcessRejections()
+            : subscriber;
     try {
-      subscriber.reject(delivery, reasonOf(thrown)).toCompletableFuture().join();
+      rejecting.reject(delivery, reasonOf(thrown)).toCompletableFuture().join();
     } catch (CompletionException refused) {
       PeerException refusal = Api.refusal(refused);
       if (refusal.isTemporary()) {

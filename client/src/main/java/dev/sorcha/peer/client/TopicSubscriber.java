@@ -20,24 +20,26 @@ public final class TopicSubscriber {
 
   private final NamedSubscriber named;
   private final Optional<MessageHandler> lateHandler;
+  private final Optional<MessageHandler> expiredHandler;
 
   TopicSubscriber(NamedSubscriber named) {
-    this(named, Optional.empty());
+    this(named, Optional.empty(), Optional.empty());
   }
 
-  private TopicSubscriber(NamedSubscriber named, Optional<MessageHandler> lateHandler) {
+  private TopicSubscriber(NamedSubscriber named, Optional<MessageHandler> lateHandler, Optional<MessageHandler> expiredHandler) {
     this.named = named;
     this.lateHandler = lateHandler;
+    this.expiredHandler = expiredHandler;
   }
 
   /** Shares the messages among all consumers of this name. They then have no order. */
   public TopicSubscriber shared() {
-    return new TopicSubscriber(named.shared(), lateHandler);
+    return new TopicSubscriber(named.shared(), lateHandler, expiredHandler);
   }
 
   /** Shares the messages, with other limits than {@link #shared()}. */
   public TopicSubscriber shared(int prefetch, Duration ackTimeout) {
-    return new TopicSubscriber(named.shared(prefetch, ackTimeout), lateHandler);
+    return new TopicSubscriber(named.shared(prefetch, ackTimeout), lateHandler, expiredHandler);
   }
 
   /**
@@ -58,22 +60,22 @@ public final class TopicSubscriber {
               + MAX_WINDOW
               + ")");
     }
-    return new TopicSubscriber(named.window(messages), lateHandler);
+    return new TopicSubscriber(named.window(messages), lateHandler, expiredHandler);
   }
 
   /** Sets where a new name starts: 0 for the oldest message. By default it starts with the next. */
   public TopicSubscriber startAfter(long position) {
-    return new TopicSubscriber(named.startAfter(position), lateHandler);
+    return new TopicSubscriber(named.startAfter(position), lateHandler, expiredHandler);
   }
 
   /** Lets a new name start with the first message that reached the node at this time or later. */
   public TopicSubscriber startAt(Instant time) {
-    return new TopicSubscriber(named.startAt(time), lateHandler);
+    return new TopicSubscriber(named.startAt(time), lateHandler, expiredHandler);
   }
 
   /** Sets what happens when a handler throws. The node keeps a copy of each rejected message. */
   public TopicSubscriber onFailure(FailurePolicy policy) {
-    return new TopicSubscriber(named.onFailure(policy), lateHandler);
+    return new TopicSubscriber(named.onFailure(policy), lateHandler, expiredHandler);
   }
 
   /**
@@ -81,7 +83,7 @@ public final class TopicSubscriber {
    * ones; see {@link NamedSubscriber#countExcessRejections}.
    */
   public TopicSubscriber countExcessRejections() {
-    return new TopicSubscriber(named.countExcessRejections(), lateHandler);
+    return new TopicSubscriber(named.countExcessRejections(), lateHandler, expiredHandler);
   }
 
   /**
@@ -89,12 +91,12 @@ public final class TopicSubscriber {
    * reaches the handler.
    */
   public TopicSubscriber onGap(java.util.function.Consumer<? super Gap> listener) {
-    return new TopicSubscriber(named.onGap(listener), lateHandler);
+    return new TopicSubscriber(named.onGap(listener), lateHandler, expiredHandler);
   }
 
   /** Sets a listener for the error that ends a consumer while no thread awaits it. */
   public TopicSubscriber onFatalError(java.util.function.Consumer<? super Throwable> listener) {
-    return new TopicSubscriber(named.onFatalError(listener), lateHandler);
+    return new TopicSubscriber(named.onFatalError(listener), lateHandler, expiredHandler);
   }
 
   /**
@@ -103,7 +105,17 @@ public final class TopicSubscriber {
    * then retries them, the ordinary handler gets them, and must check their {@link Message#order}.
    */
   public TopicSubscriber onLate(MessageHandler handler) {
-    return new TopicSubscriber(named, Optional.of(handler));
+    return new TopicSubscriber(named, Optional.of(handler), expiredHandler);
+  }
+
+  /**
+   * Sets the handler for {@linkplain Message#isExpired expired} messages, which reach neither the
+   * ordinary handler nor that of {@link #onLate}. The check precedes every attempt, so an earlier
+   * attempt at the same message may have failed. Without this handler they are rejected with the
+   * reason {@code expired}, and the node only counts those beyond their origin's share.
+   */
+  public TopicSubscriber onExpired(MessageHandler handler) {
+    return new TopicSubscriber(named, lateHandler, Optional.of(handler));
   }
 
   /**
@@ -125,6 +137,10 @@ public final class TopicSubscriber {
     Message message = delivery.message().orElseThrow();
     if (!message.missing().isEmpty()) {
       LOG.log(Level.WARNING, "{0} lacks {1} before {2}", named.name(), message.missing(), message);
+    }
+    if (message.isExpired()) {
+      expiredHandler.orElseThrow(RunningConsumer.Unwanted::expired).handle(message);
+      return;
     }
     // An operator who retries a late message wants it handled.
     if (message.order() == Message.Order.NEXT || (delivery.isRetry() && lateHandler.isEmpty())) {

@@ -67,7 +67,7 @@ final class LocalMessages {
 
   private static List<MessageContent> contentsOf(List<OutgoingMessage> messages) {
     return messages.stream()
-        .map(it -> Publications.content(UnsafeByteOperations.unsafeWrap(it.bytes()), it.headers()))
+        .map(it -> Publications.content(UnsafeByteOperations.unsafeWrap(it.bytes()), it.headers(), it.expiresAt().map(Instant::toEpochMilli)))
         .toList();
   }
 
@@ -106,6 +106,13 @@ final class LocalMessages {
   }
 
   static Message of(OpenedMessage opened) {
+    Message message = withoutDeadline(opened);
+    return opened.expiresAt() == 0
+        ? message
+        : message.withExpiry(Instant.ofEpochMilli(opened.expiresAt()), opened.isExpired());
+  }
+
+  private static Message withoutDeadline(OpenedMessage opened) {
     TopicJson.Message json = TopicJson.Message.withoutPayload(opened);
     return new Message(
         json.position(),
