@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 final class HttpTopics {
 
   private static final String NO_DEADLINES =
-      "the node cannot publish a message with a deadline (expected: a node of version 0.5.0 or later)";
+      "the node cannot publish a message with a deadline (expected: a node of version 0.5.0 or"
+          + " later)";
 
   private final Api api;
 

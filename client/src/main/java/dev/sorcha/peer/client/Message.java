@@ -199,9 +199,26 @@ public record Message(
    */
   public Message withExpiry(Instant deadline, boolean isFlagged) {
     return new Message(
-        position, id, topic, origin, epoch, number, order, publishedAt, receivedAt, application,
-        envelope, new ExpiringHeaders(headers, Objects.requireNonNull(deadline), isFlagged), bytes, missing, gap, isRetry,
-        idempotencyKey, requestIndex, beganEarlier, keyStatus);
+        position,
+        id,
+        topic,
+        origin,
+        epoch,
+        number,
+        order,
+        publishedAt,
+        receivedAt,
+        application,
+        envelope,
+        new ExpiringHeaders(headers, Objects.requireNonNull(deadline), isFlagged),
+        bytes,
+        missing,
+        gap,
+        isRetry,
+        idempotencyKey,
+        requestIndex,
+        beganEarlier,
+        keyStatus);
   }
 
   /** Reads the node's JSON, which has the payload unless that came raw. */

@@ -25,7 +25,8 @@ public final class OutgoingMessage {
   private final String key;
   private final Optional<Instant> expiresAt;
 
-  private OutgoingMessage(byte[] bytes, Map<String, String> headers, String key, Optional<Instant> expiresAt) {
+  private OutgoingMessage(
+      byte[] bytes, Map<String, String> headers, String key, Optional<Instant> expiresAt) {
     this.bytes = bytes;
     this.headers = headers;
     this.key = key;
@@ -39,7 +40,8 @@ public final class OutgoingMessage {
 
   /** Returns a message with a text in UTF-8. */
   public static OutgoingMessage of(String text) {
-    return new OutgoingMessage(text.getBytes(StandardCharsets.UTF_8), Map.of(), "", Optional.empty());
+    return new OutgoingMessage(
+        text.getBytes(StandardCharsets.UTF_8), Map.of(), "", Optional.empty());
   }
 
   /**
@@ -62,7 +64,8 @@ public final class OutgoingMessage {
     }
     Map<String, String> all = new TreeMap<>(headers);
     all.put(name, value);
-    OutgoingMessage message = new OutgoingMessage(bytes, Collections.unmodifiableMap(all), key, expiresAt);
+    OutgoingMessage message =
+        new OutgoingMessage(bytes, Collections.unmodifiableMap(all), key, expiresAt);
     if (all.size() > MAX_HEADERS || message.headerBytes() > MAX_HEADER_BYTES) {
       throw new IllegalArgumentException("headers (expected: at most 16, of 2,048 bytes in total)");
     }

@@ -26,7 +26,10 @@ public final class TopicSubscriber {
     this(named, Optional.empty(), Optional.empty());
   }
 
-  private TopicSubscriber(NamedSubscriber named, Optional<MessageHandler> lateHandler, Optional<MessageHandler> expiredHandler) {
+  private TopicSubscriber(
+      NamedSubscriber named,
+      Optional<MessageHandler> lateHandler,
+      Optional<MessageHandler> expiredHandler) {
     this.named = named;
     this.lateHandler = lateHandler;
     this.expiredHandler = expiredHandler;

@@ -58,7 +58,9 @@ final class ExpiryIT {
       assertThat(List.of(handled.take(), handled.take()))
           .extracting(Message::expiresAt)
           .containsExactly(Optional.of(FUTURE), Optional.empty());
-      assertThat(expired).extracting(it -> it.expiresAt().orElseThrow()).containsExactly(PAST, PAST, PAST);
+      assertThat(expired)
+          .extracting(it -> it.expiresAt().orElseThrow())
+          .containsExactly(PAST, PAST, PAST);
       assertThat(expired.get(1).headers()).hasToString("{to=valve}");
 
       commands.subscriber("plain").startAfter(0).consume(handled::add);

@@ -67,7 +67,11 @@ final class LocalMessages {
 
   private static List<MessageContent> contentsOf(List<OutgoingMessage> messages) {
     return messages.stream()
-        .map(it -> Publications.content(UnsafeByteOperations.unsafeWrap(it.bytes()), it.headers(), it.expiresAt().map(Instant::toEpochMilli)))
+        .map(it ->
+            Publications.content(
+                UnsafeByteOperations.unsafeWrap(it.bytes()),
+                it.headers(),
+                it.expiresAt().map(Instant::toEpochMilli)))
         .toList();
   }
 

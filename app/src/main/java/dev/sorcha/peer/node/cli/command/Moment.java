@@ -49,16 +49,19 @@ public final class Moment {
         .map(age ->
             new Moment(
                 now -> age.toSeconds() > now.getEpochSecond() ? Instant.EPOCH : now.minus(age)))
-        .or(() -> absolute(text.replace(' ', 'T'), zone).map(time -> new Moment(_ -> time)));
+        .or(() -> absolute(text, zone).map(time -> new Moment(_ -> time)));
   }
 
-  private static Optional<Instant> absolute(String text, ZoneId zone) {
+  /** Reads a date with an optional time, which is local unless it has an offset. */
+  public static Optional<Instant> absolute(String text, ZoneId zone) {
     try {
       if (text.matches("\\d{4}-\\d\\d-\\d\\d")) {
         return Optional.of(LocalDate.parse(text).atStartOfDay(zone).toInstant());
       }
       return text.matches("\\d{4}-.*")
-          ? Optional.of(Instant.from(DateTimeFormatter.ISO_DATE_TIME.withZone(zone).parse(text)))
+          ? Optional.of(
+              Instant.from(
+                  DateTimeFormatter.ISO_DATE_TIME.withZone(zone).parse(text.replace(' ', 'T'))))
           : Optional.empty();
     } catch (DateTimeException otherForm) {
       return Optional.empty();

@@ -99,6 +99,12 @@ public final class GetCommand extends NodeCommand {
           List.of(
               "received",
               ItemTable.time(message.receivedAt()) + ", position " + message.position()));
+      if (message.expiresAt() != null) {
+        rows.add(
+            List.of(
+                MessageText.isExpired(message) ? "expired" : "expires",
+                ItemTable.time(message.expiresAt())));
+      }
       rows.add(List.of("envelope", Cells.text(message.envelope())));
       message
           .headers()
@@ -107,6 +113,9 @@ public final class GetCommand extends NodeCommand {
       rows.add(List.of("size", Formats.count(payload.length, "byte")));
       print(rows, PayloadText.lines(payload));
     } else {
+      if (MessageText.isExpired(message)) {
+        console().say("the message has expired");
+      }
       console().out().writeBytes(payload);
     }
   }

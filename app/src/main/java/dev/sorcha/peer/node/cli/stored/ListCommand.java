@@ -203,10 +203,7 @@ public final class ListCommand extends NodeCommand {
           message.receivedAt(),
           message.id(),
           MessageText.member(message.origin()),
-          "("
-              + PayloadText.escape(message.topic())
-              + ") "
-              + PayloadText.line(message.headers(), MessageText.payload(message)));
+          "(" + PayloadText.escape(message.topic()) + ") " + MessageText.content(message));
     }
   }
 

@@ -135,8 +135,7 @@ final class SubscribersShowCommand extends SubscriberCommand {
                           Formats.shortId(Cells.text(message.id()))
                               + ", signed by "
                               + MessageText.member(message.origin())),
-                      contentRow(
-                          PayloadText.line(message.headers(), MessageText.payload(message)))))
+                      contentRow(MessageText.content(message))))
               .toList();
     } catch (ApiProblem unavailable) {
       return List.of();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.node.input.TransactionLines;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ final class LineBatches {
   /** A larger batch would save less than half a percent. */
   private static final int MAX_GATHERED_BYTES = 64 << 10;
 
-  record Line(long number, ByteString bytes) {}
+  record Line(long number, ByteString bytes, Instant readAt) {}
 
   private final TransactionLines reader;
   private final Duration linger;
@@ -128,6 +129,8 @@ final class LineBatches {
   }
 
   private Optional<Line> read() throws IOException {
-    return reader.next().map(bytes -> new Line(reader.lineNumber(), ByteString.copyFrom(bytes)));
+    return reader
+        .next()
+        .map(bytes -> new Line(reader.lineNumber(), ByteString.copyFrom(bytes), Instant.now()));
   }
 }

@@ -11,6 +11,7 @@ import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.topics.LineBatches.Line;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.node.topics.envelope.MessageMarks;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import java.io.IOException;
 import java.util.List;
@@ -39,6 +40,7 @@ final class LinePublisher {
   private final Sender sender;
   private final String topic;
   private final Map<String, String> headers;
+  private final Expiry expiry;
   private final @Nullable String key;
   private final Listener listener;
   private int maxLines;
@@ -63,11 +65,13 @@ final class LinePublisher {
       Sender sender,
       String topic,
       Map<String, String> headers,
+      Expiry expiry,
       @Nullable String key,
       Listener listener) {
     this.sender = sender;
     this.topic = topic;
     this.headers = headers;
+    this.expiry = expiry;
     this.key = key;
     this.listener = listener;
     this.maxLines = key == null ? TopicLimits.MAX_MESSAGES : 1;
@@ -86,7 +90,9 @@ final class LinePublisher {
   private void publish(List<Line> batch)
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     onSending(batch);
-    if (batch.size() > 1 && wouldLosePriority(batch)) {
+    // The time in which lines gather counts towards their lifetime.
+    MessageMarks marks = expiry.marksAt(batch.getFirst().readAt());
+    if (batch.size() > 1 && wouldLosePriority(batch, marks)) {
       publishHalves(batch);
       return;
     }
@@ -96,7 +102,7 @@ final class LinePublisher {
     try {
       response =
           sender.publish(
-              client -> new TopicClient(client).publish(topic, payloads, headers, batchKey));
+              client -> new TopicClient(client).publish(topic, payloads, headers, marks, batchKey));
     } catch (ApiProblem refusal) {
       if (batch.size() == 1 || !refusal.code().equals("TOO_LARGE") || sender.isOutcomeUnknown()) {
         throw refusal;
@@ -115,9 +121,11 @@ final class LinePublisher {
     publish(batch.subList(batch.size() / 2, batch.size()));
   }
 
-  private boolean wouldLosePriority(List<Line> batch) throws CommandFailed {
+  private boolean wouldLosePriority(List<Line> batch, MessageMarks marks) throws CommandFailed {
     long bytes =
-        batch.stream().mapToLong(it -> new MessageContent(it.bytes(), headers).sizeBytes()).sum();
+        batch.stream()
+            .mapToLong(it -> new MessageContent(it.bytes(), headers, marks).sizeBytes())
+            .sum();
     if (bytes <= MAX_PRIORITY_BYTES) {
       return false;
     }

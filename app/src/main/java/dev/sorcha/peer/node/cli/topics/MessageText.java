@@ -11,6 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Formats messages for a terminal. Their payloads and headers come from other nodes. */
 public final class MessageText {
@@ -30,7 +31,24 @@ public final class MessageText {
         member(message.origin()),
         (hasRetiredKey(message) ? "(retired key) " : "")
             + (isInOrder(message) ? "" : "(" + marks(message) + ") ")
-            + PayloadText.line(message.headers(), payload(message)));
+            + content(message));
+  }
+
+  /** Formats the deadline, the headers and the payload. */
+  public static String content(TopicJson.Message message) {
+    return deadline(message.expiresAt(), isExpired(message))
+        + PayloadText.line(message.headers(), payload(message));
+  }
+
+  /** Returns what precedes the content of a message with a deadline, and nothing for others. */
+  static String deadline(@Nullable Long expiresAt, boolean isExpired) {
+    return expiresAt == null
+        ? ""
+        : (isExpired ? "(expired " : "(expires ") + time(expiresAt) + ") ";
+  }
+
+  public static boolean isExpired(TopicJson.Message message) {
+    return Boolean.TRUE.equals(message.expired());
   }
 
   static boolean hasRetiredKey(TopicJson.Message message) {

@@ -25,12 +25,14 @@ import dev.sorcha.peer.node.cli.transactions.SubmitWait;
 import dev.sorcha.peer.node.cli.transactions.WaitTarget;
 import dev.sorcha.peer.node.input.TransactionLines;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.node.topics.envelope.MessageMarks;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +54,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  sorcha-peer publish stock.eu '{\"sku\":\"A\",\"level\":5}' --header source=till-3",
       "  sorcha-peer publish invoices --file 17.pdf --key invoice-17 --wait custody",
+      "  sorcha-peer publish command.aurora close --expires 10m",
       "  seq 1000 | sorcha-peer publish numbers --lines",
       "",
       "Prints the envelope's hash, the topic, the numbers of the messages, and 'new' or 'already'"
@@ -127,6 +130,16 @@ public final class PublishCommand extends NodeCommand {
   private List<String> headers = new ArrayList<>();
 
   @Option(
+      names = "--expires",
+      paramLabel = "TIME",
+      converter = Expiry.Converter.class,
+      description =
+          "Deadline after which consumers no longer act on a message: a lifetime such as 10m, which"
+              + " begins when the message is read, or a local time such as 2030-03-02T09:15. To"
+              + " repeat a command with --key, give a time.")
+  private Expiry expiry = new Expiry.Never();
+
+  @Option(
       names = "--key",
       paramLabel = "ID",
       description =
@@ -161,6 +174,7 @@ public final class PublishCommand extends NodeCommand {
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     checkInput();
+    checkExpiry();
     Map<String, String> parsedHeaders;
     try {
       TopicPatterns.requireTopic(topic);
@@ -203,6 +217,22 @@ public final class PublishCommand extends NodeCommand {
     }
     if (fromLine < 1 || (fromLine > 1 && !lines)) {
       throw new UsageException("--from-line: " + fromLine + " (expected: 1 or more, with --lines)");
+    }
+  }
+
+  private void checkExpiry() {
+    if (expiry instanceof Expiry.After(Duration lifetime)) {
+      if (lines && key != null) {
+        throw new UsageException(
+            "--expires: a lifetime gives a repeated line another deadline (expected: a date and"
+                + " time, with --lines and --key)");
+      }
+      if (linger.compareTo(lifetime) >= 0) {
+        throw new UsageException("--linger (expected: less than the lifetime of --expires)");
+      }
+    } else if (expiry instanceof Expiry.At(Instant deadline) && !deadline.isAfter(Instant.now())) {
+      // It may be the late retry of a command whose outcome is unknown.
+      console().say("the deadline " + deadline + " has passed, so consumers will not act on this");
     }
   }
 
@@ -266,16 +296,30 @@ public final class PublishCommand extends NodeCommand {
   private void publishOne(Sender sender, Map<String, String> parsedHeaders, byte[] bytes)
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     String used = key != null ? key : UUID.randomUUID().toString();
+    MessageMarks marks = expiry.marksAt(Instant.now());
     try {
       onPublished(
           sender,
           sender.publish(client ->
-              new TopicClient(client).publish(topic, List.of(bytes), parsedHeaders, used)));
+              new TopicClient(client).publish(topic, List.of(bytes), parsedHeaders, marks, used)));
+    } catch (ApiProblem problem) {
+      if (problem.code().equals("KEY_REUSED") && expiry instanceof Expiry.After) {
+        // The node's remedy, a new key, could publish the message twice.
+        throw new CommandFailed(
+            problem.exitCode(),
+            "KEY_REUSED: a message with the key '%s' is already published, and nothing was added. A lifetime gives each run another deadline; to repeat a command, give --expires the same date and time in each run"
+                .formatted(used));
+      }
+      throw problem;
     } finally {
       if (sender.isOutcomeUnknown()) {
         console()
             .say(
-                "the outcome is unknown: repeat the command within ten minutes with --key " + used);
+                "the outcome is unknown: repeat the command within ten minutes with --key "
+                    + used
+                    + (expiry instanceof Expiry.After
+                        ? " and --expires " + MessageText.time(marks.expiresAt())
+                        : ""));
       }
     }
   }
@@ -284,7 +328,7 @@ public final class PublishCommand extends NodeCommand {
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     LinePublisher linePublisher =
         new LinePublisher(
-            sender, topic, parsedHeaders, key, response -> onPublished(sender, response));
+            sender, topic, parsedHeaders, expiry, key, response -> onPublished(sender, response));
     PayloadInput input = input();
     boolean isComplete = false;
     ExitDelay exit = new ExitDelay();

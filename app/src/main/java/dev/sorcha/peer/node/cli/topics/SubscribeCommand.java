@@ -44,7 +44,8 @@ import picocli.CommandLine.Parameters;
       "Prints the time of publication, topic, member, [headers] and payload. Backslashes and"
           + " control characters are escaped, and binary or very long payloads are shortened; --raw"
           + " and --output json have every byte. (late), (reused) and (retry) mark messages that"
-          + " are out of order. Missing messages are reported on standard error.",
+          + " are out of order, and (expires TIME) or (expired TIME) those with a deadline."
+          + " Missing messages are reported on standard error.",
       "",
       "Continues after a restart of the node. Exit status 0: --count is reached; 5: --timeout has"
           + " passed before that; 130: ^C."
@@ -229,6 +230,9 @@ public final class SubscribeCommand extends NodeCommand {
           .say(
               "the message at position %d is out of order (%s)"
                   .formatted(message.position(), MessageText.marks(message)));
+    }
+    if (MessageText.isExpired(message)) {
+      console().say("the message at position " + message.position() + " has expired");
     }
     byte[] payload = MessageText.payload(message);
     console().out().write(payload, 0, payload.length);

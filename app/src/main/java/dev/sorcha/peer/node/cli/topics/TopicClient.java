@@ -11,6 +11,7 @@ import dev.sorcha.peer.node.cli.json.CliJson;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import dev.sorcha.peer.node.topics.envelope.MessageMarks;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -36,12 +37,16 @@ public final class TopicClient {
   }
 
   /**
-   * Publishes messages with the same headers, all or none.
+   * Publishes messages with the same headers and deadline, all or none.
    *
    * @param key the idempotency key
    */
   Document<TopicJson.Published> publish(
-      String topic, List<byte[]> payloads, Map<String, String> headers, String key)
+      String topic,
+      List<byte[]> payloads,
+      Map<String, String> headers,
+      MessageMarks marks,
+      String key)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     boolean isBatch = payloads.size() > 1;
     Map<String, String> fields = new HashMap<>();
@@ -51,10 +56,14 @@ public final class TopicClient {
       headers.forEach(
           (name, value) -> fields.put("Sorcha-Header-" + name, NodeClient.encoded(value)));
     }
-    String path =
-        "/api/v1/topics/" + topic + (isBatch ? "/batch" : "/messages") + client.custodyQuery();
-    byte[] body = isBatch ? batch(payloads, headers) : payloads.getFirst();
-    JsonNode response = call(() -> client.post(path, fields, body));
+    long deadline = marks.expiresAt();
+    String route =
+        isBatch || deadline == 0
+            ? (isBatch ? "/batch" : "/messages") + client.custodyQuery()
+            : "/expiring?expiresAt=" + deadline + client.custodyQuery().replace('?', '&');
+    byte[] body = isBatch ? batch(payloads, headers, deadline) : payloads.getFirst();
+    Call<JsonNode> post = () -> client.post("/api/v1/topics/" + topic + route, fields, body);
+    JsonNode response = deadline == 0 ? call(post) : callWithDeadline(post);
     if (response instanceof ObjectNode object) {
       // The request has not waited, so these say nothing.
       object.remove(List.of("reached", "nodes"));
@@ -62,16 +71,17 @@ public final class TopicClient {
     return Document.of(response, TopicJson.Published.class);
   }
 
-  private static byte[] batch(List<byte[]> payloads, Map<String, String> headers) {
+  private static byte[] batch(List<byte[]> payloads, Map<String, String> headers, long deadline) {
     ObjectNode common = JsonNodeFactory.instance.objectNode();
     headers.forEach(common::put);
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     ArrayNode messages = request.putArray("messages");
     for (byte[] payload : payloads) {
-      messages
-          .addObject()
-          .put("data", Base64.getEncoder().encodeToString(payload))
-          .set("headers", common);
+      ObjectNode message = messages.addObject();
+      message.put("data", Base64.getEncoder().encodeToString(payload)).set("headers", common);
+      if (deadline != 0) {
+        message.put("expiresAt", deadline);
+      }
     }
     return CliJson.text(request).getBytes(StandardCharsets.UTF_8);
   }
@@ -126,6 +136,21 @@ public final class TopicClient {
   public Instant now() throws CommandFailed, NodeUnreachable, ApiProblem {
     call(() -> client.get("/api/v1/topics?limit=1"));
     return client.now();
+  }
+
+  private static <T> T callWithDeadline(Call<T> call)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
+    try {
+      return call.make();
+    } catch (ApiProblem problem) {
+      if (problem.code().equals("NO_SUCH_PATH")
+          || String.valueOf(problem.getMessage()).contains("expiresAt: unknown member")) {
+        throw new CommandFailed(
+            ExitCode.REFUSED,
+            "the node cannot publish a message with a deadline: upgrade it to 0.5.0 or later");
+      }
+      throw problem;
+    }
   }
 
   private static <T> T call(Call<T> call) throws CommandFailed, NodeUnreachable, ApiProblem {

@@ -180,13 +180,15 @@ final class TopicsVerifyCommand extends Subcommand {
     console().print("");
     for (Signed message : messages) {
       MessageContent content = message.content();
+      long deadline = content.marks().expiresAt();
       console()
           .print(
               "%d  %s  %s"
                   .formatted(
                       message.number(),
                       message.id(),
-                      PayloadText.line(content.headers(), content.payload().toByteArray())));
+                      MessageText.deadline(deadline == 0 ? null : deadline, false)
+                          + PayloadText.line(content.headers(), content.payload().toByteArray())));
     }
   }
 
@@ -209,6 +211,9 @@ final class TopicsVerifyCommand extends Subcommand {
               .put("number", message.number())
               .put("id", message.id().hex())
               .put("application", message.application());
+      if (message.content().marks().expiresAt() != 0) {
+        item.put("expiresAt", message.content().marks().expiresAt());
+      }
       message.content().headers().forEach(item.putObject("headers")::put);
       PayloadText.put(item, message.content().payload().toByteArray());
     }

@@ -63,7 +63,8 @@ final class PublishStream implements StreamObserver<PublishRequest> {
     long bytes =
         StreamWindow.MIN_BYTES
             + request.getSerializedSize()
-            + (long) MESSAGE_BYTES * (request.getMessagesCount() + request.getExpiringMessagesCount());
+            + (long) MESSAGE_BYTES
+                * (request.getMessagesCount() + request.getExpiringMessagesCount());
     try {
       if (!window.fits(bytes)) {
         throw new ApiException(ErrorCode.BUSY, "no memory for further messages");

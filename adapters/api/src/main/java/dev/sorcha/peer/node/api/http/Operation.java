@@ -38,7 +38,12 @@ record Operation(
    *
    * @param schema its JSON Schema
    */
-  record Query(String name, Map<String, Object> schema, String meaning, boolean isHeader, boolean isRequired) {
+  record Query(
+      String name,
+      Map<String, Object> schema,
+      String meaning,
+      boolean isHeader,
+      boolean isRequired) {
 
     Query(String name, Map<String, Object> schema, String meaning) {
       this(name, schema, meaning, false, false);

@@ -197,14 +197,16 @@ final class PublishRoutes {
     }
   }
 
-  private void publish(Context ctx, int maxBytes, Runnable queryCheck, Function<byte[], List<MessageContent>> parser)
+  private void publish(
+      Context ctx, int maxBytes, Runnable queryCheck, Function<byte[], List<MessageContent>> parser)
       throws IOException {
     Grant caller = ApiAuthorizer.callerOf(ctx);
     String topic = ctx.pathParam("topic");
-    Runnable headerCheck = () -> {
-      caller.requirePublish(Publications.requireTopic(topic));
-      queryCheck.run();
-    };
+    Runnable headerCheck =
+        () -> {
+          caller.requirePublish(Publications.requireTopic(topic));
+          queryCheck.run();
+        };
     try (PublishedBodies.Request request = bodies.open(caller.name())) {
       Publications.Pending pending =
           publications.start(
@@ -283,6 +285,7 @@ final class PublishRoutes {
     } catch (IllegalArgumentException malformed) {
       throw new ApiException(ErrorCode.BAD_PARAMETER, "data (expected: Base64)");
     }
-    return Publications.content(payload, message.textsByName("headers"), message.number(EXPIRES_AT));
+    return Publications.content(
+        payload, message.textsByName("headers"), message.number(EXPIRES_AT));
   }
 }

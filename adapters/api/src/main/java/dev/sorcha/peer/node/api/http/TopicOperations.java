@@ -84,10 +84,11 @@ final class TopicOperations {
               .forTopics()
               .with(
                   number(
-                      "expiresAt",
-                      1,
-                      MessageMarks.MAX,
-                      "The deadline in Unix milliseconds, which a retry must repeat").required())
+                          "expiresAt",
+                          1,
+                          MessageMarks.MAX,
+                          "The deadline in Unix milliseconds, which a retry must repeat")
+                      .required())
               .with(Query.copyWait())
               .with(IDEMPOTENCY_KEY)
               .mayTake(PAYLOAD)

@@ -184,7 +184,10 @@ public final class TopicJson {
    * @param expiresAt its deadline, which a retry must repeat unchanged
    */
   public record NewMessage(
-      @Nullable String text, @Nullable String data, @Nullable Map<String, String> headers, @Nullable Long expiresAt) {}
+      @Nullable String text,
+      @Nullable String data,
+      @Nullable Map<String, String> headers,
+      @Nullable Long expiresAt) {}
 
   /** A request that publishes several messages, all or none. */
   public record NewMessages(List<NewMessage> messages) {}

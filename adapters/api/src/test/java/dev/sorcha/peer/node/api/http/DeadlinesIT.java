@@ -138,7 +138,8 @@ final class DeadlinesIT {
     List<JsonNode> responses = new ArrayList<>();
     for (String value : List.of("0", "-1", "1.5", "'soon'", "9007199254740992")) {
       responses.add(post("/topics/a/expiring?expiresAt=" + value, "x"));
-      responses.add(post("/topics/a/batch", "{'messages':[{'text':'','expiresAt':" + value + "}]}"));
+      responses.add(
+          post("/topics/a/batch", "{'messages':[{'text':'','expiresAt':" + value + "}]}"));
     }
     responses.add(post("/topics/a/expiring", "x"));
     responses.add(post("/topics/a/expiring?expiresAt=5&expiresAt=6", "x"));

@@ -23,7 +23,10 @@ public final class TableMessages implements MessageSource {
     // Tables disregard deadlines, so any clock will do.
     this.opener =
         new MessageOpener(
-            new DeliveryReader(backend, ApiCallObserver.NOBODY), topics, InstantSource.fixed(Instant.EPOCH), Frame.MAX_WHOLE);
+            new DeliveryReader(backend, ApiCallObserver.NOBODY),
+            topics,
+            InstantSource.fixed(Instant.EPOCH),
+            Frame.MAX_WHOLE);
   }
 
   @Override
