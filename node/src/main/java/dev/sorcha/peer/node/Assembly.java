@@ -320,6 +320,7 @@ final class Assembly {
             adapters.store(),
             adapters.storage()::facts,
             topics,
+            values,
             network,
             trust,
             core.loop(),

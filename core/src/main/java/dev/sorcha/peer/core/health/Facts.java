@@ -44,14 +44,18 @@ public record Facts(
   }
 
   /**
-   * The state of topics and rejections.
+   * The state of topics, tables and rejections.
    *
    * @param rejected the number of kept rejections, for each subscriber that has any
    * @param unkept the number of rejected transactions for which there was no room
    * @param counted the rejections that subscribers chose to have only counted, the most first
    */
   public record Messages(
-      TopicFacts topics, SortedMap<String, Integer> rejected, int unkept, List<Counted> counted) {}
+      TopicFacts topics,
+      ValueFacts values,
+      SortedMap<String, Integer> rejected,
+      int unkept,
+      List<Counted> counted) {}
 
   /** The number of items of one origin that a subscriber has rejected without a copy. */
   public record Counted(String subscriber, Optional<PeerId> origin, long count) {}

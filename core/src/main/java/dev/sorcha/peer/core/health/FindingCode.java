@@ -701,6 +701,43 @@ public enum FindingCode {
           + " busiest topics and applications with QUEUE_FULL.",
       "publish in batches, shorten Topics.RetryWindow, or give the node a larger heap",
       List.of()),
+  VALUES_PAUSED(
+      "values.paused",
+      Severity.WARNING,
+      // A first write is applied a moment before the node becomes its table's owner.
+      Duration.ofSeconds(3),
+      "A table of values is paused",
+      "After a restore, a new key or a lost values.db, this node's table may be out of date. The"
+          + " node refuses changes and sends no repeats, so new sites may get nothing. Readers keep"
+          + " their values.",
+      "check the values, then run 'sorcha-peer values replace'",
+      List.of()),
+  VALUES_FAILING(
+      "values.failing",
+      Severity.WARNING,
+      Duration.ofSeconds(10),
+      "Tables of values are not updated",
+      "The node cannot read its messages or write values.db, so its tables may be out of date. It"
+          + " keeps retrying.",
+      "check the disk and the permissions of the data folder",
+      List.of()),
+  VALUES_TOO_LARGE(
+      "values.too-large",
+      Severity.WARNING,
+      Duration.ZERO,
+      "A table of values does not fit",
+      "The node has met a limit for tables, so this one is incomplete or unknown here.",
+      "narrow Topics.Values, or have the origin shrink its tables; the next snapshot that fits"
+          + " completes the table",
+      List.of()),
+  VALUES_UNREPEATED(
+      "values.unrepeated",
+      Severity.WARNING,
+      Duration.ZERO,
+      "A table of values is not repeated",
+      "The node could not publish the snapshot that new sites need. It keeps retrying.",
+      "restore the right or the room to publish it, or shrink the table",
+      List.of()),
   SUBSCRIBER_LAGGING(
       "subscriber.lagging",
       Severity.WARNING,

@@ -16,6 +16,7 @@ public final class Rules {
     found.addAll(MembershipRules.of(facts));
     found.addAll(TransactionRules.of(facts));
     found.addAll(TopicRules.of(facts));
+    found.addAll(ValueRules.of(facts.messages().values()));
     found.addAll(CatchUpRules.of(facts));
     found.sort((a, b) -> a.code().compareTo(b.code()));
     return found;

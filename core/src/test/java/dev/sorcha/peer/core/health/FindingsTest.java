@@ -314,6 +314,28 @@ final class FindingsTest {
               FindingCode.RETRY_KEYS_NEARLY_FULL,
               "take 80% of their limit",
               world -> world.retryKeyShare = 0.8),
+          on(
+              FindingCode.VALUES_PAUSED,
+              "its table all.prices; the same holds for 1 other table",
+              world -> world.values = pausing("all.prices", "all.taxes")),
+          on(
+              FindingCode.VALUES_FAILING,
+              "disk I/O error",
+              world ->
+                  world.values =
+                      new ValueFacts("office", List.of(), List.of(), List.of(), "disk I/O error")),
+          on(
+              FindingCode.VALUES_TOO_LARGE,
+              "the table all.prices of office does not fit (a limit)",
+              world ->
+                  world.values =
+                      new ValueFacts("shop", List.of(), pricesAtALimit(), List.of(), "")),
+          on(
+              FindingCode.VALUES_UNREPEATED,
+              "the table all.prices of office was not repeated (a limit)",
+              world ->
+                  world.values =
+                      new ValueFacts("office", List.of(), List.of(), pricesAtALimit(), "")),
           on(FindingCode.STREAMS_NEARLY_FULL, "take 75%", world -> world.streamShare = 0.75),
           on(
               FindingCode.LEAF_FILLS_RETENTION,
@@ -818,6 +840,22 @@ final class FindingsTest {
     var read = new NodeStatus.Backlog(World.info(0).id(), 1, 9, Duration.ofMinutes(1));
     world.catchingUp = new NodeStatus.CatchingUp(Optional.of(read), Map.of(), List.of());
     assertThat(remedyOfStall(world)).startsWith("wait, because this node is still catching up");
+  }
+
+  @Test
+  void pausedTableNamesTheCommandThatResumesIt() {
+    assertThat(ValueRules.of(pausing("all.prices")).getFirst().remedy())
+        .contains(
+            "'sorcha-peer values list all.prices --origin office --output json | sorcha-peer values"
+                + " replace all.prices -'");
+  }
+
+  private static ValueFacts pausing(String... topics) {
+    return new ValueFacts("office", List.of(topics), List.of(), List.of(), "");
+  }
+
+  private static List<ValueFacts.Problem> pricesAtALimit() {
+    return List.of(new ValueFacts.Problem("all.prices", "office", "a limit"));
   }
 
   private static String remedyOfStall(World world) {

@@ -68,6 +68,7 @@ final class World {
   int suspended;
   boolean isLossTooLarge;
   double retryKeyShare;
+  ValueFacts values = ValueFacts.NONE;
   double streamShare;
   OriginFacts origins = OriginFacts.NONE;
   boolean isRebuilding;
@@ -369,6 +370,7 @@ final class World {
                 retryKeyShare,
                 origins,
                 unrecovered),
+            values,
             new TreeMap<>(rejected),
             unkept,
             counted));

@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.health.MembershipFacts;
 import dev.sorcha.peer.core.health.NetworkOverview;
 import dev.sorcha.peer.core.health.Rules;
+import dev.sorcha.peer.core.health.ValueFacts;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.Protocol;
@@ -23,6 +24,8 @@ import dev.sorcha.peer.node.lifecycle.StartContext;
 import dev.sorcha.peer.node.network.LocalMember;
 import dev.sorcha.peer.node.network.MemberStatus;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.values.Values;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,9 +126,29 @@ final class HealthFacts {
         readers.unread(status, () -> overview(status, membership)),
         new Facts.Messages(
             node.topics().facts(),
+            node.values().map(this::factsOf).orElse(ValueFacts.NONE),
             new TreeMap<>(subscribers.rejected()),
             store.rejections().unkept(),
             subscribers.counted()));
+  }
+
+  private ValueFacts factsOf(Values values) {
+    Values.Facts facts = values.facts();
+    Origin own = node.topics().originOf(values.ownId());
+    return new ValueFacts(
+        own.name().isEmpty() ? own.id().hex() : own.name(),
+        facts.paused(),
+        facts.oversized().entrySet().stream()
+            .map(it ->
+                new ValueFacts.Problem(
+                    it.getKey().topic(),
+                    node.topics().originOf(it.getKey().origin()).label(),
+                    it.getValue()))
+            .toList(),
+        facts.unrepeated().entrySet().stream()
+            .map(it -> new ValueFacts.Problem(it.getKey(), own.label(), it.getValue()))
+            .toList(),
+        facts.problem());
   }
 
   private NetworkOverview overview(NodeStatus status, Optional<MembershipFacts> membership) {

@@ -8,6 +8,8 @@ import dev.sorcha.peer.node.store.disk.DataDirectory;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.trust.TrustMaintenance;
+import dev.sorcha.peer.node.values.Values;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +23,7 @@ public record HealthSources(
     TransactionStore store,
     Supplier<Facts.Databases> databases,
     Topics topics,
+    Optional<Values> values,
     PeerNetwork network,
     TrustMaintenance trust,
     EventLoop loop,
