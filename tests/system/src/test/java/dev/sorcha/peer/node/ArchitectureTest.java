@@ -22,6 +22,12 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.node.topics.envelope.MessageMarks;
+import dev.sorcha.peer.node.values.Table;
+import dev.sorcha.peer.node.values.TableId;
+import dev.sorcha.peer.node.values.TableJson;
+import dev.sorcha.peer.node.values.TableMessage;
+import dev.sorcha.peer.node.values.ValueRule;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -275,6 +281,28 @@ final class ArchitectureTest {
                 resideInAnyPackage(rules, CORE + "..")
                     .or(resideInAnyPackage(LANGUAGE))
                     .or(belongToAnyOf(Delivery.class, EnvelopeHeader.class))
+                    .and(not(THREADS_AND_PROCESSES))
+                    .and(not(belongToAnyOf(System.class, Clock.class, InstantSource.class)))));
+  }
+
+  @Test
+  void rulesForValuesUseNoSqlThreadOrClock() {
+    check(
+        classes()
+            .that(belongToAnyOf(ValueRule.class))
+            .should()
+            .onlyDependOnClassesThat(
+                resideInAnyPackage(LANGUAGE)
+                    .or(resideInAnyPackage(CORE + ".model"))
+                    .or(
+                        belongToAnyOf(
+                            ValueRule.class,
+                            Table.class,
+                            TableId.class,
+                            TableMessage.class,
+                            MessageMarks.class))
+                    // Only for a constant.
+                    .or(belongToAnyOf(TableJson.class))
                     .and(not(THREADS_AND_PROCESSES))
                     .and(not(belongToAnyOf(System.class, Clock.class, InstantSource.class)))));
   }
