@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -68,6 +69,11 @@ final class TopicAnswersIT {
           publish orders a --header b=1 --header B=2  | given twice
           publish orders a --header b_c=1             | header name
           publish orders a --key é                    | printable ASCII
+          publish orders a --expires 1800000000       | a lifetime with a unit
+          publish orders a --expires 999999999999d    | a lifetime with a unit
+          publish orders a --expires 1969-12-30       | a date and time
+          publish orders --lines --key k --expires 1m | another deadline
+          publish a --lines --linger 1m --expires 1m  | less than the lifetime
           publish orders a --copies 2                 | only with --wait
           publish orders gr\ufffde                    | the locale's encoding
           publish orders a --header b=\ufffd          | the locale's encoding
@@ -135,6 +141,33 @@ final class TopicAnswersIT {
 
     assertThat(run.lines()).as(run.err()).containsExactly("e  orders  1  new");
     assertThat(keys).hasSize(3).containsOnly(keys.getFirst());
+  }
+
+  @Test
+  void lifetimeBecomesOneDeadlineThatRetriesAndTheRemedyRepeat() {
+    List<String> queries = new CopyOnWriteArrayList<>();
+    node.handle(
+        "/api/v1/topics/orders/expiring",
+        exchange -> {
+          queries.add(exchange.getRequestURI().getQuery());
+          FakeNode.problem(exchange, 503, queries.size() == 1 ? "BUSY" : "DRAINING");
+        });
+
+    CommandRun run = run("", "publish orders a --key k --expires 10m");
+
+    assertThat(queries).hasSizeGreaterThan(1).containsOnly(queries.getFirst());
+    assertThat(Instant.parse(run.err().replaceFirst("(?s).*--key k and --expires (\\S+).*", "$1")))
+        .isEqualTo(Instant.ofEpochMilli(Long.parseLong(queries.getFirst().split("=", 2)[1])));
+  }
+
+  @Test
+  void nodeWithoutDeadlinesIsNamed() {
+    node.handle("/api/v1/", exchange -> FakeNode.problem(exchange, 404, "NO_SUCH_PATH"));
+
+    CommandRun run = run("", "publish orders a --expires 10m");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+    assertThat(run.err()).contains("deadline", "0.5.0");
   }
 
   @Test

@@ -101,6 +101,33 @@ final class TopicCommandsIT {
   }
 
   @Test
+  void deadlinesArePublishedAndShownAndARepeatAddsNoMessage() {
+    String past = "publish valve open --key a --wait custody --expires 2001-01-01T00:00Z";
+    assertThat(run((past + " --timeout 1").split(" ")).err()).contains("has passed");
+    assertThat(ok(past.replace("--wait custody ", "")).out()).endsWith("already\n");
+    long before = System.currentTimeMillis();
+    ok("publish valve close --key b --expires 1d");
+    CommandRun repeated = run("publish valve close --key b --expires 1441m".split(" "));
+    feed("x\ny\n", "publish", "valve", "--lines", "--expires", "2100-01-01T00:00Z");
+
+    assertThat(repeated.exitCode()).isEqualTo(ExitCode.REFUSED);
+    assertThat(repeated.err()).contains("is already published").doesNotContain("new key");
+    List<String> shown = payloads(ok("subscribe valve --after 0 --count 4"));
+    assertThat(shown)
+        .startsWith("(expired 2001-01-01T00:00:00.000Z) open")
+        .endsWith("(expires 2100-01-01T00:00:00.000Z) x", "(expires 2100-01-01T00:00:00.000Z) y");
+    JsonNode second = json(ok("subscribe valve --after 1 --count 1 -o json"));
+    assertThat(second.path("expiresAt").asLong() - Duration.ofDays(1).toMillis())
+        .isBetween(before, System.currentTimeMillis());
+    assertThat(ok("subscribe valve --after 0 --count 1 --raw").err()).contains("has expired");
+    assertThat(ok("list --topic valve").out()).contains("(expired 2001-");
+    Path file = root.resolve("envelope");
+    run("topics", "save", second.path("envelope").asString(), file.toString());
+    assertThat(json(run("topics", "verify", file.toString(), "-o", "json")).at("/messages/0/expiresAt"))
+        .isEqualTo(second.path("expiresAt"));
+  }
+
+  @Test
   void watchDetectsARollback() throws Exception {
     // The second node stands for the first after a rollback: their histories differ at sequence 2.
     nodes.start("two", _ -> {});

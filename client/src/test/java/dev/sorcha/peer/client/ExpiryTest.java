@@ -1,0 +1,146 @@
+package dev.sorcha.peer.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests deadlines against given responses of a node. */
+@Timeout(60)
+final class ExpiryTest {
+
+  private static final Instant FUTURE = Instant.parse("2100-01-01T00:00:00Z");
+
+  private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** Returns a node that delivers one message with these members, and notes its rejection. */
+  private FakeNode delivering(Supplier<String> members) throws IOException {
+    return new FakeNode((exchange, request) -> {
+      if (request.contains("/messages/stream")) {
+        exchange.sendResponseHeaders(200, 0);
+        String json = "{\"position\":1,\"id\":\"ab\",\"text\":\"\"," + members.get() + "}";
+        exchange.getResponseBody().write(("event: message\ndata: " + json + "\n\n").getBytes(UTF_8));
+        exchange.getResponseBody().flush();
+        ended.join();
+        return;
+      }
+      if (request.contains("/rejections")) {
+        events.add(request);
+      }
+      FakeNode.say(exchange, 200, "{\"pending\":true}");
+    });
+  }
+
+  @Test
+  void flagOfTheNodeOutweighsTheOwnClockAndTheRejectionCountsTheExcess() throws Exception {
+    String members = "\"order\":\"late\",\"expired\":true,\"expiresAt\":" + FUTURE.toEpochMilli();
+    try (FakeNode node = delivering(() -> members);
+        PeerClient peer = node.client().build()) {
+      peer.topic("t")
+          .subscriber("s")
+          .onLate(_ -> events.add("late"))
+          .consume(_ -> events.add("handled"));
+
+      assertThat(events.take()).endsWith("/s/rejections?countExcess=true");
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  @Test
+  void messageThatExpiresBetweenAttemptsGoesToTheOtherHandlerWhoseFailureIsRetried()
+      throws Exception {
+    try (FakeNode node =
+            delivering(
+                () -> "\"order\":\"next\",\"expiresAt\":" + (System.currentTimeMillis() + 500));
+        PeerClient peer = node.client().build()) {
+      peer.topic("t")
+          .subscriber("s")
+          .onFailure(FailurePolicy.retryForever().backoff(Duration.ofMillis(20), Duration.ofMillis(20)))
+          .onExpired(message -> {
+            events.add("expired " + message.isExpired());
+            throw new IOException("the log is full");
+          })
+          .consume(_ -> {
+            throw new IOException("the valve is stuck");
+          });
+
+      assertThat(List.of(events.take(), events.take())).containsOnly("expired true");
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  /** The details are those of version 0.4.0. Version 0.2.0 has no bulk requests. */
+  @ParameterizedTest
+  @CsvSource({"true, 1, /messages", "false, 1, /expiring?expiresAt=4102444800000", "false, 2, /batch"})
+  void olderNodeIsNamedAndGetsNoRequestWithoutTheDeadline(boolean hasBulk, int count, String route)
+      throws Exception {
+    try (FakeNode node =
+            new FakeNode((exchange, request) -> {
+              String detail =
+                  request.endsWith("/batch")
+                      ? "expiresAt: unknown member (expected: text, data, headers)"
+                      : "body: invalid at byte 47 (expected: at most 16 headers, with different names)";
+              if (hasBulk || request.endsWith("/batch")) {
+                FakeNode.say(
+                    exchange, 400, "{\"code\":\"BAD_PARAMETER\",\"detail\":\"" + detail + "\"}");
+              } else if (request.contains("/expiring")) {
+                FakeNode.refuse(exchange, 404, "NO_SUCH_PATH");
+              } else {
+                FakeNode.refuse(exchange, 405, "METHOD_NOT_ALLOWED");
+              }
+            });
+        PeerClient peer = node.client().build()) {
+      Topic topic = peer.topic("t").withLinger(Duration.ofHours(1));
+      var first = topic.publish(OutgoingMessage.of("x").withExpiry(FUTURE)).toCompletableFuture();
+      if (count > 1) {
+        var _ = topic.publish("y");
+      }
+      var _ = topic.flush();
+
+      assertThatThrownBy(first::join)
+          .hasCauseInstanceOf(PeerException.BadParameter.class)
+          .hasMessageContaining("deadline (expected: a node of version 0.5.0 or later)");
+      assertThat(node.requests).hasSize(hasBulk ? 1 : 2).last().asString().endsWith(route);
+    }
+  }
+
+  @Test
+  void deadlineIsNoHeaderAndSurvivesTheShortenedEventOfAStream() {
+    Message plain = Message.of(Map.of("headers", Map.of("to", "valve")), Optional.empty());
+    Message next = plain.withExpiry(FUTURE, true).next("cd", new byte[0]);
+
+    assertThat(plain.expiresAt()).isEmpty();
+    assertThat(plain.withExpiry(FUTURE, false).isExpired()).isFalse();
+    assertThat(next.expiresAt()).contains(FUTURE);
+    assertThat(next.isExpired()).isTrue();
+    assertThat(next.headers()).isEqualTo(plain.headers());
+    assertThatThrownBy(next.headers()::clear).isInstanceOf(UnsupportedOperationException.class);
+  }
+
+  /** The node would also refuse the other messages of the same request. */
+  @Test
+  void deadlineOutOfRangeIsRefusedAtOnce() {
+    for (Instant deadline : List.of(Instant.EPOCH, Instant.ofEpochMilli(1L << 53), Instant.MAX)) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> OutgoingMessage.of("").withExpiry(deadline));
+    }
+  }
+}
