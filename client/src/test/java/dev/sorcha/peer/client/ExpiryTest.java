@@ -35,7 +35,9 @@ final class ExpiryTest {
       if (request.contains("/messages/stream")) {
         exchange.sendResponseHeaders(200, 0);
         String json = "{\"position\":1,\"id\":\"ab\",\"text\":\"\"," + members.get() + "}";
-        exchange.getResponseBody().write(("event: message\ndata: " + json + "\n\n").getBytes(UTF_8));
+        exchange
+            .getResponseBody()
+            .write(("event: message\ndata: " + json + "\n\n").getBytes(UTF_8));
         exchange.getResponseBody().flush();
         ended.join();
         return;
@@ -72,7 +74,8 @@ final class ExpiryTest {
         PeerClient peer = node.client().build()) {
       peer.topic("t")
           .subscriber("s")
-          .onFailure(FailurePolicy.retryForever().backoff(Duration.ofMillis(20), Duration.ofMillis(20)))
+          .onFailure(
+              FailurePolicy.retryForever().backoff(Duration.ofMillis(20), Duration.ofMillis(20)))
           .onExpired(message -> {
             events.add("expired " + message.isExpired());
             throw new IOException("the log is full");
@@ -89,7 +92,11 @@ final class ExpiryTest {
 
   /** The details are those of version 0.4.0. Version 0.2.0 has no bulk requests. */
   @ParameterizedTest
-  @CsvSource({"true, 1, /messages", "false, 1, /expiring?expiresAt=4102444800000", "false, 2, /batch"})
+  @CsvSource({
+    "true, 1, /messages",
+    "false, 1, /expiring?expiresAt=4102444800000",
+    "false, 2, /batch"
+  })
   void olderNodeIsNamedAndGetsNoRequestWithoutTheDeadline(boolean hasBulk, int count, String route)
       throws Exception {
     try (FakeNode node =
@@ -97,7 +104,8 @@ final class ExpiryTest {
               String detail =
                   request.endsWith("/batch")
                       ? "expiresAt: unknown member (expected: text, data, headers)"
-                      : "body: invalid at byte 47 (expected: at most 16 headers, with different names)";
+                      : "body: invalid at byte 47 (expected: at most 16 headers, with different"
+                            + " names)";
               if (hasBulk || request.endsWith("/batch")) {
                 FakeNode.say(
                     exchange, 400, "{\"code\":\"BAD_PARAMETER\",\"detail\":\"" + detail + "\"}");

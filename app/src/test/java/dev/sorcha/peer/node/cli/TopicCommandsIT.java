@@ -123,7 +123,9 @@ final class TopicCommandsIT {
     assertThat(ok("list --topic valve").out()).contains("(expired 2001-");
     Path file = root.resolve("envelope");
     run("topics", "save", second.path("envelope").asString(), file.toString());
-    assertThat(json(run("topics", "verify", file.toString(), "-o", "json")).at("/messages/0/expiresAt"))
+    assertThat(
+            json(run("topics", "verify", file.toString(), "-o", "json"))
+                .at("/messages/0/expiresAt"))
         .isEqualTo(second.path("expiresAt"));
   }
 

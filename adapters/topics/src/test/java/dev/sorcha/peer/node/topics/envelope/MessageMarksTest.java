@@ -64,7 +64,8 @@ final class MessageMarksTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {Long.MIN_VALUE, -1, 1, MessageMarks.MAX, MessageMarks.MAX + 1, Long.MAX_VALUE})
+  @ValueSource(
+      longs = {Long.MIN_VALUE, -1, 1, MessageMarks.MAX, MessageMarks.MAX + 1, Long.MAX_VALUE})
   void noValueMakesAnEnvelopeInvalidAndAnUnreadableDeadlineHasPassed(long value) throws Exception {
     var marks = new MessageMarks(value, value, value);
     byte[] sealed = seal(List.of(batch(marks)));
