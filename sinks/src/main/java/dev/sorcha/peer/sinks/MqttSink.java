@@ -1,75 +1,27 @@
 package dev.sorcha.peer.sinks;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserPropertiesBuilder;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
-import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
-import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
-import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
 import dev.sorcha.peer.client.Message;
-import dev.sorcha.peer.sinks.DestinationException.Kind;
-import io.reactivex.Flowable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
-/**
- * Publishes messages at an MQTT broker with QoS 1. The node keeps the cursor, so the connection has
- * no lasting session, and a write fails as soon as it breaks.
- *
- * <p>A broker may refuse a message with a DISCONNECT, which does not name the message, and may be
- * about the login instead. So it counts against a message only if that was the first and only one
- * of its connection. RabbitMQ denies a topic by closing the connection without any DISCONNECT.
- */
+/** Publishes messages at an MQTT broker with QoS 1. The node keeps the cursor. */
 final class MqttSink implements Sink {
 
-  private static final long TIMEOUT_SECONDS = 60;
-
-  /** Above the fixed header, the packet ID and the lengths of topic and properties. */
-  private static final int FRAMING_BYTES = 16;
-
-  /** The ID of a user property, and the lengths of its name and value. */
-  private static final int PROPERTY_BYTES = 5;
-
-  private static final Set<Mqtt5PubAckReasonCode> REFUSALS =
-      Set.of(
-          Mqtt5PubAckReasonCode.NOT_AUTHORIZED,
-          Mqtt5PubAckReasonCode.TOPIC_NAME_INVALID,
-          Mqtt5PubAckReasonCode.PAYLOAD_FORMAT_INVALID);
-
-  private static final Map<Mqtt5DisconnectReasonCode, Kind> DISCONNECTS =
-      Map.of(
-          Mqtt5DisconnectReasonCode.NOT_AUTHORIZED, Kind.REFUSED,
-          Mqtt5DisconnectReasonCode.TOPIC_NAME_INVALID, Kind.REFUSED,
-          Mqtt5DisconnectReasonCode.PAYLOAD_FORMAT_INVALID, Kind.REFUSED,
-          Mqtt5DisconnectReasonCode.PACKET_TOO_LARGE, Kind.UNFIT);
-
   private final MqttTemplate template;
-  private final Mqtt5AsyncClient client;
-  private final int maxPacketBytes;
-  private long published;
+  private final MqttPublisher publisher;
 
   MqttSink(MqttBroker broker, String clientId, MqttTemplate template)
       throws IOException, InterruptedException {
     this.template = template;
-    this.client = broker.client(clientId).buildAsync();
-    Mqtt5ConnAck response = broker.connect(client, Mqtt5Connect.builder());
-    this.maxPacketBytes = response.getRestrictions().getMaximumPacketSize();
+    this.publisher =
+        new MqttPublisher(broker, broker.client(clientId).buildAsync(), Mqtt5Connect.builder());
   }
 
   @Override
@@ -82,26 +34,12 @@ final class MqttSink implements Sink {
     List<Mqtt5Publish> packets = new ArrayList<>();
     for (Item each : messages) {
       try {
-        packets.add(requireFits(packet(each)));
+        packets.add(packet(each));
       } catch (IllegalArgumentException invalid) {
         throw DestinationException.unfit("MQTT cannot carry it: " + invalid.getMessage());
       }
     }
-    published += packets.size();
-    // Unlike separate calls, one flow keeps its order while it waits for the broker's quota.
-    Future<List<Mqtt5PublishResult>> results =
-        client.toRx().publish(Flowable.fromIterable(packets)).toList().toFuture();
-    try {
-      for (Mqtt5PublishResult result : results.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        if (result.getError().isPresent()) {
-          throw failure(result.getError().get(), packets.size());
-        }
-      }
-    } catch (ExecutionException failed) {
-      throw failure(failed, packets.size());
-    } catch (TimeoutException silent) {
-      throw new IOException("the broker acknowledged no batch within " + TIMEOUT_SECONDS + " s");
-    }
+    publisher.publish(packets);
   }
 
   private Mqtt5Publish packet(Item item) {
@@ -122,54 +60,8 @@ final class MqttSink implements Sink {
         .build();
   }
 
-  /** The library would make a packet fit by dropping its user properties, and so the mark. */
-  private Mqtt5Publish requireFits(Mqtt5Publish packet) throws DestinationException {
-    int bytes =
-        FRAMING_BYTES
-            + packet.getTopic().toByteBuffer().remaining()
-            + packet.getPayload().map(ByteBuffer::remaining).orElse(0)
-            + packet.getUserProperties().asList().stream()
-                .mapToInt(it ->
-                    PROPERTY_BYTES
-                        + it.getName().toByteBuffer().remaining()
-                        + it.getValue().toByteBuffer().remaining())
-                .sum();
-    if (bytes > maxPacketBytes) {
-      throw DestinationException.unfit(
-          "packet of %s bytes (the broker takes at most %s)".formatted(bytes, maxPacketBytes));
-    }
-    return packet;
-  }
-
-  private IOException failure(Throwable error, int inFlight) {
-    if (error instanceof Mqtt5PubAckException answered) {
-      Mqtt5PubAckReasonCode code = answered.getMqttMessage().getReasonCode();
-      String text = "the broker answered " + code;
-      return REFUSALS.contains(code) ? DestinationException.refused(text) : new IOException(text);
-    }
-    String text = "cannot publish at the broker: " + MqttBroker.reason(error);
-    if (inFlight > 1) {
-      // A broker that closes its socket with the rest unread causes a reset, which can destroy its
-      // DISCONNECT. The messages then go singly, and that shows whether one of them is refused.
-      return DestinationException.refused(text);
-    }
-    return new DestinationException(
-        published == 1 ? meaningOfDisconnect(error) : Kind.OUTAGE, text, Duration.ZERO);
-  }
-
-  private static Kind meaningOfDisconnect(Throwable error) {
-    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-      if (cause instanceof Mqtt5DisconnectException ended) {
-        return DISCONNECTS.getOrDefault(ended.getMqttMessage().getReasonCode(), Kind.OUTAGE);
-      } else if (cause instanceof ConnectionClosedException) {
-        return Kind.CLOSED;
-      }
-    }
-    return Kind.OUTAGE;
-  }
-
   @Override
   public void close() {
-    MqttBroker.disconnect(client, () -> {});
+    publisher.close();
   }
 }
