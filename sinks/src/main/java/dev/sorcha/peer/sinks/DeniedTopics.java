@@ -105,7 +105,7 @@ final class DeniedTopics {
         Delivery later = next.getFirst();
         String topic = topicOf(later);
         boolean isUntried = !suspect.contains(topic) && !denied.contains(topic);
-        if (isUntried && isDue.test(later) && isAccepted(later)) {
+        if (isUntried && isDue.test(later) && !MqttExpiry.isOver(later) && isAccepted(later)) {
           LOG.info("the broker works, because it has accepted the later {}", Item.name(later));
           acceptedAhead = later.sequence();
           confirmSuspects();

@@ -7,9 +7,11 @@ import dev.sorcha.peer.client.NamedSubscriber;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.sinks.DestinationException.Kind;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +34,9 @@ final class Forwarder {
   private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
   private static final Duration REPORTS = Duration.ofMinutes(1);
+
+  /** The reason that the libraries give too. */
+  private static final String EXPIRED = "expired";
 
   private final NamedSubscriber subscriber;
   private final SinkFilter selection;
@@ -124,7 +129,9 @@ final class Forwarder {
       deliveries.subscribe(inbox);
       long position = 0;
       while (!backoff.isStopped()) {
-        List<Delivery> next = inbox.take(position < singlyThrough ? 1 : sink.maxBatchSize());
+        List<Delivery> next =
+            inbox.take(
+                position < singlyThrough ? 1 : sink.maxBatchSize(), sink.maxExpiringBatchSize());
         if (!next.isEmpty()) {
           hasReceived = true;
           position = next.getLast().sequence();
@@ -166,6 +173,8 @@ final class Forwarder {
   }
 
   private void writeNew(Sink sink, List<Delivery> next) throws Exception {
+    // Each verdict is kept, because a deadline can pass between two questions.
+    Set<Long> leftOut = new HashSet<>();
     for (Delivery each : next) {
       each.gap()
           .map(Item::json)
@@ -174,17 +183,23 @@ final class Forwarder {
       each.message()
           .filter(message -> !message.missing().isEmpty())
           .ifPresent(message -> LOG.warn("{} are missing before {}", message.missing(), message));
-      if (selection.rejects(each) && !written.has(each)) {
-        rejectLate(each);
+      if (selection.skips(each)) {
+        leftOut.add(each.sequence());
+      } else if (selection.rejects(each)) {
+        leftOut.add(each.sequence());
+        if (!written.has(each)) {
+          rejectLate(each);
+        }
       }
     }
     runs.discardUnconfirmed();
+    rejectExpired(sink, next, leftOut);
     Batch batch =
         Batch.of(
             next,
             written,
             openGap,
-            each -> !selection.skips(each) && !selection.rejects(each) && runs.add(each, written));
+            each -> !leftOut.contains(each.sequence()) && runs.add(each, written));
     if (batch.items().isEmpty()) {
       openGap = batch.openGap();
       return;
@@ -202,20 +217,46 @@ final class Forwarder {
   }
 
   private boolean isDue(Delivery later) {
-    return !selection.rejects(later) && !written.has(later) && !runs.has(later);
+    return !selection.rejects(later) && !wasWritten(later);
+  }
+
+  private boolean wasWritten(Delivery delivery) {
+    return written.has(delivery) || runs.has(delivery);
   }
 
   /** This says nothing about the destination, so it does not count as a rejection in a row. */
   private void rejectLate(Delivery delivery) throws Exception {
     Message message = delivery.message().orElseThrow();
     String reason = message.order().word() + ": newer messages were delivered before it";
-    recordRejection(delivery, reason);
+    recordRejection(subscriber, delivery, reason);
     LOG.warn("rejected {} of {}: {}", Item.name(delivery), message.topic(), reason);
   }
 
-  private void recordRejection(Delivery delivery, String reason) throws Exception {
+  /**
+   * Adds the sequences of those that are too late for the sink. A rejection takes time, in which
+   * others may expire, so it ends with a pass that finds none. The node only counts those beyond an
+   * origin's share, so a long absence cannot stop the sink.
+   */
+  private void rejectExpired(Sink sink, List<Delivery> next, Set<Long> leftOut) throws Exception {
+    for (int known = -1; known < leftOut.size(); ) {
+      known = leftOut.size();
+      for (Delivery each : next) {
+        if (sink.isTooLate(each) && leftOut.add(each.sequence()) && !wasWritten(each)) {
+          recordRejection(subscriber.countExcessRejections(), each, EXPIRED);
+          LOG.warn(
+              "rejected {} of {}: {}",
+              Item.name(each),
+              each.message().orElseThrow().topic(),
+              EXPIRED);
+        }
+      }
+    }
+  }
+
+  private static void recordRejection(NamedSubscriber as, Delivery delivery, String reason)
+      throws Exception {
     try {
-      await(subscriber.reject(delivery, reason));
+      await(as.reject(delivery, reason));
     } catch (PeerException.NotFound deleted) {
       LOG.warn("the node no longer has {}, so it records no verdict", Item.name(delivery));
     }
@@ -242,7 +283,7 @@ final class Forwarder {
    */
   private void reject(Delivery delivery, DestinationException refusal) throws Exception {
     String reason = secrets.describe(refusal).replaceAll("\\p{Cc}", " ");
-    recordRejection(delivery, reason);
+    recordRejection(subscriber, delivery, reason);
     LOG.warn(
         "rejected {} with sequence {} at attempt {}: {}",
         Item.name(delivery),

@@ -29,13 +29,19 @@ final class Inbox implements Flow.Subscriber<Delivery>, AutoCloseable {
   private long rewoundAt;
   private boolean hasMoved;
 
+  /** Returns the next deliveries, wherever their deadlines are. */
+  List<Delivery> take(int max) throws InterruptedException {
+    return take(max, max);
+  }
+
   /**
    * Returns the next deliveries; none if nothing came for a second. A retry comes alone, and a move
    * drops the deliveries that were waiting.
    *
+   * @param maxExpiring the number of first places that may have a message with a deadline
    * @throws RuntimeException the node's refusal to deliver more
    */
-  synchronized List<Delivery> take(int max) throws InterruptedException {
+  synchronized List<Delivery> take(int max, int maxExpiring) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS);
     for (long left = IDLE_MILLIS; left > 0 && waiting.isEmpty() && failure.isEmpty(); ) {
       wait(left);
@@ -50,12 +56,17 @@ final class Inbox implements Flow.Subscriber<Delivery>, AutoCloseable {
     List<Delivery> taken = new ArrayList<>();
     while (!waiting.isEmpty()
         && taken.size() < max
+        && (taken.size() < maxExpiring || !hasDeadline(waiting.getFirst()))
         && (taken.isEmpty() || continues(taken.getLast()))) {
       taken.add(waiting.removeFirst());
       bytes -= taken.getLast().bytes().length;
     }
     notifyAll();
     return taken;
+  }
+
+  private static boolean hasDeadline(Delivery delivery) {
+    return delivery.message().flatMap(Message::expiresAt).isPresent();
   }
 
   private boolean continues(Delivery previous) {

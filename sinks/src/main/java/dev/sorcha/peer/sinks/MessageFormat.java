@@ -40,6 +40,10 @@ final class MessageFormat {
     members.put("number", message.number());
     members.put("order", message.order().word());
     members.put("publishedAt", message.publishedAt().toEpochMilli());
+    message.expiresAt().ifPresent(time -> members.put("expiresAt", time.toEpochMilli()));
+    if (message.isExpired()) {
+      members.put("expired", true);
+    }
     members.put("application", message.application());
     members.put("envelope", message.envelope());
     if (!message.idempotencyKey().isEmpty()) {
@@ -116,6 +120,12 @@ final class MessageFormat {
     }
     if (message.beganEarlier()) {
       details.put("began-earlier", "true");
+    }
+    message
+        .expiresAt()
+        .ifPresent(time -> details.put("expires-at", Long.toString(time.toEpochMilli())));
+    if (message.isExpired()) {
+      details.put("expired", "true");
     }
     details.values().removeIf(String::isEmpty);
     return details;

@@ -2,6 +2,8 @@ package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Instant;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -9,14 +11,26 @@ import java.util.zip.CRC32C;
  *
  * @param packetId what its acknowledgement must name, or {@link #NO_ID} if none is due
  * @param isResent whether the broker says that it has sent this packet before
+ * @param expiresAt the end of its expiry interval. It is fixed on arrival, because each attempt at
+ *     the node must repeat it. The checksum leaves it out, because the broker shortens the interval
+ *     when it sends a packet again
  */
 @SuppressWarnings("ArrayRecordComponent") // Nothing compares arrivals, and a copy may take 11 MiB.
 record MqttArrival(
-    String topic, byte[] payload, int packetId, boolean isResent, Kind kind, long arrivedNanos) {
+    String topic,
+    byte[] payload,
+    int packetId,
+    boolean isResent,
+    Optional<Instant> expiresAt,
+    Kind kind,
+    long arrivedNanos) {
 
   static final int NO_ID = 0;
 
-  /** Covers what the node's client adds to a message: 128 bytes, a topic and a header's name. */
+  /**
+   * Covers what the node's client adds to a message: 128 bytes, a topic, a header's name and a
+   * deadline.
+   */
   private static final int OVERHEAD_BYTES = 300;
 
   /** Why a message has reached the route. */
@@ -57,11 +71,11 @@ record MqttArrival(
   }
 
   MqttArrival withKind(Kind other) {
-    return new MqttArrival(topic, payload, packetId, isResent, other, arrivedNanos);
+    return new MqttArrival(topic, payload, packetId, isResent, expiresAt, other, arrivedNanos);
   }
 
   /** Returns it for the time after its connection. */
   MqttArrival withoutPacketId() {
-    return new MqttArrival(topic, payload, NO_ID, isResent, kind, arrivedNanos);
+    return new MqttArrival(topic, payload, NO_ID, isResent, expiresAt, kind, arrivedNanos);
   }
 }

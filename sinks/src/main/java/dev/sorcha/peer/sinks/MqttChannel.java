@@ -86,6 +86,7 @@ final class MqttChannel extends ChannelDuplexHandler {
                 ? MqttArrival.NO_ID
                 : publish.getPacketIdentifier(),
             publish.isDup(),
+            MqttExpiry.deadlineOf(message),
             kindOf(message, payload, publish.getSubscriptionIdentifiers()),
             System.nanoTime()));
     channel.config().setAutoRead(mayRead.getAsBoolean());

@@ -47,7 +47,15 @@ final class MqttImporter implements Runnable {
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(5);
 
   /** A route whose settings are valid. */
-  record Route(String clientId, List<MqttTopicFilter> filters, String topic, Duration linger) {}
+  record Route(
+      String clientId, List<MqttTopicFilter> filters, String topic, Duration linger, Mode mode) {}
+
+  /** What a route makes of its MQTT messages. */
+  enum Mode {
+    MESSAGES,
+    /** An expiry interval becomes the message's deadline. */
+    EXPIRING_MESSAGES
+  }
 
   /** What the route has done with a message of a batch. */
   private sealed interface Step {
@@ -231,6 +239,9 @@ final class MqttImporter implements Runnable {
       converted = OutgoingMessage.of(message.payload()).withHeader(NAME_HEADER, message.topic());
     } catch (IllegalArgumentException unfit) {
       return new Step.Unfit("its topic does not fit into a header: " + unfit.getMessage());
+    }
+    if (route.mode() == Mode.EXPIRING_MESSAGES && message.expiresAt().isPresent()) {
+      converted = converted.withExpiry(message.expiresAt().get());
     }
     return new Step.Sent(topic.publish(converted).toCompletableFuture());
   }

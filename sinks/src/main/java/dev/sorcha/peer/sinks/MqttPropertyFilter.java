@@ -89,7 +89,7 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
       ByteBuf packetId = in.readSlice((flags & QOS_FLAGS) == 0 ? 0 : Short.BYTES);
       ByteBuf properties = in.readSlice(MqttVariableByteInteger.decode(in));
       ByteBuf kept = Unpooled.buffer(properties.readableBytes());
-      Set<String> names = new HashSet<>();
+      Set<Object> names = new HashSet<>();
       while (properties.isReadable()) {
         int from = properties.readerIndex();
         if (passProperty(properties, names)) {
@@ -126,13 +126,16 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
   /**
    * Reads past one property, and returns whether the bridge or the library needs it.
    *
-   * @param names of the user properties that are kept so far
+   * @param names of the user properties that are kept so far, and the IDs of the other ones
    */
-  private static boolean passProperty(ByteBuf in, Set<String> names) {
+  private static boolean passProperty(ByteBuf in, Set<Object> names) {
     int id = in.readUnsignedByte();
     switch (id) {
       case PAYLOAD_FORMAT -> in.skipBytes(Byte.BYTES);
-      case MESSAGE_EXPIRY -> in.skipBytes(Integer.BYTES);
+      case MESSAGE_EXPIRY -> {
+        in.skipBytes(Integer.BYTES);
+        return names.add(id);
+      }
       case CONTENT_TYPE, RESPONSE_TOPIC, CORRELATION_DATA -> skipString(in);
       case SUBSCRIPTION_ID -> MqttVariableByteInteger.decode(in);
       case TOPIC_ALIAS -> in.skipBytes(Short.BYTES);

@@ -38,6 +38,9 @@ final class MqttPublisher implements AutoCloseable {
   /** Above the fixed header, the packet ID and the lengths of topic and properties. */
   private static final int FRAMING_BYTES = 16;
 
+  /** The ID and the value of the Message Expiry Interval. */
+  private static final int EXPIRY_BYTES = 5;
+
   /** The ID of a user property, and the lengths of its name and value. */
   private static final int PROPERTY_BYTES = 5;
 
@@ -100,6 +103,7 @@ final class MqttPublisher implements AutoCloseable {
   private void requireFits(Mqtt5Publish packet) throws DestinationException {
     int bytes =
         FRAMING_BYTES
+            + (packet.getMessageExpiryInterval().isPresent() ? EXPIRY_BYTES : 0)
             + packet.getTopic().toByteBuffer().remaining()
             + packet.getPayload().map(ByteBuffer::remaining).orElse(0)
             + packet.getUserProperties().asList().stream()

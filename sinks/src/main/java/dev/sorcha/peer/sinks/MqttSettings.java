@@ -6,6 +6,7 @@ import static dev.sorcha.peer.sinks.Settings.require;
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.internal.Trust;
+import dev.sorcha.peer.sinks.MqttImporter.Mode;
 import dev.sorcha.peer.sinks.Settings.ConfigException;
 import java.io.IOException;
 import java.net.URI;
@@ -52,9 +53,13 @@ record MqttSettings(
    * @param filters the MQTT topic filters
    * @param topic the topic of the node in which their messages are published
    * @param linger the time for which messages gather, so that they share an envelope
+   * @param expiry whether the expiry interval of a message becomes its deadline
    */
   record Route(
-      @Nullable List<@Nullable String> filters, @Nullable String topic, @Nullable String linger) {}
+      @Nullable List<@Nullable String> filters,
+      @Nullable String topic,
+      @Nullable String linger,
+      @Nullable Boolean expiry) {}
 
   @Override
   public Sink.Opener opener(String subscriber, boolean readsTopics) throws ConfigException {
@@ -101,10 +106,14 @@ record MqttSettings(
           route.linger() == null
               ? Duration.ZERO
               : Settings.duration(route.linger(), path + ".linger", "0s", "1h");
+      Mode mode = Boolean.TRUE.equals(route.expiry()) ? Mode.EXPIRING_MESSAGES : Mode.MESSAGES;
       String clientId = clientId(subscriber) + ":" + topic;
       importers.add(
           new MqttImporter(
-              new MqttImporter.Route(clientId, filters, topic, linger), broker, peer, secrets));
+              new MqttImporter.Route(clientId, filters, topic, linger, mode),
+              broker,
+              peer,
+              secrets));
     }
     return importers;
   }

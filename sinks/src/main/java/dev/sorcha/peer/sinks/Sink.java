@@ -1,5 +1,6 @@
 package dev.sorcha.peer.sinks;
 
+import dev.sorcha.peer.client.Delivery;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +27,16 @@ interface Sink extends AutoCloseable {
 
   /** Returns the largest number of transactions in a {@link #write}. */
   int maxBatchSize();
+
+  /** Returns the number of first places in a {@link #write} that may have a deadline. */
+  default int maxExpiringBatchSize() {
+    return maxBatchSize();
+  }
+
+  /** Whether a delivery must be rejected as expired. By default, a sink passes the deadline on. */
+  default boolean isTooLate(Delivery delivery) {
+    return false;
+  }
 
   /** Returns what the destination itself knows of its newest transactions; empty if nothing. */
   default Optional<Written> written() {

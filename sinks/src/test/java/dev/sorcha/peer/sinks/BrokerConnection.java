@@ -106,7 +106,7 @@ final class BrokerConnection {
   private Optional<byte[]> next() throws InterruptedException {
     synchronized (broker) {
       while (responses.isEmpty() && !isEnded) {
-        Optional<byte[]> message = session.next(window, maxPacketBytes);
+        Optional<byte[]> message = session.next(window, maxPacketBytes, limits.expirySeconds);
         if (message.isPresent()) {
           return message;
         }

@@ -17,6 +17,7 @@ final class BrokerLimits {
   boolean announcesPacketBytes = true;
   int queue = 1_000_000;
   int grantedQos = 1;
+  long expirySeconds;
   boolean hasSubscriptionIds = true;
   boolean explainsRefusals = true;
   Predicate<String> isDenied = _ -> false;
@@ -74,6 +75,12 @@ final class BrokerLimits {
   /** Grants subscriptions at most this QoS. */
   BrokerLimits grantedQos(int qos) {
     grantedQos = qos;
+    return this;
+  }
+
+  /** Gives every message an expiry interval, and half of it when it sends a packet again. */
+  BrokerLimits expirySeconds(long seconds) {
+    expirySeconds = seconds;
     return this;
   }
 

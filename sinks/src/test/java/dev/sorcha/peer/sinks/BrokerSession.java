@@ -55,17 +55,18 @@ final class BrokerSession {
   }
 
   /** Returns the next PUBLISH that the window allows, and drops those that are too large. */
-  Optional<byte[]> next(int window, long maxPacketBytes) {
+  Optional<byte[]> next(int window, long maxPacketBytes, long expirySeconds) {
     if (!toRepeat.isEmpty()) {
       int id = toRepeat.remove();
-      return Optional.ofNullable(inFlight.get(id)).map(it -> encode(it, id, true));
+      return Optional.ofNullable(inFlight.get(id))
+          .map(it -> encode(it, id, true, expirySeconds / 2));
     }
     while (!queue.isEmpty() && (queue.element().qos() == 0 || inFlight.size() < window)) {
       Delivery next = queue.remove();
       do {
         lastId = lastId % 65_535 + 1;
       } while (next.qos() > 0 && inFlight.containsKey(lastId));
-      byte[] packet = encode(next, lastId, false);
+      byte[] packet = encode(next, lastId, false, expirySeconds);
       if (packet.length > maxPacketBytes) {
         dropped++;
         continue;
@@ -91,8 +92,11 @@ final class BrokerSession {
     return inFlight.size();
   }
 
-  private static byte[] encode(Delivery delivery, int id, boolean isRepeat) {
+  private static byte[] encode(Delivery delivery, int id, boolean isRepeat, long expirySeconds) {
     Writer properties = new Writer();
+    if (expirySeconds > 0) {
+      properties.int8(MqttPacket.MESSAGE_EXPIRY).int32(expirySeconds);
+    }
     for (int each : delivery.subscriptionIds()) {
       properties.int8(MqttPacket.SUBSCRIPTION_ID).variableInt(each);
     }

@@ -30,7 +30,7 @@ final class MqttLossesIT {
   /**
    * Leaves the numbers up to 1,099 stored or gathered, after the broker has shown a large window.
    */
-  private static void gather(BridgeRig rig, int qos) {
+  static void gather(BridgeRig rig, int qos) {
     rig.publish(0, 1_000, 1);
     until(() -> rig.broker.queued() == 0 && rig.broker.inFlight() < 500);
     rig.publish(1_000, 1_100, qos);

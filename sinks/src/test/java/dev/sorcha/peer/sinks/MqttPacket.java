@@ -19,6 +19,7 @@ import java.util.Map;
 final class MqttPacket {
 
   // The identifiers of section 2.2.2.2.
+  static final int MESSAGE_EXPIRY = 0x02;
   static final int SUBSCRIPTION_ID = 0x0b;
   static final int SESSION_EXPIRY = 0x11;
   static final int RECEIVE_MAXIMUM = 0x21;
@@ -111,7 +112,8 @@ final class MqttPacket {
           switch (id) {
             case 0x01, 0x17, 0x19 -> int8();
             case RECEIVE_MAXIMUM, 0x22, TOPIC_ALIAS -> int16();
-            case 0x02, SESSION_EXPIRY, MAXIMUM_PACKET_SIZE -> ((long) int16() << 16) | int16();
+            case MESSAGE_EXPIRY, SESSION_EXPIRY, MAXIMUM_PACKET_SIZE ->
+                ((long) int16() << 16) | int16();
             case SUBSCRIPTION_ID -> variableInt();
             case 0x03, 0x08, 0x09, 0x15, 0x16, 0x1f -> bytes(int16()).length;
             default -> throw new ProtocolException("a property that no client sends: " + id);

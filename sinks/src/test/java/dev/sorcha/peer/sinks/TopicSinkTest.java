@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Message;
 import dev.sorcha.peer.client.NamedSubscriber;
 import dev.sorcha.peer.client.OutgoingMessage;
@@ -31,6 +32,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -39,9 +41,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -100,6 +104,11 @@ final class TopicSinkTest {
 
   /** Starts a sink that writes to the folder with its name. */
   private Future<?> start(String name, String lines) throws Exception {
+    return start(name, lines, UnaryOperator.identity());
+  }
+
+  private Future<?> start(String name, String lines, UnaryOperator<Sink.Opener> replacement)
+      throws Exception {
     String text =
         "subscriber: %s\nafter: 0\nfile: {folder: '%s'}\n%s"
             .formatted(name, root.resolve(name), lines);
@@ -110,7 +119,7 @@ final class TopicSinkTest {
             settings.reading(client, client.subscriber(name)),
             settings.selection(),
             settings.start(),
-            settings.opener(),
+            replacement.apply(settings.opener()),
             settings.rejectionPolicy(client, settings.opener()),
             Secrets.of(settings));
     started.add(forwarder);
@@ -136,6 +145,58 @@ final class TopicSinkTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> subscribers.views().getFirst().rejectedWithoutCopy() == 1);
+  }
+
+  @Test
+  void expiredMessageIsWrittenWithItsDeadlineAndFlag() throws Exception {
+    network.node(0).publish("stock", OutgoingMessage.of("5").withExpiry(Instant.ofEpochMilli(7)));
+    publish("stock", "4");
+    var _ = start("erp", "topics: stock");
+
+    assertThat(awaitLines("erp/messages", "4"))
+        .satisfiesExactly(
+            line -> assertThat(line.toString()).contains("\"expiresAt\":7,\"expired\":true"),
+            line -> assertThat(line.toString()).doesNotContain("expire"));
+  }
+
+  @Test
+  void messageThatExpiresDuringAnotherRejectionIsRejectedAndNotLost() throws Exception {
+    List.of("early", "past", "last").forEach(text -> publish("stock", text));
+    List<String> stored = new CopyOnWriteArrayList<>();
+    Sink sink =
+        new Sink() {
+          private boolean hasRejected;
+
+          @Override
+          public int maxBatchSize() {
+            return Written.MAX;
+          }
+
+          @Override
+          public boolean isTooLate(Delivery delivery) {
+            String text = new String(delivery.bytes(), UTF_8);
+            hasRejected |= text.equals("past");
+            return hasRejected && !text.equals("last");
+          }
+
+          @Override
+          public void write(List<Item> items, Written after) {
+            // The first message may have come in a batch of its own, before the second one.
+            items.stream()
+                .map(it -> new String(it.bytes(), UTF_8))
+                .forEach(text -> stored.add(hasRejected ? text : "in time"));
+          }
+
+          @Override
+          public void close() {}
+        };
+    var _ = start("erp", "topics: stock", _ -> () -> sink);
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> stored.contains("last"));
+    assertThat(stored).doesNotContain("early", "past");
+    assertThat(rejections("erp").get("rejections"))
+        .hasSize(3 - stored.size())
+        .allMatch(it -> it.get("reason").asString().equals("expired"));
   }
 
   @Test

@@ -248,4 +248,21 @@ final class WebhookSinkTest {
     assertThat(new Item(Delivery.of(message), Optional.empty()).headers())
         .containsKey("sorcha-retry");
   }
+
+  @Test
+  void deadlineAndFlagBecomeHeadersOnlyIfTheMessageHasThem() {
+    Message plain =
+        Deliveries.message(7, Message.Order.NEXT, Map.of(), List.of()).message().orElseThrow();
+    Instant far = Instant.ofEpochMilli(9_000_000_000_000L);
+
+    assertThat(MessageFormat.brokerHeaders(plain).keySet()).noneMatch(it -> it.contains("expire"));
+    assertThat(MessageFormat.brokerHeaders(plain.withExpiry(far, false)))
+        .containsEntry("sorcha-expires-at", "9000000000000")
+        .doesNotContainKey("sorcha-expired");
+    assertThat(MessageFormat.brokerHeaders(plain.withExpiry(far, true)))
+        .containsEntry("sorcha-expired", "true");
+    assertThat(MessageFormat.cloudEventHeaders(plain.withExpiry(far, true)))
+        .containsEntry("ce-sorchaexpiresat", "9000000000000")
+        .containsEntry("ce-sorchaexpired", "true");
+  }
 }

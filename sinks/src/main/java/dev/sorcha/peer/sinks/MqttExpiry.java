@@ -1,0 +1,40 @@
+package dev.sorcha.peer.sinks;
+
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import dev.sorcha.peer.client.Delivery;
+import dev.sorcha.peer.client.Message;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Converts between a deadline and the Message Expiry Interval of MQTT 5, in whole seconds. */
+final class MqttExpiry {
+
+  /** The interval has four bytes. */
+  private static final long MAX_SECONDS = 0xffff_ffffL;
+
+  private MqttExpiry() {}
+
+  /** Rounds down, so that the broker's deadline is not the later one; empty without a deadline. */
+  static OptionalLong secondsLeft(Message message) {
+    if (message.expiresAt().isEmpty()) {
+      return OptionalLong.empty();
+    }
+    long seconds = Duration.between(Instant.now(), message.expiresAt().get()).toSeconds();
+    return OptionalLong.of(message.isExpired() ? 0 : Math.clamp(seconds, 0, MAX_SECONDS));
+  }
+
+  /** Returns the deadline of a packet that arrives now. */
+  static Optional<Instant> deadlineOf(Mqtt5Publish packet) {
+    OptionalLong seconds = packet.getMessageExpiryInterval();
+    return seconds.isPresent()
+        ? Optional.of(Instant.now().plusSeconds(seconds.getAsLong()))
+        : Optional.empty();
+  }
+
+  /** Whether no whole second is left. Mosquitto would take an interval of 0 for none. */
+  static boolean isOver(Delivery delivery) {
+    return secondsLeft(delivery.message().orElseThrow()).orElse(1) == 0;
+  }
+}
