@@ -62,6 +62,11 @@ public record Table(
         id, signer, generation, version, isComplete, confirmedAt, snapshotAt, isClaimed, other);
   }
 
+  Table withGeneration(int rank) {
+    return new Table(
+        id, signer, rank, version, isComplete, confirmedAt, snapshotAt, isClaimed, totals);
+  }
+
   Table claimed() {
     return new Table(
         id, signer, generation, version, isComplete, confirmedAt, snapshotAt, true, totals);

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
 
 /**
  * The connection to {@code values.db}, which threads use in turn.
@@ -24,6 +25,8 @@ final class ValueFile implements AutoCloseable {
 
   /** 4 GiB, because the smallest rows take several times their bytes in a snapshot. */
   private static final long MAX_PAGES = 1 << 20;
+
+  private static final String UNDONE = "an earlier error has undone its latest changes";
 
   /** Statements with a result. */
   interface Query<T> {
@@ -60,7 +63,7 @@ final class ValueFile implements AutoCloseable {
   <T> T change(Query<T> change) throws StoreException {
     return use(on -> {
       if (hasFailed) {
-        throw new SQLException("an earlier error has undone its latest changes");
+        throw new SQLException(UNDONE);
       }
       if (!hasChanges) {
         Sql.execute(on, "PRAGMA synchronous = FULL; BEGIN IMMEDIATE");
@@ -73,6 +76,13 @@ final class ValueFile implements AutoCloseable {
         throw halfDone;
       }
     });
+  }
+
+  /** Throws if a reader's error has undone changes, so that the worker's last reads may be old. */
+  void requireNothingUndone() throws StoreException {
+    if (hasFailed) {
+      throw new StoreException(NAME + ": " + UNDONE);
+    }
   }
 
   /** Saves all changes with an fsync, together with the progress that they belong to. */
@@ -99,19 +109,28 @@ final class ValueFile implements AutoCloseable {
     } catch (SQLException failure) {
       throw failed(
           new StoreException(database.file(), "cannot be used", failure, "check the disk"),
-          Database.isDamage(failure));
+          isDamage(failure));
     } finally {
       lock.unlock();
     }
   }
 
+  /** Damage also shows as a broken constraint, or as a changed name in the schema. */
+  private static boolean isDamage(SQLException failure) {
+    return Database.isDamage(failure)
+        || Database.code(failure) == SQLiteErrorCode.SQLITE_CONSTRAINT
+        || (Database.code(failure) == SQLiteErrorCode.SQLITE_ERROR
+            && String.valueOf(failure.getMessage()).contains("no such "));
+  }
+
   private StoreException failed(StoreException failure, boolean isDamage) {
     isDamaged |= isDamage;
     // The worker retries its own failures at its own pace.
-    if (!hasFailed || isDamage) {
+    boolean isNews = !hasFailed || isDamage;
+    abandon();
+    if (isNews) {
       onFailure.run();
     }
-    abandon();
     return isDamaged
         ? StoreException.temporary(NAME + " is damaged and is being rebuilt; try again", failure)
         : failure;

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.values;
 
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.store.ReplayLimit;
@@ -9,6 +10,7 @@ import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
+import dev.sorcha.peer.node.topics.order.Origin;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Iterator;
@@ -26,6 +28,9 @@ final class ValueFollower {
 
   private static final int TABLES_PER_PAGE = 256;
 
+  /** Even if they change no table, a start opens at most so many envelopes again. */
+  private static final int MAX_UNSAVED_ENVELOPES = 16 * ReplayLimit.COUNT;
+
   private final TopicContext context;
   private final TopicIndex index;
   private final TopicFilter patterns;
@@ -35,6 +40,7 @@ final class ValueFollower {
   private long cursor;
   private long history;
   private long unsavedSteps;
+  private int unsavedEnvelopes;
   private OptionalLong unsavedSince = OptionalLong.empty();
 
   ValueFollower(
@@ -104,6 +110,7 @@ final class ValueFollower {
     for (IndexEntry entry : page.entries()) {
       source.forEach(entry, this::apply);
       cursor = entry.last();
+      unsavedEnvelopes++;
       commitIfDue();
     }
     cursor = page.scannedThrough();
@@ -113,7 +120,7 @@ final class ValueFollower {
 
   /** Applies a message, which may have been applied before. */
   void apply(TableMessage message) throws StoreException {
-    Table before = table(message.table());
+    Table before = rankedFor(message.signer(), table(message.table()));
     ValueRule.Effect effect = ValueRule.effectOf(before, message);
     boolean isOwn = isOwn(message.table());
     if (effect != ValueRule.Effect.NONE) {
@@ -137,6 +144,17 @@ final class ValueFollower {
     if (isOwn) {
       status.onOwnTableChanged();
     }
+  }
+
+  /** The rank of an authority's key can change, so another key is compared with its present one. */
+  Table rankedFor(PeerId key, Table table) {
+    if (!table.isKnown() || key.equals(table.signer())) {
+      return table;
+    }
+    Origin signer = context.origins().apply(table.signer());
+    return signer.standing() == Origin.Standing.UNKNOWN
+        ? table
+        : table.withGeneration(signer.generation());
   }
 
   /** Returns the number of changed rows. */
@@ -176,9 +194,7 @@ final class ValueFollower {
     return Difference.of(rows, table, entries, replaces, rows.entries(table.id())::apply).size();
   }
 
-  /**
-   * Returns the limit that a table would exceed after some changes. Shrinking is always allowed.
-   */
+  /** Returns the limit that a table would exceed after some changes. Shrinking needs no room. */
   static Optional<String> excess(
       ValueRows rows, Table table, Difference changes, long maxMessageBytes) throws SQLException {
     long growth =
@@ -200,7 +216,9 @@ final class ValueFollower {
   }
 
   private void commitIfDue() throws StoreException {
-    if (file.hasChanges()) {
+    if (unsavedEnvelopes >= MAX_UNSAVED_ENVELOPES) {
+      commit();
+    } else if (file.hasChanges()) {
       long now = context.nanos().getAsLong();
       unsavedSince = OptionalLong.of(unsavedSince.orElse(now));
       if (unsavedSteps >= ReplayLimit.COUNT || untilCommit() <= 0) {
@@ -215,9 +233,15 @@ final class ValueFollower {
     return unsavedSince.orElse(now) + ReplayLimit.TIME.toNanos() - now;
   }
 
+  /** Whether a start would repeat some work. */
+  boolean hasUnsaved() {
+    return file.hasChanges() || unsavedEnvelopes > 0;
+  }
+
   void commit() throws StoreException {
     file.commit(new ValueRows.Progress(cursor, patterns.toString(), history));
     unsavedSteps = 0;
+    unsavedEnvelopes = 0;
     unsavedSince = OptionalLong.empty();
     status.onCommitted();
   }

@@ -5,12 +5,16 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.sql.Schema;
 import dev.sorcha.peer.node.store.sql.Sql;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -39,6 +43,7 @@ final class ValueRows {
                 keys INTEGER NOT NULL,
                 bytes INTEGER NOT NULL,
                 checksum INTEGER NOT NULL,
+                row_checksum INTEGER NOT NULL,
                 UNIQUE (topic, origin)
               ) STRICT;
               CREATE INDEX tables_by_origin ON tables (origin);
@@ -54,7 +59,8 @@ final class ValueRows {
                 id INTEGER PRIMARY KEY CHECK (id = 1),
                 cursor INTEGER NOT NULL,
                 patterns TEXT NOT NULL,
-                history INTEGER NOT NULL
+                history INTEGER NOT NULL,
+                row_checksum INTEGER NOT NULL
               ) STRICT;
               """));
 
@@ -81,17 +87,18 @@ final class ValueRows {
   Optional<Progress> progress() throws SQLException {
     return Sql.first(
         on,
-        "SELECT cursor, patterns, history FROM progress",
-        row -> new Progress(row.getLong(1), row.getString(2), row.getLong(3)));
+        "SELECT * FROM progress",
+        row -> {
+          requireIntact(row);
+          return new Progress(row.getLong(2), row.getString(3), row.getLong(4));
+        });
   }
 
   void commit(Progress progress) throws SQLException {
     Sql.update(
         on,
-        "REPLACE INTO progress VALUES (1, ?, ?, ?)",
-        progress.cursor(),
-        progress.patterns(),
-        progress.history());
+        "REPLACE INTO progress VALUES (1, ?, ?, ?, ?)",
+        withChecksum(progress.cursor(), progress.patterns(), progress.history()));
     Sql.execute(on, "COMMIT");
   }
 
@@ -113,20 +120,17 @@ final class ValueRows {
   }
 
   private static Table tableOf(ResultSet row) throws SQLException {
-    try {
-      return new Table(
-          new TableId(row.getString(2), new PeerId(row.getString(3))),
-          new PeerId(row.getString(4)),
-          row.getInt(5),
-          row.getLong(6),
-          row.getBoolean(7),
-          row.getLong(8),
-          row.getLong(9),
-          row.getBoolean(10),
-          new Table.Totals(row.getInt(11), row.getLong(12), row.getLong(13)));
-    } catch (IllegalArgumentException _) {
-      throw damage();
-    }
+    requireIntact(row);
+    return new Table(
+        new TableId(row.getString(2), new PeerId(row.getString(3))),
+        new PeerId(row.getString(4)),
+        row.getInt(5),
+        row.getLong(6),
+        row.getBoolean(7),
+        row.getLong(8),
+        row.getLong(9),
+        row.getBoolean(10),
+        new Table.Totals(row.getInt(11), row.getLong(12), row.getLong(13)));
   }
 
   void save(Table table) throws SQLException {
@@ -134,20 +138,44 @@ final class ValueRows {
         on,
         """
         REPLACE INTO tables VALUES ((SELECT number FROM tables WHERE topic = ?1 AND origin = ?2),
-          ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)
+          ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)
         """,
-        table.id().topic(),
-        table.id().origin().hex(),
-        table.signer().hex(),
-        table.generation(),
-        table.version(),
-        table.isComplete() ? 1 : 0,
-        table.confirmedAt(),
-        table.snapshotAt(),
-        table.isClaimed() ? 1 : 0,
-        table.totals().keys(),
-        table.totals().bytes(),
-        table.totals().checksum());
+        withChecksum(
+            table.id().topic(),
+            table.id().origin().hex(),
+            table.signer().hex(),
+            table.generation(),
+            table.version(),
+            table.isComplete() ? 1 : 0,
+            table.confirmedAt(),
+            table.snapshotAt(),
+            table.isClaimed() ? 1 : 0,
+            table.totals().keys(),
+            table.totals().bytes(),
+            table.totals().checksum()));
+  }
+
+  /** One wrong bit in a version could otherwise make a node ignore a table for good. */
+  private static Object[] withChecksum(Object... columns) {
+    return Stream.concat(Stream.of(columns), Stream.of(checksumOf(List.of(columns)))).toArray();
+  }
+
+  /** The last column covers all others but the first. */
+  private static void requireIntact(ResultSet row) throws SQLException {
+    int last = row.getMetaData().getColumnCount();
+    List<String> columns = new ArrayList<>();
+    for (int i = 2; i < last; i++) {
+      columns.add(String.valueOf(row.getString(i)));
+    }
+    if (checksumOf(columns) != row.getLong(last)) {
+      throw damage();
+    }
+  }
+
+  private static long checksumOf(List<?> columns) {
+    CRC32C crc = new CRC32C();
+    columns.forEach(column -> crc.update((column + "\n").getBytes(StandardCharsets.UTF_8)));
+    return crc.getValue();
   }
 
   void delete(TableId id) throws SQLException {

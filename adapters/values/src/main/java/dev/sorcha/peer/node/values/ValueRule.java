@@ -29,6 +29,9 @@ public final class ValueRule {
   /** The highest version that a caller may name. It leaves room for all later writes. */
   public static final long MAX_KNOWN_VERSION = MessageMarks.MAX / 2;
 
+  /** It keeps one jump of the clock from carrying a version far ahead. */
+  private static final long MAX_VERSION_STEP = 60_000;
+
   private ValueRule() {}
 
   /** What a node is to a table. */
@@ -68,7 +71,8 @@ public final class ValueRule {
     if (startsAfresh(table, message)) {
       return Effect.REPLACE;
     }
-    if (!message.signer().equals(table.signer()) || message.version() < table.version()) {
+    if (compare(message.signer(), message.generation(), table) < 0
+        || message.version() < table.version()) {
       return Effect.NONE;
     }
     if (message.isSnapshot()) {
@@ -79,8 +83,18 @@ public final class ValueRule {
 
   /** A newer key outranks every version, because the thief of an old one may have chosen any. */
   static boolean startsAfresh(Table table, TableMessage message) {
-    return !table.isKnown()
-        || (!message.signer().equals(table.signer()) && message.generation() > table.generation());
+    return compare(message.signer(), message.generation(), table) > 0;
+  }
+
+  /**
+   * Compares the rank of a key with that of a table's signer. The keys of a restored authority
+   * share one rank, and versions decide between them.
+   */
+  static int compare(PeerId key, int generation, Table table) {
+    if (!table.isKnown()) {
+      return 1;
+    }
+    return key.equals(table.signer()) ? 0 : Integer.compare(generation, table.generation());
   }
 
   /**
@@ -104,10 +118,19 @@ public final class ValueRule {
         table.totals());
   }
 
-  /** Returns the version of a write, which exceeds all known ones even if the clock is wrong. */
-  static long nextVersion(Table table, PeerId ownKey, long knownVersion, long now) {
-    long own = table.signer().equals(ownKey) ? table.version() : 0;
-    return Math.max(Math.min(now, MAX_KNOWN_VERSION), Math.max(own, knownVersion) + 1);
+  /**
+   * Returns the version of a write, which exceeds all known ones even if the clock is wrong.
+   *
+   * <p>While the clock is behind, the step depends on the time. With a fixed one, a node that has
+   * forgotten a write would give its version to other values. The step is at most half of the time
+   * since the last message, so the clock catches up.
+   *
+   * @param isFresh whether this node's key outranks the table's signer
+   */
+  static long nextVersion(Table table, boolean isFresh, long knownVersion, long now) {
+    long step = Math.max(1, Math.abs(now - table.confirmedAt()) / 2 % MAX_VERSION_STEP);
+    long afterOwn = isFresh ? 0 : table.version() + step;
+    return Math.max(Math.min(now, MAX_KNOWN_VERSION), Math.max(afterOwn, knownVersion + 1));
   }
 
   static Role roleOf(Table table, PeerId ownId, PeerId ownKey) {

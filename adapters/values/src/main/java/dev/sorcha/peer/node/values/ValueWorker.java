@@ -60,7 +60,7 @@ final class ValueWorker implements Worker {
     long now = context.nanos().getAsLong();
     try {
       if (isStopping) {
-        if (follower != null && file.hasChanges()) {
+        if (follower != null && follower.hasUnsaved()) {
           follower.commit();
         }
         return end();
@@ -134,7 +134,8 @@ final class ValueWorker implements Worker {
 
   private long end() {
     file.close();
-    writer.fail("the node is stopping");
+    writer.stop();
+    started.complete(null);
     return OVER;
   }
 

@@ -48,6 +48,8 @@ final class ValueWriter {
   /** The name under which repeats are published. */
   private static final String APPLICATION = "values";
 
+  private static final String STOPPING = "the node is stopping";
+
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   /** How often repeats are looked for, unless their own interval is shorter. */
@@ -104,6 +106,7 @@ final class ValueWriter {
   private final Queue<TableId> due = new ArrayDeque<>();
 
   private long checkAt;
+  private volatile boolean isStopped;
 
   ValueWriter(
       Topics topics,
@@ -130,6 +133,9 @@ final class ValueWriter {
     // A caller that gives up frees its entries, and its write does not begin.
     var _ = request.result.whenComplete((_, _) -> requests.remove(request));
     wake.run();
+    if (isStopped) {
+      request.result.complete(busy(STOPPING));
+    }
     return request.result;
   }
 
@@ -169,6 +175,18 @@ final class ValueWriter {
     if (!write.replaces() && !isOwner(table)) {
       return Optional.of(new Write.NotOwner(file.query(it -> it.table(table.id())).isPresent()));
     }
+    PeerId key = context.signer().id();
+    int generation = context.origins().apply(key).generation();
+    int rank = ValueRule.compare(key, generation, follower.rankedFor(key, table));
+    if (rank < 0) {
+      // Every node would ignore the message, including this one.
+      return Optional.of(
+          new Write.Unpublished(
+              new PublishResult.Refused(
+                  Report.Refusal.READ_ONLY,
+                  "a newer key of this member has written the table; write on the node with that"
+                      + " key")));
+    }
     TableJson.Writer json = new TableJson.Writer();
     Difference.Handler collector = write.replaces() ? _ -> {} : json::add;
     Difference changes =
@@ -177,6 +195,7 @@ final class ValueWriter {
     int maxBytes = topics.maxMessageBytes() - MESSAGE_OVERHEAD_BYTES;
     Optional<String> excess =
         file.query(rows -> ValueFollower.excess(rows, table, changes, maxBytes));
+    file.requireNothingUndone();
     if (excess.isPresent()) {
       return excess.map(Write.TooLarge::new);
     }
@@ -187,7 +206,7 @@ final class ValueWriter {
       write.entries().forEach(json::add);
     }
     long now = context.wallClock().millis();
-    long version = ValueRule.nextVersion(table, context.signer().id(), write.knownVersion(), now);
+    long version = ValueRule.nextVersion(table, rank > 0, write.knownVersion(), now);
     var marks = new MessageMarks(0, version, write.replaces() ? 0 : table.version());
     launch(
         write.topic(),
@@ -212,11 +231,14 @@ final class ValueWriter {
         due.clear();
       }
     }
-    // One at a time, so that they leave room for writes.
-    while (!due.isEmpty() && flights.values().stream().allMatch(it -> it.done.isPresent())) {
+    // One at a time, so that they leave room for writes. One that is stuck must not stop the
+    // others.
+    while (!due.isEmpty()
+        && flights.values().stream().allMatch(it -> it.done.isPresent() || it.mayBeStored)) {
       Table table = follower.table(due.remove());
       if (mayStart(table.id().topic()) && isRepeatDue(table, interval, millis)) {
         ByteString snapshot = file.query(rows -> rows.snapshot(table));
+        file.requireNothingUndone();
         MessageBatch batch =
             batchOf(APPLICATION, snapshot, new MessageMarks(0, table.version(), 0));
         launch(
@@ -274,6 +296,11 @@ final class ValueWriter {
       }
       if (isCertain(outcome, flight.mayBeStored)) {
         flights.remove(topic);
+      } else {
+        // They would wait behind it for as long as the cause lasts.
+        List.copyOf(requests).stream()
+            .filter(request -> request.write.topic().equals(topic))
+            .forEach(request -> request.result.complete(new Write.Unpublished(outcome)));
       }
       flight.attempt = Optional.empty();
       flight.mayBeStored = true;
@@ -326,6 +353,12 @@ final class ValueWriter {
   void fail(String cause) {
     List.copyOf(requests).forEach(request -> request.result.complete(busy(cause)));
     flights.values().forEach(flight -> flight.result.complete(busy(cause)));
+  }
+
+  /** Responds to all callers, including later ones. */
+  void stop() {
+    isStopped = true;
+    fail(STOPPING);
   }
 
   private static Write.Result busy(String cause) {
