@@ -19,6 +19,7 @@ import dev.sorcha.peer.node.api.service.subscribers.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.subscribers.SubscriberControl;
 import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.node.api.service.subscribers.Verdicts;
+import dev.sorcha.peer.node.api.service.values.ValueTables;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.values.Values;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public record Services(
     Rejections rejections,
     SubscriberControl subscriberControl,
     Optional<Values> values,
+    ValueTables tables,
     Admin admin,
     NodeMonitor monitor) {
 
@@ -77,6 +79,7 @@ public record Services(
         new SubscriberControl(
             backend, reader, messages, stored, live, rejections, monitor::recordAction),
         values,
+        new ValueTables(values, backend, topics),
         new Admin(backend, monitor, control),
         monitor);
   }

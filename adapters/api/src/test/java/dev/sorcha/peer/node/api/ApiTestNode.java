@@ -26,6 +26,7 @@ import dev.sorcha.peer.node.api.service.admin.LogLevel;
 import dev.sorcha.peer.node.api.service.admin.NetworkAdmin;
 import dev.sorcha.peer.node.api.service.admin.NodeControl;
 import dev.sorcha.peer.node.api.service.publishing.Submitter;
+import dev.sorcha.peer.node.api.service.reading.TableMessages;
 import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.node.facts.Reloaded;
 import dev.sorcha.peer.node.lifecycle.StopSignal;
@@ -43,7 +44,9 @@ import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
+import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.values.Values;
 import dev.sorcha.peer.node.worker.WorkerThread;
 import dev.sorcha.peer.support.TestKeys;
 import java.io.IOException;
@@ -99,10 +102,15 @@ public final class ApiTestNode implements AutoCloseable {
   }
 
   public ApiTestNode(StoreConfig config) {
-    this(config, _ -> {});
+    this(config, _ -> {}, List.of());
   }
 
-  private ApiTestNode(StoreConfig config, FolderSetup setup) {
+  /** Starts a node that keeps the tables of values of these topics. */
+  public static ApiTestNode withValues(String... patterns) {
+    return new ApiTestNode(StoreConfig.DEFAULT, _ -> {}, List.of(patterns));
+  }
+
+  private ApiTestNode(StoreConfig config, FolderSetup setup, List<String> valuePatterns) {
     try {
       folder = Files.createTempDirectory("api-test");
       setup.fill(folder);
@@ -166,9 +174,15 @@ public final class ApiTestNode implements AutoCloseable {
     core.answer(
         Input.NeighboursAsked.class, _ -> new Report.Neighbours(true, false, List.of(), List.of()));
     topics.start(WorkerThread.own("topic-index", true), WorkerThread.own("topic-publish", true));
+    Optional<Values> values =
+        Optional.of(valuePatterns)
+            .filter(patterns -> !patterns.isEmpty())
+            .map(TopicFilter::new)
+            .map(it -> new Values(topics, new TableMessages(backend, topics), it, Optional.empty()));
+    values.ifPresent(it -> it.start(WorkerThread.own("topic-values", true)));
     services =
         Services.of(
-            ApiSamples.SELF, backend, topics, Optional.empty(), monitor, monitor, new Control());
+            ApiSamples.SELF, backend, topics, values, monitor, monitor, new Control());
     apis = new TestApis(services, folder);
     core.answer(Input.SummariesAsked.class, _ -> new Report.Summaries(false, List.of(), List.of()));
     core.answer(Input.NodeAsked.class, _ -> new Report.Status(ApiSamples.status(peers, absent)));
@@ -195,7 +209,8 @@ public final class ApiTestNode implements AutoCloseable {
             Files.createDirectories(target.getParent());
             Files.copy(file, target);
           }
-        });
+        },
+        services.values().map(it -> it.patterns().patterns()).orElse(List.of()));
   }
 
   /** Starts another node on a copy that begins a new history, as a restored backup does. */
@@ -359,6 +374,7 @@ public final class ApiTestNode implements AutoCloseable {
   @Override
   public void close() throws IOException {
     apis.close();
+    services.values().ifPresent(Values::close);
     topics.close();
     core.close();
     monitor.close();

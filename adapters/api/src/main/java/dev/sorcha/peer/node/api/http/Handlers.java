@@ -19,6 +19,7 @@ final class Handlers {
   final PublishRoutes publish;
   final MessageRoutes messages;
   final TopicRoutes topics;
+  final ValueRoutes values;
   final ExportRoute exports;
   final SketchRoutes sketches;
   final ImportRoutes imports;
@@ -54,6 +55,7 @@ final class Handlers {
     this.publish = new PublishRoutes(services, memory);
     this.messages = new MessageRoutes(services, streams, heartbeat);
     this.topics = new TopicRoutes(services);
+    this.values = new ValueRoutes(services, memory, streams);
     this.exports = new ExportRoute(services, streams);
     this.sketches = new SketchRoutes(services, exports, memory);
     this.imports = new ImportRoutes(services, memory);

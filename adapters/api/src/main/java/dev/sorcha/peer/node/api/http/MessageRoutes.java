@@ -276,7 +276,7 @@ final class MessageRoutes {
     out.flush();
   }
 
-  private interface Write {
+  interface Write {
     void run() throws IOException;
   }
 
@@ -284,7 +284,7 @@ final class MessageRoutes {
    * Breaks the connection if the bytes are lost in the middle, because an error would look like the
    * rest of the message. The reader's next request gets the reason.
    */
-  private static void writeOrDisconnect(Context ctx, Write message) throws IOException {
+  static void writeOrDisconnect(Context ctx, Write message) throws IOException {
     try {
       message.run();
     } catch (ApiException lost) {

@@ -134,6 +134,7 @@ final class Operations {
       Stream.of(
               transactions(),
               TopicOperations.ALL,
+              ValueOperations.ALL,
               files(),
               subscribers(),
               SubscriberOperations.ALL,

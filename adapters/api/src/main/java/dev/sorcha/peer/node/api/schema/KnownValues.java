@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.facts.StoreUsage;
 import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.node.topics.order.Placement;
+import dev.sorcha.peer.node.values.ValueRule;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,7 +58,8 @@ public final class KnownValues {
               "SubscriberRow.state", List.of("suspended", "stuck", "connected", "disconnected")),
           Map.entry("TopicMessage.keyStatus", words(KeyStatus.values())),
           Map.entry("TopicMessage.order", words(Placement.Kind.values())),
-          Map.entry("TopicSigner.standing", words(Origin.Standing.values())));
+          Map.entry("TopicSigner.standing", words(Origin.Standing.values())),
+          Map.entry("ValueTableRow.role", words(ValueRule.Role.values())));
 
   private KnownValues() {}
 

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.api.schema;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.node.api.model.ApiJson;
 import dev.sorcha.peer.node.api.model.NetworkJson;
+import dev.sorcha.peer.node.api.model.ValueJson;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -77,6 +78,13 @@ public final class Schemas {
     }
     if (plain == Map.class) {
       return schema("type", "object");
+    }
+    if (plain == ValueJson.Data.class || plain == ValueJson.DataOrNull.class) {
+      Map<String, Object> text = schema("type", "string");
+      return schema(
+          "oneOf",
+          List.of(
+              plain == ValueJson.Data.class ? text : orNull(text), reference(ValueJson.Data.class)));
     }
     if (plain.isRecord()) {
       return reference(plain);

@@ -43,6 +43,8 @@ public enum ErrorCode {
   NO_SUCH_BAN(404),
   /** No subscriber has this name. */
   NO_SUCH_SUBSCRIBER(404),
+  /** This node does not have the table of values, at least not yet. */
+  TABLE_UNKNOWN(404),
   /** The path does not exist. */
   NO_SUCH_PATH(404),
   /** The path exists for another method only. */
@@ -55,6 +57,10 @@ public enum ErrorCode {
   OTHER_NETWORK(409),
   /** A sketch has too few symbols for the difference of both nodes. */
   SKETCH_TOO_SMALL(409),
+  /** The topic is not among those whose tables of values this node keeps. */
+  VALUES_OFF(409),
+  /** Only the owner of a complete table may change single keys. */
+  NOT_OWNER(409),
   /** A newer stream uses the subscriber's name. */
   SUBSCRIBER_TAKEN(409),
   /**

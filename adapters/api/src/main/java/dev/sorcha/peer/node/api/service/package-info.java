@@ -3,8 +3,8 @@
  * transport.
  *
  * <p>This package has what they share: the {@code Backend}, the errors and the budgets. The
- * services themselves are in {@code publishing}, {@code reading}, {@code subscribers} and {@code
- * admin}.
+ * services themselves are in {@code publishing}, {@code reading}, {@code subscribers}, {@code
+ * values} and {@code admin}.
  */
 @NullMarked
 package dev.sorcha.peer.node.api.service;

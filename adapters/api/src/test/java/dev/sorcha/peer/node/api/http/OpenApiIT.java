@@ -69,6 +69,8 @@ final class OpenApiIT {
           Map.entry("setLogLevel", "{\"level\":\"debug\",\"seconds\":60}"),
           Map.entry("dismissFinding", "{\"code\":\"history.lost\"}"),
           Map.entry("publishBatch", "{\"messages\":[{\"text\":\"4\"}]}"),
+          Map.entry("replaceValues", "{\"values\":{\"tea\":\"270\",\"logo\":{\"data\":\"/w==\"}}}"),
+          Map.entry("updateValues", "{\"values\":{\"tea\":null}}"),
           Map.entry("reject", "{\"position\":1}"),
           Map.entry("reportFailure", "{\"sequence\":1,\"error\":\"no account\"}"),
           Map.entry("retryRejections", "{\"all\":true}"),
@@ -89,7 +91,7 @@ final class OpenApiIT {
           "findMissing",
           "import");
 
-  @AutoClose private final ApiTestNode node = new ApiTestNode();
+  @AutoClose private final ApiTestNode node = ApiTestNode.withValues("prices");
   private final HttpApi api =
       node.apis.http(
           new Binding(
@@ -278,6 +280,7 @@ final class OpenApiIT {
             .replace("{id}", ApiSamples.OTHER.hex())
             .replaceAll("\\{name}/(rejections|failures|move|skip|topics|extend)", "shop/$1")
             .replace("{name}", "orders")
+            .replace("values/{topic}", "values/prices")
             .replace("{topic}", "stock")
             .replace("/expiring", "/expiring?expiresAt=1")
             .replace("{invitation}", "lab-2")
