@@ -126,6 +126,7 @@ public final class Cli {
     for (int i = 0; i < args.length; i++) {
       boolean mayBePayload =
           args[0].equals("publish")
+              || args[0].equals("values")
               || args[i].startsWith("--text=")
               || (i > 0 && args[i - 1].equals("--text"));
       arguments[i] = mayBePayload ? args[i] : Digits.asArgument(args[i]);

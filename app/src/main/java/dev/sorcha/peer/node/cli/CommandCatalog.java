@@ -41,6 +41,7 @@ import dev.sorcha.peer.node.cli.transactions.SubmitCommand;
 import dev.sorcha.peer.node.cli.transactions.TraceCommand;
 import dev.sorcha.peer.node.cli.transactions.TxCommand;
 import dev.sorcha.peer.node.cli.transactions.WatchCommand;
+import dev.sorcha.peer.node.cli.values.ValuesCommand;
 import dev.sorcha.peer.node.demo.DemoCommand;
 import dev.sorcha.peer.node.demo.criteria.BenchCommand;
 import java.util.ArrayList;
@@ -84,6 +85,7 @@ final class CommandCatalog {
               List.of(
                   new Entry("publish", PublishCommand.class),
                   new Entry("subscribe", SubscribeCommand.class),
+                  new Entry("values", ValuesCommand.class),
                   new Entry("network", NetworkCommand.class))));
 
   private static final List<Group> FURTHER =

@@ -178,11 +178,11 @@ public final class ApiTestNode implements AutoCloseable {
         Optional.of(valuePatterns)
             .filter(patterns -> !patterns.isEmpty())
             .map(TopicFilter::new)
-            .map(it -> new Values(topics, new TableMessages(backend, topics), it, Optional.empty()));
+            .map(
+                it -> new Values(topics, new TableMessages(backend, topics), it, Optional.empty()));
     values.ifPresent(it -> it.start(WorkerThread.own("topic-values", true)));
     services =
-        Services.of(
-            ApiSamples.SELF, backend, topics, values, monitor, monitor, new Control());
+        Services.of(ApiSamples.SELF, backend, topics, values, monitor, monitor, new Control());
     apis = new TestApis(services, folder);
     core.answer(Input.SummariesAsked.class, _ -> new Report.Summaries(false, List.of(), List.of()));
     core.answer(Input.NodeAsked.class, _ -> new Report.Status(ApiSamples.status(peers, absent)));

@@ -74,6 +74,12 @@ public final class ConfigOptions {
     given.add(new Given(Keys.BOOTSTRAP_NODES, nodes, option));
   }
 
+  /** Sets the topics whose tables of values the node keeps, which replace those of the file. */
+  public void values(String option, List<String> patterns) {
+    patterns.forEach(pattern -> check(option, Keys.VALUES, pattern));
+    given.add(new Given(Keys.VALUES, patterns, option));
+  }
+
   List<Given> given() {
     return List.copyOf(given);
   }

@@ -199,6 +199,12 @@ public final class NodeClient implements AutoCloseable {
     return json(send("POST", path, headers, Content.of(body)));
   }
 
+  /** Sends a document with any method, and returns the response. */
+  public <T> Document<T> request(String method, String path, JsonNode request, Class<T> type)
+      throws NodeUnreachable, ApiProblem {
+    return document(send(method, path, JSON, text(CliJson.text(request))), type);
+  }
+
   /** Sends a DELETE request. */
   public void delete(String path) throws NodeUnreachable, ApiProblem {
     send("DELETE", path, Map.of(), null);

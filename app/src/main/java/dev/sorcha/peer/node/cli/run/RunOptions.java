@@ -98,6 +98,13 @@ public final class RunOptions {
       description = "Bootstrap node, also as ID@HOST:PORT. Repeat the option for several.")
   private List<String> bootstrap = new ArrayList<>();
 
+  @Option(
+      names = "--values",
+      paramLabel = "TOPIC",
+      split = ",",
+      description = "Keep the tables of values of this topic, or of a prefix such as 'all.*'.")
+  private List<String> values = new ArrayList<>();
+
   /** Returns the configuration file, if there is one. */
   public Optional<Path> file() {
     return Optional.ofNullable(config);
@@ -151,6 +158,9 @@ public final class RunOptions {
       }
       if (!bootstrap.isEmpty()) {
         options.bootstrap("--bootstrap", bootstrap);
+      }
+      if (!values.isEmpty()) {
+        options.values("--values", values);
       }
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(

@@ -118,7 +118,8 @@ public final class PayloadText {
     return utf8(bytes).filter(text -> text.indexOf(0) < 0);
   }
 
-  private static Optional<String> utf8(byte[] bytes) {
+  /** Returns bytes as text if they are UTF-8. */
+  public static Optional<String> utf8(byte[] bytes) {
     try {
       return Optional.of(
           StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());

@@ -56,7 +56,7 @@ final class Tour implements AutoCloseable {
 
   void run() throws Exception {
     prepare();
-    Node founder = program.startNode("peer-data", "");
+    Node founder = program.startNode("peer-data", "--values prices");
     Node open = program.startNode("open", "");
     seen.called.add("command run");
     commandsWithoutANode();
@@ -66,6 +66,7 @@ final class Tour implements AutoCloseable {
     routesOfALoneNode(founder);
     methodsOfALoneNode(founder);
     topics(founder);
+    values(founder);
     peerPort(open.awaitReady(1));
     Node member = join();
     callsBetweenPeers(founder);
@@ -321,6 +322,29 @@ final class Tour implements AutoCloseable {
     commands.call("0 subscribers rewind till --oldest --output json");
     commands.call("0 subscribers skip till --output json");
     commands.call("0 subscribers retry till --output json");
+  }
+
+  private void values(Node node) throws Exception {
+    http.call(
+        node,
+        "api",
+        """
+        200 PUT   /api/v1/values/prices {"values":{"tea":"250"}}
+        200 PATCH /api/v1/values/prices {"values":{"milk":"110"}}
+        200 GET   /api/v1/values/prices
+        200 GET   /api/v1/values
+        """);
+    Files.writeString(folder.resolve("prices.csv"), "tea,260\nmilk,110\n");
+    commands.call(
+        """
+        0 values replace prices prices.csv --output json
+        0 values set prices tea 270 --output json
+        0 values delete prices milk --output json
+        0 values get prices tea --output json
+        0 values list prices --output json
+        0 values list --output json
+        0 values watch prices --count 1 --output json
+        """);
   }
 
   /** The member's calls of the founder cover what this node must refuse. */

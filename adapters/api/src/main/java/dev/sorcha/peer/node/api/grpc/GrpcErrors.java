@@ -58,7 +58,12 @@ public final class GrpcErrors {
           SUBSCRIBER_SUSPENDED,
           CURSOR_TOO_OLD ->
           Status.Code.FAILED_PRECONDITION;
-      case NOT_FOUND, NO_SUCH_DEAD_LETTER, NO_SUCH_PEER, NO_SUCH_BAN, NO_SUCH_SUBSCRIBER, TABLE_UNKNOWN ->
+      case NOT_FOUND,
+          NO_SUCH_DEAD_LETTER,
+          NO_SUCH_PEER,
+          NO_SUCH_BAN,
+          NO_SUCH_SUBSCRIBER,
+          TABLE_UNKNOWN ->
           Status.Code.NOT_FOUND;
       case NO_SUCH_PATH, METHOD_NOT_ALLOWED -> Status.Code.UNIMPLEMENTED;
       case SUBSCRIBER_TAKEN -> Status.Code.ABORTED;

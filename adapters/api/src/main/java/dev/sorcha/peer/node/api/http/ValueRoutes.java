@@ -95,8 +95,8 @@ final class ValueRoutes {
       PublishedBodies.requireAtMost(ctx.req().getContentLengthLong(), ValueBody.MAX_BYTES);
       isSending = true;
       ValueBody body = ValueBody.parse(reserved(ctx, lease), replaces);
-      return ValueTables.checked(
-          () -> new Write(topic, replaces, body.entries(), body.version(), isDryRun, caller.name()));
+      return ValueTables.checked(() ->
+          new Write(topic, replaces, body.entries(), body.version(), isDryRun, caller.name()));
     } catch (ApiException refused) {
       lease.close();
       if (isSending) {

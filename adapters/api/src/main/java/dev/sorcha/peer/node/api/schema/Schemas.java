@@ -84,7 +84,8 @@ public final class Schemas {
       return schema(
           "oneOf",
           List.of(
-              plain == ValueJson.Data.class ? text : orNull(text), reference(ValueJson.Data.class)));
+              plain == ValueJson.Data.class ? text : orNull(text),
+              reference(ValueJson.Data.class)));
     }
     if (plain.isRecord()) {
       return reference(plain);

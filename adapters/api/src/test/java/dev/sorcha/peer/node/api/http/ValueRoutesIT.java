@@ -95,11 +95,11 @@ final class ValueRoutesIT {
     var marks = new MessageMarks(0, version, base);
     var message = new MessageContent(ByteString.copyFromUtf8(values), Map.of(), marks);
     return Envelope.seal(
-                "",
-                new EnvelopeHeader(topic, 1, 1, 0, 0, 1, 0),
-                List.of(new MessageBatch("", "", List.of(message))),
-                MILL)
-            .bytes();
+            "",
+            new EnvelopeHeader(topic, 1, 1, 0, 0, 1, 0),
+            List.of(new MessageBatch("", "", List.of(message))),
+            MILL)
+        .bytes();
   }
 
   @Test

@@ -95,8 +95,10 @@ public final class ValueTables {
   private static ApiException notOwner(String topic, boolean isPaused) {
     String form =
         isPaused
-            ? "this node's table %1$s is paused; check its values, and resume it with 'sorcha-peer values list %1$s --output json | sorcha-peer values replace %1$s -'"
-            : "this node does not own a table %1$s; create one with 'sorcha-peer values replace %1$s FILE', or with the call that replaces a table";
+            ? "this node's table %1$s is paused; check its values, and resume it with 'sorcha-peer"
+                + " values list %1$s --output json | sorcha-peer values replace %1$s -'"
+            : "this node does not own a table %1$s; create one with 'sorcha-peer values replace"
+                + " %1$s FILE', or with the call that replaces a table";
     return new ApiException(ErrorCode.NOT_OWNER, form.formatted(topic));
   }
 
@@ -104,7 +106,8 @@ public final class ValueTables {
     if (failure instanceof PublishResult.Refused(var code, String detail)) {
       return new ApiException(ErrorCode.of(code), detail);
     }
-    String cause = failure instanceof PublishResult.Busy(String detail) ? detail : "publishing failed";
+    String cause =
+        failure instanceof PublishResult.Busy(String detail) ? detail : "publishing failed";
     return new ApiException(
         ErrorCode.BUSY, cause + "; the outcome is unknown, and the write is safe to repeat");
   }

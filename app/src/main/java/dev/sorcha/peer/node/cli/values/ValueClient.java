@@ -1,0 +1,153 @@
+package dev.sorcha.peer.node.cli.values;
+
+import dev.sorcha.peer.core.model.TopicPatterns;
+import dev.sorcha.peer.node.api.model.ValueJson;
+import dev.sorcha.peer.node.cli.client.ApiProblem;
+import dev.sorcha.peer.node.cli.client.NodeClient;
+import dev.sorcha.peer.node.cli.client.NodeUnreachable;
+import dev.sorcha.peer.node.cli.command.UsageException;
+import dev.sorcha.peer.node.cli.json.Document;
+import dev.sorcha.peer.node.cli.terminal.CommandFailed;
+import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import dev.sorcha.peer.node.cli.terminal.PayloadText;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Calls the routes about values. A node without them is a {@link CommandFailed}. */
+final class ValueClient {
+
+  private static final String PATH = "/api/v1/values";
+
+  /** Shorter than the time that a response may take. */
+  private static final int WAIT_SECONDS = 25;
+
+  private final NodeClient client;
+
+  private interface Call<T> {
+    T make() throws NodeUnreachable, ApiProblem;
+  }
+
+  ValueClient(NodeClient client) {
+    this.client = client;
+  }
+
+  /**
+   * Replaces the node's own table.
+   *
+   * @param version the last one that any node is known to have
+   */
+  Document<ValueJson.Written> replace(
+      String topic, Map<String, byte[]> values, OptionalLong version, boolean isDryRun)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
+    ObjectNode request = request(values, List.of());
+    version.ifPresent(known -> request.put("version", known));
+    return write("PUT", topic, request, isDryRun);
+  }
+
+  Document<ValueJson.Written> update(
+      String topic, Map<String, byte[]> values, List<String> deleted, boolean isDryRun)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
+    return write("PATCH", topic, request(values, deleted), isDryRun);
+  }
+
+  private static ObjectNode request(Map<String, byte[]> values, List<String> deleted) {
+    ObjectNode request = JsonNodeFactory.instance.objectNode();
+    ObjectNode members = request.putObject("values");
+    values.forEach((key, value) ->
+        PayloadText.utf8(value)
+            .ifPresentOrElse(
+                text -> members.put(key, text),
+                () -> PayloadText.put(members.putObject(key), value)));
+    deleted.forEach(members::putNull);
+    return request;
+  }
+
+  private Document<ValueJson.Written> write(
+      String method, String topic, JsonNode request, boolean isDryRun)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
+    String path = pathOf(topic) + (isDryRun ? "?dryRun=true" : "");
+    return call(() -> client.request(method, path, request, ValueJson.Written.class));
+  }
+
+  /**
+   * Returns a table.
+   *
+   * @param origin null for the node's own table
+   * @param key null for all keys
+   */
+  ShownTable table(String topic, @Nullable String origin, @Nullable String key)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
+    return get(pathOf(topic) + query("origin", origin, "key", key));
+  }
+
+  /** Returns a table once it differs from the known one, or nothing if that takes a while. */
+  Optional<ShownTable> awaitOther(String topic, @Nullable String origin, String etag)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
+    try {
+      return Optional.of(
+          get(pathOf(topic) + query("origin", origin, "after", etag) + "&wait=" + WAIT_SECONDS));
+    } catch (ApiProblem problem) {
+      if (problem.status() == 304) {
+        return Optional.empty();
+      }
+      throw problem;
+    }
+  }
+
+  private ShownTable get(String path) throws CommandFailed, NodeUnreachable, ApiProblem {
+    return new ShownTable(call(() -> client.get(path, ValueJson.Content.class)));
+  }
+
+  /** Returns a page of the list of tables. */
+  Document<ValueJson.TableList> tables(@Nullable String after)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
+    String query = after == null ? "" : "?after=" + NodeClient.encoded(after);
+    return call(() -> client.get(PATH + query, ValueJson.TableList.class));
+  }
+
+  private static String pathOf(String topic) {
+    try {
+      return PATH + "/" + TopicPatterns.requireTopic(topic);
+    } catch (IllegalArgumentException invalid) {
+      throw new UsageException(String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  private static String query(
+      String name, @Nullable String value, String nextName, @Nullable String nextValue) {
+    StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+    if (value != null) {
+      query.add(name + "=" + NodeClient.encoded(value));
+    }
+    if (nextValue != null) {
+      query.add(nextName + "=" + NodeClient.encoded(nextValue));
+    }
+    return query.toString();
+  }
+
+  private static <T> T call(Call<T> call) throws CommandFailed, NodeUnreachable, ApiProblem {
+    try {
+      return call.make();
+    } catch (ApiProblem problem) {
+      switch (problem.code()) {
+        case "NO_SUCH_PATH" ->
+            // The code for "not found" would tell a script that a key or table is absent.
+            throw new CommandFailed(
+                ExitCode.REFUSED,
+                "the node does not support values (NO_SUCH_PATH): upgrade it to 0.5.0 or later");
+        case "TOO_LARGE" ->
+            // The usual remedy is about transactions.
+            throw new CommandFailed(
+                problem.exitCode(), "the node refused: " + problem.getMessage());
+        default -> throw problem;
+      }
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.sorcha.peer.node.cli.values;
+
+import dev.sorcha.peer.node.api.model.ValueJson;
+import dev.sorcha.peer.node.cli.command.TextOutput;
+import dev.sorcha.peer.node.cli.json.Document;
+import dev.sorcha.peer.node.cli.terminal.Cells;
+import dev.sorcha.peer.node.cli.terminal.Console;
+import dev.sorcha.peer.node.cli.terminal.Formats;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that write a table, and their report. */
+final class WriteOptions {
+
+  @Option(names = "--dry-run", description = "Only count what would be added, changed and deleted.")
+  private boolean isDryRun;
+
+  @Mixin private TextOutput output = new TextOutput();
+
+  boolean isDryRun() {
+    return isDryRun;
+  }
+
+  void report(Document<ValueJson.Written> response, Console console) {
+    ValueJson.Written written = response.value();
+    String form =
+        isDryRun
+            ? "%s: would add %s, change %d and delete %d; the table would have %s"
+            : "%s: added %s, changed %d and deleted %d; the table has %s";
+    console.print(
+        output.isJson()
+            ? response
+            : form.formatted(
+                Cells.text(written.topic()),
+                Formats.count(written.added(), "key"),
+                written.changed(),
+                written.deleted(),
+                Formats.count(written.keys(), "key")));
+  }
+}
