@@ -20,6 +20,9 @@ import dev.sorcha.peer.client.Receipt;
 import dev.sorcha.peer.client.SubscriberStatus;
 import dev.sorcha.peer.client.Topic;
 import dev.sorcha.peer.client.TransactionStatus;
+import dev.sorcha.peer.client.ValueTable;
+import dev.sorcha.peer.client.Values;
+import dev.sorcha.peer.client.ValuesReceipt;
 import dev.sorcha.peer.client.Verdict;
 import dev.sorcha.peer.client.Wait;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
@@ -27,6 +30,7 @@ import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.node.api.service.subscribers.SubscriberControl;
+import dev.sorcha.peer.node.config.TopicSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +38,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +70,16 @@ abstract class PeerContract {
   private static final Duration SHORT = Duration.ofMillis(5);
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  @RegisterExtension static final TestNetwork network = TestNetwork.of(2).withApi();
+  @RegisterExtension static final TestNetwork network = TestNetwork.of(2).withApi().with((_, changes) -> {
+            TopicSettings usual = changes.topics;
+            changes.topics =
+                new TopicSettings(
+                    usual.maxWait(),
+                    usual.retryWindow(),
+                    usual.priority(),
+                    List.of("prices.*"),
+                    usual.valuesRepeat());
+          });
 
   private final List<Peer> peers = new ArrayList<>();
   private final List<String> handled = new CopyOnWriteArrayList<>();
@@ -746,6 +760,62 @@ abstract class PeerContract {
     assertThat(handled).containsExactlyInAnyOrder("1", "2", "3");
     network.await(() -> get(peer.health()).toString().contains("subscriber.rejected"));
     get(peer.removeSubscriber(name));
+  }
+
+  @Test
+  void tableIsUnknownUntilItIsReplacedAndThenKeepsAnyKeysAndBytes() {
+    Values own = peer.values("prices." + name);
+    String odd = "a b+c&d=%20/\"\\ü😀";
+    byte[] binary = {(byte) 0xff, 0};
+
+    assertThat(get(own.get())).isEmpty();
+    assertThat(get(own.get("tea"))).isEmpty();
+    assertThatThrownBy(() -> get(own.update(Map.of("tea", "1"))))
+        .hasCauseInstanceOf(PeerException.NotOwner.class);
+    assertThatThrownBy(() -> get(peer.values(name).get()))
+        .hasCauseInstanceOf(PeerException.ValuesOff.class);
+
+    long first = get(own.replace(Map.of("tea", "250", "salt", "90", odd, odd, "void", ""))).version();
+    assertThat(get(own.update(Map.of("tea", "250"))))
+        .isEqualTo(new ValuesReceipt(first, 0, 0, 0, 4, false));
+    assertThat(get(own.update(Collections.singletonMap("salt", null))).deleted()).isOne();
+    long last = get(own.updateBytes(Map.of("tea", binary))).version();
+    assertThatThrownBy(() -> get(own.updateBytes(Map.of("tea", new byte[(1 << 20) + 1]))))
+        .hasCauseInstanceOf(PeerException.BadParameter.class);
+
+    ValueTable table = get(own.get()).orElseThrow();
+    assertThat(table.values()).containsOnlyKeys("tea", odd, "void").containsEntry("tea", binary);
+    assertThat(table.text("void")).hasValue("");
+    assertThat(table.version()).isEqualTo(last).isGreaterThan(first);
+    assertThat(table.complete()).isTrue();
+    assertThat(table.origin().id()).isEqualTo(network.node(0).id());
+    assertThat(table.confirmedAt()).isAfter(Instant.now().minus(Duration.ofHours(1)));
+    assertThat(get(own.get(odd)).orElseThrow().texts()).isEqualTo(Map.of(odd, odd));
+    assertThat(get(own.get("salt")).orElseThrow().values()).isEmpty();
+
+    long ahead = last + Duration.ofHours(1).toMillis();
+    var elsewhere =
+        new ValueTable(table.topic(), table.origin(), ahead, true, table.confirmedAt(), "", table.values());
+    assertThat(get(own.resume(elsewhere)).version()).isGreaterThan(ahead);
+  }
+
+  @Test
+  void watchWaitsForAnotherOriginsTableAndOutlastsARestart() throws IOException {
+    String topic = "prices." + name;
+    Values origin = connect(network.node(1)).values(topic);
+    Consumer watch =
+        peer.values(topic, network.node(1).id())
+            .watch(table -> handled.add(table.text("tea").orElseThrow()));
+
+    get(origin.replace(Map.of("tea", "250")));
+    network.await(() -> handled.contains("250"));
+    network.restart(0);
+    get(origin.update(Map.of("tea", "270")));
+    network.await(() -> handled.contains("270"));
+
+    peer.close();
+    watch.await();
+    assertThat(handled).containsExactly("250", "270");
   }
 
   @Test

@@ -160,7 +160,7 @@ final class LocalMessages {
         row.origins().stream().map(LocalMessages::of).toList());
   }
 
-  private static Message.Origin of(TopicJson.Signer origin) {
+  static Message.Origin of(TopicJson.Signer origin) {
     return new Message.Origin(origin.id(), origin.name(), origin.standing());
   }
 }

@@ -12,6 +12,8 @@ import dev.sorcha.peer.client.TopicPage;
 import dev.sorcha.peer.client.TopicStatistics;
 import dev.sorcha.peer.client.TransactionStatus;
 import dev.sorcha.peer.client.Transport;
+import dev.sorcha.peer.client.ValueTable;
+import dev.sorcha.peer.client.ValuesReceipt;
 import dev.sorcha.peer.client.Verdict;
 import dev.sorcha.peer.client.Wait;
 import dev.sorcha.peer.core.model.TxId;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +109,24 @@ final class LocalTransport implements Transport {
   public CompletableFuture<TopicPage> topicPage(String patterns, String after, int limit) {
     return call(
         services -> LocalMessages.topics(services, TopicQuery.parse(patterns, after, limit)));
+  }
+
+  @Override
+  public CompletableFuture<ValuesReceipt> replaceValues(
+      String topic, Map<String, byte[]> values, long knownVersion) {
+    return call(services -> LocalValues.replace(services.tables(), topic, values, knownVersion));
+  }
+
+  @Override
+  public CompletableFuture<ValuesReceipt> updateValues(
+      String topic, Map<String, Optional<byte[]>> changes) {
+    return call(services -> LocalValues.update(services.tables(), topic, changes));
+  }
+
+  @Override
+  public CompletableFuture<Optional<ValueTable>> readValues(
+      String topic, String origin, String key, String after) {
+    return call(services -> LocalValues.read(services.tables(), topic, origin, key, after));
   }
 
   @Override
