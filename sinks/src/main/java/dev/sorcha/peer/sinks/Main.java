@@ -70,16 +70,19 @@ final class Main {
                         settings.rejectionPolicy(client, opener.get()),
                         secrets));
         List<MqttImporter> importers = settings.importers(client, secrets);
+        List<MqttMirror> mirrors = settings.mirrors(client, secrets);
         MqttMetrics.serveIfAsked(settings, importers);
         settings.warnings().forEach(warning -> log.warn(file.describe(warning)));
         Runnable stop =
             () -> {
               forwarder.ifPresent(Forwarder::stop);
               importers.forEach(MqttImporter::stop);
+              mirrors.forEach(MqttMirror::stop);
             };
         stopAtExit(stop, ended);
         try (ExecutorService routes = Executors.newCachedThreadPool()) {
           importers.forEach(routes::execute);
+          mirrors.forEach(routes::execute);
           if (forwarder.isPresent()) {
             log.info("connecting to the node as subscriber '{}'", name);
             try {

@@ -11,6 +11,7 @@ import java.util.zip.CRC32C;
  *
  * @param packetId what its acknowledgement must name, or {@link #NO_ID} if none is due
  * @param isResent whether the broker says that it has sent this packet before
+ * @param isRetained whether it has the retain flag, which only a route to a table asks for
  * @param expiresAt the end of its expiry interval. It is fixed on arrival, because each attempt at
  *     the node must repeat it. The checksum leaves it out, because the broker shortens the interval
  *     when it sends a packet again
@@ -21,6 +22,7 @@ record MqttArrival(
     byte[] payload,
     int packetId,
     boolean isResent,
+    boolean isRetained,
     Optional<Instant> expiresAt,
     Kind kind,
     long arrivedNanos) {
@@ -71,11 +73,13 @@ record MqttArrival(
   }
 
   MqttArrival withKind(Kind other) {
-    return new MqttArrival(topic, payload, packetId, isResent, expiresAt, other, arrivedNanos);
+    return new MqttArrival(
+        topic, payload, packetId, isResent, isRetained, expiresAt, other, arrivedNanos);
   }
 
   /** Returns it for the time after its connection. */
   MqttArrival withoutPacketId() {
-    return new MqttArrival(topic, payload, NO_ID, isResent, expiresAt, kind, arrivedNanos);
+    return new MqttArrival(
+        topic, payload, NO_ID, isResent, isRetained, expiresAt, kind, arrivedNanos);
   }
 }

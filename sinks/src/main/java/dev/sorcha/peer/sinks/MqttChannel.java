@@ -49,16 +49,23 @@ final class MqttChannel extends ChannelDuplexHandler {
       List<MqttTopicFilter> filters,
       Consumer<MqttArrival> receiver,
       BooleanSupplier mayRead) {
-    var config =
-        (MqttClientConnectionConfig) context.getClientConfig().getConnectionConfig().orElseThrow();
-    this.channel = config.getChannel();
+    this.channel = socketOf(context);
     this.filters = filters;
     this.receiver = receiver;
     this.mayRead = mayRead;
     // A timer would keep the client until the session expires. The broker does not see this value.
-    config.setSessionExpiryInterval(0);
+    configOf(context).setSessionExpiryInterval(0);
     channel.pipeline().addBefore(MqttIncomingQosHandler.NAME, "route", this);
     MqttPropertyFilter.install(channel);
+  }
+
+  static Channel socketOf(MqttClientConnectedContext context) {
+    return configOf(context).getChannel();
+  }
+
+  private static MqttClientConnectionConfig configOf(MqttClientConnectedContext context) {
+    return (MqttClientConnectionConfig)
+        context.getClientConfig().getConnectionConfig().orElseThrow();
   }
 
   /** Depends only on the filter, so that it stays valid for the queued messages of a session. */
@@ -86,6 +93,7 @@ final class MqttChannel extends ChannelDuplexHandler {
                 ? MqttArrival.NO_ID
                 : publish.getPacketIdentifier(),
             publish.isDup(),
+            message.isRetain(),
             MqttExpiry.deadlineOf(message),
             kindOf(message, payload, publish.getSubscriptionIdentifiers()),
             System.nanoTime()));

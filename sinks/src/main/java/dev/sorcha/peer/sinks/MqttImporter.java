@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the MQTT messages of one route in its topic, and acknowledges each to the broker when
- * the node has it on disk. A route has its own session, so it never waits behind another one.
+ * Stores the MQTT messages of one route in its topic or table, and acknowledges each to the broker
+ * when the node has it on disk. A route has its own session, so it never waits behind another one.
  *
  * <p>Invariant: one batch is at the node at a time, and each attempt begins with the oldest
  * unacknowledged message. A failure can therefore repeat messages, but cannot reorder their first
@@ -54,7 +54,9 @@ final class MqttImporter implements Runnable {
   enum Mode {
     MESSAGES,
     /** An expiry interval becomes the message's deadline. */
-    EXPIRING_MESSAGES
+    EXPIRING_MESSAGES,
+    /** Retained messages change the node's table of values, and the others are skipped. */
+    TABLE
   }
 
   /** What the route has done with a message of a batch. */
@@ -75,6 +77,7 @@ final class MqttImporter implements Runnable {
   /** Gathers until it is flushed, so that no message is sent after an earlier one has failed. */
   private final Topic topic;
 
+  private final MqttTableWriter table;
   private final MqttReport report;
   private final MqttBacklog backlog;
   private final Backoff backoff = new Backoff();
@@ -84,6 +87,7 @@ final class MqttImporter implements Runnable {
     this.broker = broker;
     this.secrets = secrets;
     this.topic = peer.topic(route.topic()).withLinger(Duration.ofHours(1));
+    this.table = new MqttTableWriter(peer.values(route.topic()));
     this.report = new MqttReport(route.topic());
     this.backlog = new MqttBacklog(report);
   }
@@ -145,8 +149,14 @@ final class MqttImporter implements Runnable {
 
   private void transfer(MqttSession session) throws IOException, InterruptedException {
     while (!backoff.isStopped()) {
-      publish(backlog.awaitBatch(route.linger()), session::acknowledge);
+      List<MqttArrival> batch = backlog.awaitBatch(route.linger());
+      boolean catchesUp = batch.size() == backlog.size();
+      publish(batch, session::acknowledge);
       session.requireUsable();
+      if (route.mode() == Mode.TABLE && catchesUp) {
+        // Not earlier, or each attempt at a node that refuses would add them all to the queue.
+        session.askForRetainedOnce();
+      }
       if (session.isSubscribed() && !session.hasEnded()) {
         backoff
             .reset()
@@ -198,11 +208,15 @@ final class MqttImporter implements Runnable {
     try {
       while (finished < batch.size()) {
         List<Step> steps = batch.stream().skip(finished).map(this::begin).toList();
-        var _ = topic.flush();
+        if (route.mode() == Mode.TABLE) {
+          table.flush();
+        } else {
+          var _ = topic.flush();
+        }
         for (Step step : steps) {
           boolean isRefused = !complete(batch.get(finished), step);
           finished++;
-          if (isRefused) {
+          if (isRefused && route.mode() != Mode.TABLE) {
             // The later ones have failed only because of this one, and are sent again.
             break;
           }
@@ -234,6 +248,20 @@ final class MqttImporter implements Runnable {
   }
 
   private Step send(MqttArrival message) {
+    return route.mode() == Mode.TABLE ? sendToTable(message) : sendToTopic(message);
+  }
+
+  private Step sendToTable(MqttArrival message) {
+    try {
+      return message.isRetained()
+          ? new Step.Sent(table.add(message))
+          : new Step.Skipped(Skip.NOT_RETAINED);
+    } catch (IllegalArgumentException unfit) {
+      return new Step.Unfit("its topic is no valid key (" + unfit.getMessage() + ")");
+    }
+  }
+
+  private Step sendToTopic(MqttArrival message) {
     OutgoingMessage converted;
     try {
       converted = OutgoingMessage.of(message.payload()).withHeader(NAME_HEADER, message.topic());

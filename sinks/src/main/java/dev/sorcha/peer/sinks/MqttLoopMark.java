@@ -11,14 +11,17 @@ final class MqttLoopMark {
 
   static final String NAME = "sorcha-mark";
 
+  /** A further property, by which an {@link MqttMirror} recognises its own retained messages. */
+  static final String OWNER = "sorcha-retained-by";
+
   /** A bridge of version 0.4.0 writes these, but no mark. */
   private static final Set<String> RELEASED_NAMES = Set.of("sorcha-id", "sorcha-topic");
 
   private MqttLoopMark() {}
 
-  /** Whether {@link #isEcho} reads the user property with this name. */
+  /** Whether the bridge reads the user property with this name. */
   static boolean reads(String name) {
-    return name.equals(NAME) || RELEASED_NAMES.contains(name);
+    return name.equals(NAME) || name.equals(OWNER) || RELEASED_NAMES.contains(name);
   }
 
   /** Returns the topic's length and a checksum. RabbitMQ turns dots into slashes, so this does. */

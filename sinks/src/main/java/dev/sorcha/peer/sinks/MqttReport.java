@@ -23,6 +23,7 @@ final class MqttReport {
   enum Skip {
     TOO_LARGE("the node finds them too large"),
     UNFIT_TOPIC("their topics do not fit into a header"),
+    NOT_RETAINED("the route takes only retained messages"),
     LOOP("a bridge has written them"),
     FORMER_FILTER("they belong to a former filter of the route's session"),
     OVERFLOW("the route is full and waits for the node, and the broker keeps no copy"),
@@ -54,7 +55,11 @@ final class MqttReport {
 
   /** A device chooses the name, so it must not be able to forge log lines. */
   static String nameOf(MqttArrival message) {
-    String name = MessageFormat.percentEncoded(message.topic());
+    return nameOf(message.topic());
+  }
+
+  static String nameOf(String topic) {
+    String name = MessageFormat.percentEncoded(topic);
     return name.substring(0, Math.min(name.length(), MAX_LOGGED_NAME));
   }
 
@@ -78,8 +83,8 @@ final class MqttReport {
   /** Counts a message, and explains the first one of each reason. */
   synchronized void onSkipped(MqttArrival message, Skip reason) {
     if (count(reason) == 1) {
-      // A route whose filters include the way to the broker is meant to skip those messages.
-      (reason == Skip.LOOP ? LOG.atInfo() : LOG.atWarn())
+      // A route whose filters include such messages is meant to skip them.
+      (reason == Skip.LOOP || reason == Skip.NOT_RETAINED ? LOG.atInfo() : LOG.atWarn())
           .log(
               "the route to {} skips messages such as {} ({}): {}",
               topic,

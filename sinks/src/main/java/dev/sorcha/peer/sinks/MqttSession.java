@@ -12,6 +12,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
+import dev.sorcha.peer.sinks.MqttImporter.Mode;
 import dev.sorcha.peer.sinks.MqttImporter.Route;
 import java.io.IOException;
 import java.util.List;
@@ -64,6 +65,7 @@ final class MqttSession implements AutoCloseable {
   private volatile Phase phase = Phase.OPEN;
   private volatile boolean isLasting;
   private boolean isDisconnecting;
+  private boolean hasAskedForRetained;
   private Optional<String> failure = Optional.empty();
 
   /** Connects and asks for the subscriptions, whose confirmation may come behind a backlog. */
@@ -90,7 +92,7 @@ final class MqttSession implements AutoCloseable {
                 .receiveMaximum(RECEIVE_MAXIMUM)
                 .maximumPacketSize(MAX_PACKET_BYTES)
                 .applyRestrictions());
-    route.filters().forEach(this::subscribe);
+    route.filters().forEach(filter -> subscribe(filter, Mqtt5RetainHandling.DO_NOT_SEND));
   }
 
   private void onConnected(MqttClientConnectedContext context) {
@@ -103,6 +105,10 @@ final class MqttSession implements AutoCloseable {
     if (!response.isSessionPresent()) {
       LOG.warn(
           "{} has no session {}, so it has kept no earlier messages", broker, route.clientId());
+    }
+    if (route.mode() == Mode.TABLE && !response.getRestrictions().isRetainAvailable()) {
+      report.warnOnce(
+          "{} supports no retained messages, so the route to {} gets none", broker, route.topic());
     }
     if (seconds != Mqtt5Connect.NO_SESSION_EXPIRY) {
       report.warnOnce(
@@ -121,8 +127,16 @@ final class MqttSession implements AutoCloseable {
     ended.complete(true);
   }
 
+  /** Repeats the subscriptions, so that the broker sends the messages that it retains now. */
+  void askForRetainedOnce() {
+    if (!hasAskedForRetained) {
+      hasAskedForRetained = true;
+      route.filters().forEach(filter -> subscribe(filter, Mqtt5RetainHandling.SEND));
+    }
+  }
+
   /** Each filter has its own request, because a request has only one subscription identifier. */
-  private void subscribe(MqttTopicFilter filter) {
+  private void subscribe(MqttTopicFilter filter, Mqtt5RetainHandling replay) {
     var _ =
         client
             .subscribe(
@@ -130,7 +144,8 @@ final class MqttSession implements AutoCloseable {
                     .topicFilter(filter)
                     .qos(MqttQos.AT_LEAST_ONCE)
                     .noLocal(true)
-                    .retainHandling(Mqtt5RetainHandling.DO_NOT_SEND)
+                    .retainAsPublished(route.mode() == Mode.TABLE)
+                    .retainHandling(replay)
                     .build())
             .whenComplete((response, error) -> onSubscribed(filter, response, error));
   }
@@ -159,7 +174,7 @@ final class MqttSession implements AutoCloseable {
   }
 
   boolean isSubscribed() {
-    return unconfirmedFilters.get() == 0;
+    return unconfirmedFilters.get() <= 0;
   }
 
   private synchronized void fail(String reason) {

@@ -5,6 +5,7 @@ import static dev.sorcha.peer.sinks.Settings.require;
 
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import dev.sorcha.peer.client.Peer;
+import dev.sorcha.peer.client.Values;
 import dev.sorcha.peer.client.internal.Trust;
 import dev.sorcha.peer.sinks.MqttImporter.Mode;
 import dev.sorcha.peer.sinks.Settings.ConfigException;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param fromBroker the routes into the node
  * @param metrics the address at which {@link MqttMetrics} serves their counts; null for none
  * @param toBroker the {@link MqttTemplate} for the messages of the node
+ * @param retainAtBroker the tables whose keys the broker retains
  */
 record MqttSettings(
     @Nullable URI url,
@@ -40,7 +42,8 @@ record MqttSettings(
     @Nullable Path key,
     @Nullable List<@Nullable Route> fromBroker,
     @Nullable String metrics,
-    @Nullable String toBroker)
+    @Nullable String toBroker,
+    @Nullable List<@Nullable Table> retainAtBroker)
     implements Settings.SinkSettings {
 
   /** Each has a thread, a connection and up to a few megabytes of messages. */
@@ -54,12 +57,20 @@ record MqttSettings(
    * @param topic the topic of the node in which their messages are published
    * @param linger the time for which messages gather, so that they share an envelope
    * @param expiry whether the expiry interval of a message becomes its deadline
+   * @param retain whether retained messages change the table of values in that topic instead
    */
   record Route(
       @Nullable List<@Nullable String> filters,
       @Nullable String topic,
       @Nullable String linger,
-      @Nullable Boolean expiry) {}
+      @Nullable Boolean expiry,
+      @Nullable Boolean retain) {}
+
+  /**
+   * @param origin the name or ID of the table's origin
+   * @param prefix the levels of the MQTT topic before each key
+   */
+  record Table(@Nullable String topic, @Nullable String origin, @Nullable String prefix) {}
 
   @Override
   public Sink.Opener opener(String subscriber, boolean readsTopics) throws ConfigException {
@@ -85,8 +96,9 @@ record MqttSettings(
   List<MqttImporter> importers(String subscriber, Peer peer, Secrets secrets)
       throws ConfigException {
     List<@Nullable Route> routes = Objects.requireNonNullElse(fromBroker, List.of());
-    if (routes.isEmpty() && toBroker == null) {
-      throw new ConfigException("mqtt", "has no direction (expected: from-broker or to-broker)");
+    if (routes.isEmpty() && toBroker == null && tables().isEmpty()) {
+      throw new ConfigException(
+          "mqtt", "has no direction (expected: from-broker, to-broker or retain-at-broker)");
     }
     if (routes.size() > MAX_ROUTES) {
       throw invalid("mqtt.from-broker", "at most " + MAX_ROUTES + " routes");
@@ -97,7 +109,7 @@ record MqttSettings(
     for (Route each : routes) {
       String path = "mqtt.from-broker." + importers.size();
       Route route = require(each, path, "filters and a topic");
-      String topic = topic(route, path + ".topic", peer);
+      String topic = topic(route.topic(), path + ".topic", peer);
       if (!topics.add(topic)) {
         throw new ConfigException(path + ".topic", "has two routes (list its filters in one)");
       }
@@ -106,8 +118,9 @@ record MqttSettings(
           route.linger() == null
               ? Duration.ZERO
               : Settings.duration(route.linger(), path + ".linger", "0s", "1h");
-      Mode mode = Boolean.TRUE.equals(route.expiry()) ? Mode.EXPIRING_MESSAGES : Mode.MESSAGES;
-      String clientId = clientId(subscriber) + ":" + topic;
+      Mode mode = mode(route, path);
+      // Mosquitto 2.0.11 cannot add Retain As Published to a subscription that a session has.
+      String clientId = clientId(subscriber) + ":" + topic + (mode == Mode.TABLE ? ":retain" : "");
       importers.add(
           new MqttImporter(
               new MqttImporter.Route(clientId, filters, topic, linger, mode),
@@ -118,12 +131,73 @@ record MqttSettings(
     return importers;
   }
 
+  private List<@Nullable Table> tables() {
+    return Objects.requireNonNullElse(retainAtBroker, List.of());
+  }
+
+  /** Returns a mirror for each table. None of them runs yet. */
+  List<MqttMirror> mirrors(String subscriber, Peer peer, Secrets secrets) throws ConfigException {
+    if (tables().size() > MAX_ROUTES) {
+      throw invalid("mqtt.retain-at-broker", "at most " + MAX_ROUTES + " tables");
+    }
+    MqttBroker broker = broker();
+    List<MqttMirror> mirrors = new ArrayList<>();
+    List<String> prefixes = new ArrayList<>();
+    for (Table each : tables()) {
+      String path = "mqtt.retain-at-broker." + mirrors.size();
+      Table table = require(each, path, "a topic, an origin and a prefix");
+      String topic = topic(table.topic(), path + ".topic", peer);
+      String expected = "the name of a member, or an ID of 64 lowercase hex digits";
+      String origin = require(table.origin(), path + ".origin", expected);
+      Values values;
+      try {
+        values = peer.values(topic, origin);
+      } catch (IllegalArgumentException malformed) {
+        throw invalid(path + ".origin", expected);
+      }
+      String prefix = prefix(table, path + ".prefix");
+      if (prefixes.stream().anyMatch(it -> it.startsWith(prefix) || prefix.startsWith(it))) {
+        throw new ConfigException(
+            path + ".prefix",
+            "overlaps that of another table, so each would clear the other's keys");
+      }
+      prefixes.add(prefix);
+      String clientId = clientId(subscriber) + ":retain-at-broker:" + mirrors.size();
+      var target = new MqttMirror.Target(clientId, subscriber, topic + " of " + origin, prefix);
+      mirrors.add(new MqttMirror(target, broker, values, secrets));
+    }
+    return mirrors;
+  }
+
+  /** Returns the prefix with a final slash. */
+  private static String prefix(Table table, String key) throws ConfigException {
+    String expected = "a topic such as shore/prices, without wildcards, braces or a leading $";
+    String levels = require(table.prefix(), key, expected).replaceFirst("/$", "");
+    if (levels.contains("{") || MqttTemplate.parse(levels).isEmpty()) {
+      throw invalid(key, expected);
+    }
+    return levels + "/";
+  }
+
+  private static Mode mode(Route route, String path) throws ConfigException {
+    boolean expires = Boolean.TRUE.equals(route.expiry());
+    if (!Boolean.TRUE.equals(route.retain())) {
+      return expires ? Mode.EXPIRING_MESSAGES : Mode.MESSAGES;
+    }
+    if (expires) {
+      throw new ConfigException(
+          path + ".expiry", "cannot be combined with 'retain', because keys do not expire");
+    }
+    return Mode.TABLE;
+  }
+
   private static String clientId(String subscriber) {
     return "sorcha-" + subscriber;
   }
 
-  private static String topic(Route route, String key, Peer peer) throws ConfigException {
-    String topic = require(route.topic(), key, "a topic of the node");
+  private static String topic(@Nullable String given, String key, Peer peer)
+      throws ConfigException {
+    String topic = require(given, key, "a topic of the node");
     try {
       if (topic.matches("[^*,\\s]+")) {
         var _ = peer.topic(topic);

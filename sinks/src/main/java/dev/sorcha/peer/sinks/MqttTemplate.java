@@ -62,7 +62,12 @@ record MqttTemplate(List<String> levels) {
 
   private static String name(Message message) {
     String original = message.headers().getOrDefault(MqttImporter.NAME_HEADER, "");
-    return isTopic(original, MAX_NAME_LEVELS) ? original : message.topic().replace('.', '/');
+    return isName(original) ? original : message.topic().replace('.', '/');
+  }
+
+  /** Whether a text may follow the fixed levels of a topic. */
+  static boolean isName(String text) {
+    return isTopic(text, MAX_NAME_LEVELS);
   }
 
   private static boolean isTopic(String text, int maxLevels) {

@@ -474,6 +474,11 @@ record Settings(
     return mqtt == null ? List.of() : mqtt.importers(subscriberName(), peer, secrets);
   }
 
+  /** Returns what keeps tables of values at an MQTT broker. */
+  List<MqttMirror> mirrors(Peer peer, Secrets secrets) throws ConfigException {
+    return mqtt == null ? List.of() : mqtt.mirrors(subscriberName(), peer, secrets);
+  }
+
   private SinkSettings section() throws ConfigException {
     List<SinkSettings> set =
         Stream.<@Nullable SinkSettings>of(file, webhook, nats, kafka, mqtt)

@@ -162,6 +162,9 @@ final class BrokerConnection {
     if (limits.announcesPacketBytes) {
       granted.int8(MqttPacket.MAXIMUM_PACKET_SIZE).int32(limits.packetBytes);
     }
+    if (!limits.hasRetain) {
+      granted.int8(MqttPacket.RETAIN_AVAILABLE).int8(0);
+    }
     if (!limits.hasSubscriptionIds) {
       granted.int8(MqttPacket.SUBSCRIPTION_IDS_AVAILABLE).int8(0);
     }
@@ -172,6 +175,7 @@ final class BrokerConnection {
   private void onPublish(MqttPacket packet) throws ProtocolException {
     int qos = (packet.flags >> 1) & 3;
     require(qos < 2, "a QoS above 1, which this broker lacks");
+    require(limits.hasRetain || (packet.flags & 1) == 0, "the retain flag, which is not available");
     String topic = packet.text();
     require(topic.matches("[^+#]+"), "an empty topic, or one with a wildcard");
     int id = qos == 0 ? 0 : packet.int16();

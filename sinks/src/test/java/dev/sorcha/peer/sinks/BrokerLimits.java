@@ -19,6 +19,7 @@ final class BrokerLimits {
   int grantedQos = 1;
   long expirySeconds;
   boolean hasSubscriptionIds = true;
+  boolean hasRetain = true;
   boolean explainsRefusals = true;
   Predicate<String> isDenied = _ -> false;
   UnaryOperator<String> renaming = UnaryOperator.identity();
@@ -87,6 +88,12 @@ final class BrokerLimits {
   /** Announces that subscriptions cannot have identifiers. */
   BrokerLimits withoutSubscriptionIds() {
     hasSubscriptionIds = false;
+    return this;
+  }
+
+  /** Announces that messages cannot have the retain flag. It stores none in either case. */
+  BrokerLimits withoutRetain() {
+    hasRetain = false;
     return this;
   }
 

@@ -49,6 +49,24 @@ abstract class InstalledBroker implements AutoCloseable {
     }
   }
 
+  /** Deletes the retained message of a topic. */
+  void clear(String topic) {
+    run(client("mosquitto_pub", topic, "-r", "-n"), List.of());
+  }
+
+  /** Returns the topic and payload of each retained message that a new client gets in a second. */
+  List<String> retained(String filter) {
+    List<String> command = client("mosquitto_sub", filter, "-F", "%r %t %p", "-W", "1");
+    return Command.of(command)
+        .timeout(TIMEOUT)
+        .run()
+        .output()
+        .lines()
+        .filter(line -> line.startsWith("1 "))
+        .map(line -> line.substring(2))
+        .toList();
+  }
+
   /**
    * Subscribes with a lasting session.
    *

@@ -48,6 +48,7 @@ final class SettingsFileTest {
               try (PeerClient client = settings.client()) {
                 settings.reading(client, client.subscriber("a"));
                 settings.importers(client, Secrets.of(settings));
+                settings.mirrors(client, Secrets.of(settings));
               }
             });
     return Secrets.of(settings).mask(file.describe(mistake));
@@ -227,6 +228,20 @@ final class SettingsFileTest {
             + " mqtt.from-broker.0.l",
         "url: mqtt://b~  from-broker:~  - {filters: a, topic: a}~  - {filters: b, topic: a} | 7:"
             + " mqtt.from-broker.1.topic: has two routes",
+        "url: mqtt://b~  from-broker:~  - {filters: a, topic: a, retain: true, expiry: true} | 6:"
+            + " mqtt.from-broker.0.expiry: cannot be combined",
+        "url: mqtt://b~  retain-at-broker:~  - {topic: a.*, origin: b, prefix: c} | 6:"
+            + " mqtt.retain-at-broker.0.topic: not valid",
+        "url: mqtt://b~  retain-at-broker:~  - {topic: a, prefix: c} | 5:"
+            + " mqtt.retain-at-broker.0.origin: missing",
+        "url: mqtt://b~  retain-at-broker:~  - {topic: a, origin: b c, prefix: c} | 6:"
+            + " mqtt.retain-at-broker.0.origin: not valid",
+        "url: mqtt://b~  retain-at-broker:~  - {topic: a, origin: b, prefix: c/+} | 6:"
+            + " mqtt.retain-at-broker.0.prefix: not valid",
+        "url: mqtt://b~  retain-at-broker:~  - {topic: a, origin: b, prefix: /} | 6:"
+            + " mqtt.retain-at-broker.0.prefix: not valid",
+        "url: mqtt://b~  retain-at-broker:~  - {topic: a, origin: b, prefix: c/}~  - {topic: d,"
+            + " origin: b, prefix: c/d} | 7: mqtt.retain-at-broker.1.prefix: overlaps",
       })
   void mistakeOfABridgeIsReportedWithItsLine(String lines, String message) throws Exception {
     assertThat(mistake("subscriber: a~data-dir: a~mqtt:~  " + lines))

@@ -70,7 +70,11 @@ abstract class PeerContract {
   private static final Duration SHORT = Duration.ofMillis(5);
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  @RegisterExtension static final TestNetwork network = TestNetwork.of(2).withApi().with((_, changes) -> {
+  @RegisterExtension
+  static final TestNetwork network =
+      TestNetwork.of(2)
+          .withApi()
+          .with((_, changes) -> {
             TopicSettings usual = changes.topics;
             changes.topics =
                 new TopicSettings(
@@ -775,7 +779,8 @@ abstract class PeerContract {
     assertThatThrownBy(() -> get(peer.values(name).get()))
         .hasCauseInstanceOf(PeerException.ValuesOff.class);
 
-    long first = get(own.replace(Map.of("tea", "250", "salt", "90", odd, odd, "void", ""))).version();
+    long first =
+        get(own.replace(Map.of("tea", "250", "salt", "90", odd, odd, "void", ""))).version();
     assertThat(get(own.update(Map.of("tea", "250"))))
         .isEqualTo(new ValuesReceipt(first, 0, 0, 0, 4, false));
     assertThat(get(own.update(Collections.singletonMap("salt", null))).deleted()).isOne();
@@ -795,7 +800,8 @@ abstract class PeerContract {
 
     long ahead = last + Duration.ofHours(1).toMillis();
     var elsewhere =
-        new ValueTable(table.topic(), table.origin(), ahead, true, table.confirmedAt(), "", table.values());
+        new ValueTable(
+            table.topic(), table.origin(), ahead, true, table.confirmedAt(), "", table.values());
     assertThat(get(own.resume(elsewhere)).version()).isGreaterThan(ahead);
   }
 

@@ -42,7 +42,10 @@ final class LocalValues {
       Map<String, T> values, Function<T, Optional<byte[]>> toBytes) {
     return ValueTables.checked(() ->
         values.entrySet().stream()
-            .map(it -> Entry.of(it.getKey(), toBytes.apply(it.getValue()).map(UnsafeByteOperations::unsafeWrap)))
+            .map(it ->
+                Entry.of(
+                    it.getKey(),
+                    toBytes.apply(it.getValue()).map(UnsafeByteOperations::unsafeWrap)))
             .toList());
   }
 
@@ -50,10 +53,16 @@ final class LocalValues {
       ValueTables tables, String topic, boolean replaces, List<Entry> entries, long knownVersion) {
     Write.Done done =
         tables.write(
-            ValueTables.checked(() -> new Write(topic, replaces, entries, knownVersion, false, "")));
+            ValueTables.checked(
+                () -> new Write(topic, replaces, entries, knownVersion, false, "")));
     Write.Counts counts = done.counts();
     return new ValuesReceipt(
-        done.version(), counts.added(), counts.changed(), counts.deleted(), counts.keys(), done.isPublished());
+        done.version(),
+        counts.added(),
+        counts.changed(),
+        counts.deleted(),
+        counts.keys(),
+        done.isPublished());
   }
 
   /** See {@link dev.sorcha.peer.client.Transport#readValues}. */
@@ -78,7 +87,9 @@ final class LocalValues {
     try (JsonParser parser =
         TableJson.PARSERS.createParser(ObjectReadContext.empty(), content.json().newInput())) {
       var _ = parser.nextToken();
-      for (var next = TableJson.nextEntry(parser); next.isPresent(); next = TableJson.nextEntry(parser)) {
+      for (var next = TableJson.nextEntry(parser);
+          next.isPresent();
+          next = TableJson.nextEntry(parser)) {
         values.put(next.get().key().toStringUtf8(), next.get().value().orElseThrow().toByteArray());
       }
     }

@@ -1,0 +1,302 @@
+package dev.sorcha.peer.sinks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
+import dev.sorcha.peer.client.Consumer;
+import dev.sorcha.peer.client.ValueTable;
+import dev.sorcha.peer.client.Values;
+import dev.sorcha.peer.sinks.DestinationException.Kind;
+import dev.sorcha.peer.sinks.RetainedKeys.Change;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the keys of a table as retained messages at an MQTT broker, below a prefix. {@link
+ * RetainedKeys} decides what is due.
+ *
+ * <p>It saves nothing. To find what it has left at the broker, it subscribes to its own prefix.
+ * While the node is away, it goes on with the last table that it has read.
+ */
+final class MqttMirror implements Runnable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MqttMirror.class);
+
+  /** Above a packet's framing and its two user properties. */
+  private static final int OVERHEAD_BYTES = 160;
+
+  /** Above any message of its own. The broker leaves out the larger ones of others. */
+  private static final int MAX_PACKET_BYTES = 2 << 20;
+
+  private static final long IDLE_MILLIS = 1_000;
+  private static final Duration REPORTS = Duration.ofMinutes(1);
+
+  /** A guess. It is long because a refusal may cost the connection, and so a write of all keys. */
+  private static final Duration RETRY_OF_REFUSED = Duration.ofMinutes(5);
+
+  /**
+   * A mirror whose settings are valid.
+   *
+   * @param subscriber marks the messages as this bridge's own
+   * @param name names the table in the log
+   * @param prefix ends with a slash
+   */
+  record Target(String clientId, String subscriber, String name, String prefix) {}
+
+  private final Target target;
+  private final MqttBroker broker;
+  private final Values values;
+  private final Secrets secrets;
+  private final RetainedKeys keys = new RetainedKeys(this::onLeftOut);
+  private final Backoff brokerBackoff = new Backoff();
+  private final Backoff nodeBackoff = new Backoff();
+
+  /** Whether the last table was complete. Only the watch uses it. */
+  private Optional<Boolean> wasComplete = Optional.empty();
+
+  private long refusedRetried = System.nanoTime();
+  private long nextReport = System.nanoTime();
+  private long leftOut;
+  private String firstLeftOut = "";
+
+  MqttMirror(Target target, MqttBroker broker, Values values, Secrets secrets) {
+    this.target = target;
+    this.broker = broker;
+    this.values = values;
+    this.secrets = secrets;
+  }
+
+  /** Runs until {@link #stop}. */
+  @Override
+  public void run() {
+    LOG.info("waiting for the node to have the table {}", target.name());
+    Thread reader = Thread.startVirtualThread(this::watchUntilStopped);
+    try {
+      while (!brokerBackoff.isStopped()) {
+        try {
+          connectAndPublish();
+        } catch (IOException | RuntimeException failure) {
+          pause(brokerBackoff, "cannot retain", failure);
+        }
+      }
+    } catch (InterruptedException end) {
+      Thread.currentThread().interrupt();
+    } finally {
+      reader.interrupt();
+    }
+  }
+
+  /** Ends {@link #run} after the current batch. The broker goes on retaining the keys. */
+  void stop() {
+    nodeBackoff.stop();
+    brokerBackoff.stop();
+  }
+
+  private void watchUntilStopped() {
+    try {
+      while (!nodeBackoff.isStopped() && !Thread.currentThread().isInterrupted()) {
+        try (Consumer watch = values.watch(this::onTable, _ -> {})) {
+          watch.await();
+        } catch (RuntimeException failure) {
+          pause(nodeBackoff, "cannot read", failure);
+        }
+      }
+    } catch (InterruptedException end) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void pause(Backoff backoff, String what, Exception failure) throws InterruptedException {
+    long millis = backoff.onFailure(Duration.ZERO);
+    LOG.warn(
+        "{} the table {}, trying again in {} ms: {}",
+        what,
+        target.name(),
+        millis,
+        secrets.describe(failure));
+    backoff.sleep(millis);
+  }
+
+  private void onTable(ValueTable table) {
+    var _ = nodeBackoff.reset();
+    if (!wasComplete.equals(Optional.of(table.complete()))) {
+      wasComplete = Optional.of(table.complete());
+      if (table.complete()) {
+        LOG.info("the table {} is complete, with {} keys", target.name(), table.values().size());
+      } else {
+        LOG.warn("the table {} is incomplete, so no retained message is cleared", target.name());
+      }
+    }
+    keys.onTable(table.values(), table.complete());
+  }
+
+  private void connectAndPublish() throws IOException, InterruptedException {
+    Mqtt5AsyncClient client =
+        broker
+            .client(target.clientId())
+            .addConnectedListener(it -> MqttPropertyFilter.install(MqttChannel.socketOf(it)))
+            .buildAsync();
+    var request =
+        Mqtt5Connect.builder()
+            .restrictions()
+            .maximumPacketSize(MAX_PACKET_BYTES)
+            .applyRestrictions();
+    try (MqttPublisher publisher = new MqttPublisher(broker, client, request)) {
+      if (!publisher.limits().isRetainAvailable()) {
+        throw new IOException(broker + " supports no retained messages");
+      }
+      keys.onConnected(
+          publisher.limits().getMaximumPacketSize()
+              - OVERHEAD_BYTES
+              - target.prefix().getBytes(UTF_8).length);
+      if (publisher.limits().isWildcardSubscriptionAvailable()) {
+        subscribe(client);
+      } else {
+        warnOfBlindness("it supports no wildcards");
+      }
+      publishWhileConnected(client, publisher);
+    }
+  }
+
+  /**
+   * It asks for QoS 0, because Mosquitto 2.0.11 would exceed the Receive Maximum. It does without
+   * No Local, because some brokers then leave out the client's own retained messages.
+   */
+  private void subscribe(Mqtt5AsyncClient client) {
+    client.publishes(MqttGlobalPublishFilter.ALL, this::onMessage);
+    var _ =
+        client
+            .subscribe(
+                Mqtt5Subscribe.builder()
+                    .topicFilter(target.prefix() + "#")
+                    .qos(MqttQos.AT_MOST_ONCE)
+                    .retainAsPublished(true)
+                    .build())
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                LOG.info("retaining the table {} below {}", target.name(), target.prefix());
+              } else if (client.getState().isConnected()) {
+                warnOfBlindness(MqttBroker.reason(failure));
+              }
+            });
+  }
+
+  private void warnOfBlindness(String reason) {
+    LOG.warn(
+        "cannot subscribe to {}# at {}, so keys that were deleted while the bridge was stopped stay"
+            + " there: {}",
+        target.prefix(),
+        broker,
+        reason);
+  }
+
+  private void onMessage(Mqtt5Publish message) {
+    String topic = message.getTopic().toString();
+    if (message.isRetain() && topic.startsWith(target.prefix())) {
+      byte[] payload = message.getPayloadAsBytes();
+      keys.onRetained(
+          topic.substring(target.prefix().length()),
+          payload.length > 0
+              && message.getUserProperties().asList().contains(owner(topic, payload)));
+    }
+  }
+
+  private void publishWhileConnected(Mqtt5AsyncClient client, MqttPublisher publisher)
+      throws IOException, InterruptedException {
+    while (!brokerBackoff.isStopped()) {
+      if (!client.getState().isConnected()) {
+        throw new IOException("lost the connection to " + broker);
+      }
+      if (System.nanoTime() - refusedRetried >= RETRY_OF_REFUSED.toNanos()) {
+        refusedRetried = System.nanoTime();
+        keys.retryRefused();
+      }
+      List<Change> batch = keys.take(IDLE_MILLIS);
+      if (batch.isEmpty()) {
+        onIdle(client);
+      } else {
+        publish(batch, publisher);
+      }
+      reportLeftOut();
+    }
+  }
+
+  /** Only a connection that outlasts its work counts as a success. */
+  private void onIdle(Mqtt5AsyncClient client) {
+    if (client.getState().isConnected()) {
+      var _ = brokerBackoff.reset();
+    }
+  }
+
+  private void publish(List<Change> batch, MqttPublisher publisher)
+      throws IOException, InterruptedException {
+    try {
+      publisher.publish(batch.stream().map(this::packet).toList());
+      keys.onPublished(batch);
+    } catch (DestinationException failure) {
+      if (failure.kind() == Kind.OUTAGE) {
+        keys.onFailed(batch);
+        throw failure;
+      } else if (batch.size() > 1) {
+        keys.onFailed(batch);
+      } else {
+        keys.onRefused(batch.getFirst().key(), secrets.describe(failure));
+        var _ = brokerBackoff.reset();
+      }
+    } catch (IOException | RuntimeException failure) {
+      keys.onFailed(batch);
+      throw failure;
+    }
+  }
+
+  private Mqtt5Publish packet(Change change) {
+    String topic = target.prefix() + change.key();
+    return Mqtt5Publish.builder()
+        .topic(topic)
+        .qos(MqttQos.AT_LEAST_ONCE)
+        .retain(true)
+        .payload(change.payload())
+        .userProperties(
+            Mqtt5UserProperties.of(
+                Mqtt5UserProperty.of(MqttLoopMark.NAME, MqttLoopMark.of(topic, change.payload())),
+                owner(topic, change.payload())))
+        .build();
+  }
+
+  /**
+   * Unlike the loop mark, it depends on the exact topic. At a broker that renames topics, the
+   * bridge would otherwise take a key under its new name for a deleted one, and clear it.
+   */
+  private Mqtt5UserProperty owner(String topic, byte[] payload) {
+    return Mqtt5UserProperty.of(
+        MqttLoopMark.OWNER,
+        "%s:%08x".formatted(target.subscriber(), MqttArrival.checksum(topic, payload)));
+  }
+
+  private void onLeftOut(String key, String reason) {
+    if (leftOut++ == 0) {
+      firstLeftOut = MqttReport.nameOf(key) + ": " + reason;
+    }
+  }
+
+  /** Logs at most one line in a minute. */
+  private void reportLeftOut() {
+    if (leftOut > 0 && System.nanoTime() - nextReport >= 0) {
+      LOG.warn(
+          "left out {} keys of the table {}, such as {}", leftOut, target.name(), firstLeftOut);
+      leftOut = 0;
+      nextReport = System.nanoTime() + REPORTS.toNanos();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package dev.sorcha.peer.sinks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.sorcha.peer.client.PeerException;
+import dev.sorcha.peer.client.Values;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes batches of retained messages into the node's own table, each under its MQTT topic. It
+ * never replaces the table, because that would end a pause that only an operator may end.
+ *
+ * <p>One thread uses it, and waits for the receipts of a batch before it adds to the next.
+ */
+final class MqttTableWriter {
+
+  // Beyond these, the node would refuse the whole batch as invalid.
+  private static final int MAX_KEY_BYTES = 1_024;
+  private static final int MAX_VALUE_BYTES = 1 << 20;
+
+  private record Change(MqttArrival message, CompletableFuture<Void> receipt) {}
+
+  private final Values table;
+  private final List<Change> gathered = new ArrayList<>();
+
+  MqttTableWriter(Values table) {
+    this.table = table;
+  }
+
+  /**
+   * Adds a message to the batch. Its receipt fails with {@link PeerException.TooLarge} only if this
+   * message is itself too large, and that does not affect the others.
+   *
+   * @throws IllegalArgumentException if its topic is no valid key
+   */
+  CompletableFuture<?> add(MqttArrival message) {
+    String key = message.topic();
+    if (key.getBytes(UTF_8).length > MAX_KEY_BYTES
+        || key.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException(
+          "expected: at most 1,024 bytes without control characters");
+    }
+    if (message.payload().length > MAX_VALUE_BYTES) {
+      String detail =
+          "value: %s bytes (expected: at most %s)"
+              .formatted(message.payload().length, MAX_VALUE_BYTES);
+      return CompletableFuture.failedFuture(
+          PeerException.of("TOO_LARGE", 413, detail, Optional.empty()));
+    }
+    gathered.add(new Change(message, new CompletableFuture<>()));
+    return gathered.getLast().receipt();
+  }
+
+  void flush() {
+    List<Change> batch = List.copyOf(gathered);
+    gathered.clear();
+    if (!batch.isEmpty()) {
+      var _ =
+          write(batch)
+              .whenComplete((_, failure) -> {
+                if (failure != null) {
+                  batch.forEach(each -> each.receipt().completeExceptionally(failure));
+                }
+              });
+    }
+  }
+
+  /** Halves a batch that is too large, so that a full table still takes changes and deletions. */
+  private CompletionStage<Void> write(List<Change> batch) {
+    Map<String, byte @Nullable []> changes = new HashMap<>();
+    for (Change each : batch) {
+      byte[] payload = each.message().payload();
+      changes.put(each.message().topic(), payload.length == 0 ? null : payload);
+    }
+    return table
+        .updateBytes(changes)
+        .thenRun(() -> batch.forEach(each -> each.receipt().complete(null)))
+        .exceptionallyCompose(failure -> {
+          Throwable refusal = failure instanceof CompletionException ? failure.getCause() : failure;
+          if (!(refusal instanceof PeerException.TooLarge)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          if (batch.size() == 1) {
+            batch.getFirst().receipt().completeExceptionally(refusal);
+            return CompletableFuture.completedFuture(null);
+          }
+          int half = batch.size() / 2;
+          return write(batch.subList(0, half))
+              .thenCompose(_ -> write(batch.subList(half, batch.size())));
+        });
+  }
+}

@@ -1,0 +1,114 @@
+package dev.sorcha.peer.sinks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.sorcha.peer.sinks.RetainedKeys.Change;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class RetainedKeysTest {
+
+  private static final int ROOM = 10;
+
+  private final List<String> leftOut = new ArrayList<>();
+  private final RetainedKeys keys = new RetainedKeys((key, _) -> leftOut.add(key));
+
+  /** Each entry has the form KEY=VALUE. */
+  private void table(boolean isComplete, String... entries) {
+    Map<String, byte[]> values = new LinkedHashMap<>();
+    for (String each : entries) {
+      String[] parts = each.split("=", -1);
+      values.put(parts[0], parts[1].getBytes(UTF_8));
+    }
+    keys.onTable(values, isComplete);
+  }
+
+  /** Lets the broker accept all that is due, and returns it in the same form. */
+  private List<String> published() throws InterruptedException {
+    List<String> all = new ArrayList<>();
+    for (List<Change> batch = keys.take(0); !batch.isEmpty(); batch = keys.take(0)) {
+      keys.onPublished(batch);
+      batch.forEach(each -> all.add(each.key() + "=" + new String(each.payload(), UTF_8)));
+    }
+    return all;
+  }
+
+  @Test
+  void changePublishesOnlyItsKeysAndAConnectionPublishesAll() throws Exception {
+    table(true, "a=1", "b=2", "c=3");
+    keys.onConnected(ROOM);
+    assertThat(published()).containsExactly("a=1", "b=2", "c=3");
+
+    table(true, "a=1", "b=4");
+    assertThat(published()).containsExactly("b=4", "c=");
+
+    keys.onConnected(ROOM);
+    assertThat(published()).containsExactly("a=1", "b=4");
+  }
+
+  @Test
+  void nothingIsClearedUntilTheTableIsComplete() throws Exception {
+    keys.onRetained("old", true);
+    keys.onRetained("emptied", true);
+    assertThat(published()).isEmpty();
+
+    table(false, "a=1", "b=2", "emptied=");
+    assertThat(published()).containsExactly("a=1", "b=2");
+    table(false, "a=1", "emptied=");
+    assertThat(published()).isEmpty();
+
+    table(true, "a=1", "emptied=");
+    assertThat(published()).containsExactlyInAnyOrder("old=", "emptied=", "b=");
+  }
+
+  @Test
+  void dueClearingIsDroppedWhenTheTableBecomesIncomplete() throws Exception {
+    table(true);
+    keys.onRetained("old", true);
+    table(false);
+
+    assertThat(published()).isEmpty();
+  }
+
+  @Test
+  void lateReportOfAnOwnMessageClearsItAndAnotherClientsMessageStays() throws Exception {
+    table(true, "a=1");
+    assertThat(published()).containsExactly("a=1");
+    keys.onRetained("a", false);
+    keys.onRetained("device", false);
+    table(true);
+    keys.onRetained("old", true);
+
+    assertThat(published()).containsExactly("old=");
+  }
+
+  @Test
+  void keyThatMqttCannotCarryIsLeftOutAndItsOutdatedValueIsCleared() throws Exception {
+    keys.onConnected(ROOM);
+    table(true, "a=1");
+    assertThat(published()).containsExactly("a=1");
+
+    table(true, "a=0123456789", "b+=1", "c/#=1", "d\uFFFF=1", "e=", "f=1");
+
+    assertThat(published()).containsExactly("a=", "f=1");
+    assertThat(leftOut).containsExactly("a", "b+", "c/#", "d\uFFFF");
+  }
+
+  @Test
+  void failedBatchGoesSinglyAndARefusedKeyWaitsForItsRetry() throws Exception {
+    table(true, "a=1", "b=2", "c=3");
+    keys.onFailed(keys.take(0));
+    keys.onConnected(ROOM);
+    assertThat(keys.take(0)).map(Change::key).containsExactly("a");
+    keys.onRefused("a", "denied");
+
+    keys.onConnected(ROOM);
+    assertThat(published()).containsExactly("b=2", "c=3");
+    keys.retryRefused();
+    assertThat(published()).containsExactly("a=1");
+  }
+}
