@@ -39,6 +39,13 @@ export interface ConsumeOptions extends StartOptions {
 /** Rejects a delivery at once, whatever the policy is. */
 export class Unwanted extends Error {}
 
+/** Rejects an expired message. The node only counts those beyond their origin's share, so they stop no subscriber. */
+export class Expired extends Unwanted {
+  constructor() {
+    super("expired");
+  }
+}
+
 interface Failure {
   readonly attempts: number;
   /** How many of them count towards a rejection. */
@@ -391,7 +398,7 @@ export class Consumer {
   }
 
   #reject(delivery: Delivery, error: unknown): Promise<void> {
-    return this.#subscription.reject(delivery, reasonOf(error), this.#stop.signal);
+    return this.#subscription.reject(delivery, reasonOf(error), error instanceof Expired, this.#stop.signal);
   }
 
   #acknowledge(sequence: number, rewoundAt: number): void {

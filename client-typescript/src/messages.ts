@@ -65,6 +65,10 @@ export interface Message {
   readonly requestIndex?: number;
   /** It is this node's first message of an origin and topic that has older ones. That is no loss. */
   readonly beganEarlier?: true;
+  /** Its deadline, if it has one. */
+  readonly expiresAt?: number;
+  /** It had expired when it was delivered. In your own loop, also compare `expiresAt` with the clock. */
+  readonly expired?: true;
 }
 
 /** Which messages a reader gets. */
@@ -124,6 +128,8 @@ export function parseMessage(event: string, raw: Buffer | undefined): MessageDel
     ...(json.deliveries !== undefined && { deliveries: json.deliveries }),
     ...(json.retry && { retry: true }),
     ...(json.beganEarlier && { beganEarlier: true }),
+    ...(json.expiresAt !== undefined && { expiresAt: json.expiresAt }),
+    ...(json.expired && { expired: true }),
     ...(json.rewoundAt !== undefined && { rewoundAt: json.rewoundAt }),
     ...(json.idempotencyKey && { idempotencyKey: json.idempotencyKey, requestIndex: json.requestIndex ?? 0 }),
   };

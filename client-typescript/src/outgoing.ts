@@ -1,3 +1,4 @@
+import { types } from "node:util";
 import { copyOf } from "./bytes.js";
 import { PeerError } from "./errors.js";
 import type { CallOptions } from "./signals.js";
@@ -10,6 +11,11 @@ const KEY = /^[!#-~]{1,128}$/;
 
 /** What a message adds to a request besides its payload and headers. */
 const OVERHEAD_BYTES = 128;
+const DEADLINE_BYTES = 11;
+
+/** These are in the years 1973 and 5138. A smaller number is surely a duration, or counts seconds. */
+const MIN_DEADLINE_MILLIS = 1e11;
+const MAX_DEADLINE_MILLIS = 1e14;
 
 export interface PublishOptions extends CallOptions {
   /** Up to 16, of 2 KiB in total. A name has 1 to 64 of `a-z`, `0-9` and `-`, and a value no control characters. */
@@ -19,6 +25,11 @@ export interface PublishOptions extends CallOptions {
    * nothing again under it, also if the application was restarted. The client's own retries need no such key.
    */
   key?: string | undefined;
+  /**
+   * The deadline after which no handler starts on the message, as a `Date` or as Unix milliseconds, such as
+   * `Date.now() + 600_000`. If you publish again with the same key, repeat it unchanged.
+   */
+  expiresAt?: Date | number | undefined;
   /**
    * Waits for other nodes before the receipt. Later messages of the topic are sent meanwhile, so they may be published
    * although they fail together with this one.
@@ -31,6 +42,7 @@ export interface Outgoing {
   readonly bytes: Uint8Array;
   readonly headers: Readonly<Record<string, string>>;
   readonly key: string | undefined;
+  readonly expiresAt: number | undefined;
   /** The query that asks for its wait. */
   readonly query: string;
   /** An upper bound for its bytes in a bulk request. */
@@ -38,14 +50,30 @@ export interface Outgoing {
 }
 
 /** Checks and copies a message. If the node had to refuse it, the others in the same request would fail too. */
-export function outgoing(topic: string, payload: unknown, { headers = {}, key, wait }: PublishOptions): Outgoing {
+export function outgoing(topic: string, payload: unknown, { headers = {}, key, expiresAt, wait }: PublishOptions): Outgoing {
   if (key !== undefined && !(typeof key === "string" && KEY.test(key))) {
     throw invalid("key (expected: 1 to 128 ASCII characters without spaces or quotes)");
   }
   const headerBytes = checkedSize(headers);
   const bytes = copyOf("payload", payload);
-  const size = OVERHEAD_BYTES + topic.length + (key?.length ?? 0) + headerBytes + bytes.length;
-  return { bytes, headers: { ...headers }, key, query: waitQuery(wait), size };
+  const deadline = expiresAt === undefined ? undefined : deadlineMillis(expiresAt);
+  const overhead = OVERHEAD_BYTES + (deadline === undefined ? 0 : DEADLINE_BYTES);
+  const size = overhead + topic.length + (key?.length ?? 0) + headerBytes + bytes.length;
+  return { bytes, headers: { ...headers }, key, expiresAt: deadline, query: waitQuery(wait), size };
+}
+
+/** Takes no duration, because a repetition with the same idempotency key must have the same deadline. */
+function deadlineMillis(expiresAt: unknown): number {
+  const expected = "a point in time, as a Date or as Unix milliseconds such as Date.now() + 600_000";
+  const millis = types.isDate(expiresAt) ? expiresAt.getTime() : expiresAt;
+  if (typeof millis !== "number") {
+    throw new TypeError(`expiresAt (expected: ${expected})`);
+  }
+  if (!(millis >= MIN_DEADLINE_MILLIS && millis < MAX_DEADLINE_MILLIS)) {
+    const hint = millis < MIN_DEADLINE_MILLIS ? " looks like a duration or seconds" : "";
+    throw new RangeError(`expiresAt: ${millis}${hint} (expected: ${expected})`);
+  }
+  return Math.floor(millis);
 }
 
 function checkedSize(headers: Readonly<Record<string, string>>): number {

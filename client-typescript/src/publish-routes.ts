@@ -3,6 +3,9 @@ import { PeerError } from "./errors.js";
 import type { Outgoing } from "./outgoing.js";
 import { retryAfterMillis } from "./retry-after.js";
 
+/** This bit of the count of headers says that a deadline follows. */
+const HAS_DEADLINE = 0x8000;
+
 /** A message that the node has on its disk. */
 export interface PublishReceipt {
   /** The hash of the transaction that carries it, for `status`. */
@@ -30,7 +33,7 @@ export interface Batch {
   readonly groups: readonly [Group, ...Group[]];
 }
 
-/** The receipts of the first messages of a batch, and a refusal if those are not all. */
+/** The receipts of the first messages of a batch, and a refusal unless the others are to be sent again. */
 export interface Outcome {
   readonly receipts: readonly PublishReceipt[];
   readonly refusal?: PeerError;
@@ -40,10 +43,19 @@ export interface Outcome {
 export async function* postBulk(api: Api, batches: readonly Batch[], query: string, signal: AbortSignal): AsyncGenerator<Outcome[]> {
   const waits = query !== "";
   let linesLeft = waits ? 2 : 1;
-  for await (const line of api.lines("POST", `/messages${query}`, { sent: encode(batches), waits, signal })) {
-    if (linesLeft-- > 0) {
-      yield outcomesOf(line, batches);
+  try {
+    for await (const line of api.lines("POST", `/messages${query}`, { sent: encode(batches), waits, signal })) {
+      if (linesLeft-- > 0) {
+        yield outcomesOf(line, batches);
+      }
     }
+  } catch (failure) {
+    // An older node takes the mark of a deadline for too many headers, and refuses all topics of the request.
+    if (!isRefusal(failure, "at most 16 headers") || !batches.some(hasDeadline)) {
+      throw failure;
+    }
+    yield batches.map((batch) => ({ receipts: [], ...(hasDeadline(batch) && { refusal: tooOld() }) }));
+    return;
   }
   if (linesLeft > 0) {
     throw PeerError.of({ detail: "the response is incomplete" }, 502);
@@ -53,17 +65,40 @@ export async function* postBulk(api: Api, batches: readonly Batch[], query: stri
 /** Publishes batches of one group each on the routes of their topics, which a node of 0.2.0 has too. */
 export async function* postByTopic(api: Api, batches: readonly Batch[], query: string, signal: AbortSignal): AsyncGenerator<Outcome[]> {
   yield Promise.all(
-    batches.map(async ({ topic, groups: [{ key, messages }] }) => {
+    batches.map(async (batch) => {
+      const [{ key, messages }] = batch.groups;
       const isSingle = messages.length === 1;
-      const response = await api.json("POST", `/topics/${topic}/${isSingle ? "messages" : "batch"}${query}`, {
+      const route = isSingle ? singleRoute(messages[0], query) : `batch${query}`;
+      const request = api.json("POST", `/topics/${batch.topic}/${route}`, {
         sent: isSingle ? messages[0].bytes : JSON.stringify({ messages: messages.map(jsonOf) }),
         headers: { "Idempotency-Key": key, ...(isSingle && httpHeadersOf(messages[0])) },
         waits: query !== "",
         signal,
       });
+      const response = await request.catch((failure: unknown) => {
+        const lacksRoute = failure instanceof PeerError && failure.code === "NO_SUCH_PATH";
+        throw hasDeadline(batch) && (lacksRoute || isRefusal(failure, "expiresAt: unknown member")) ? tooOld() : failure;
+      });
       return { receipts: runOf(receiptOf(response), messages.length) };
     }),
   );
+}
+
+function singleRoute({ expiresAt }: Outgoing, query: string): string {
+  return expiresAt === undefined ? `messages${query}` : `expiring?expiresAt=${expiresAt}${query.replace("?", "&")}`;
+}
+
+function hasDeadline({ groups }: Batch): boolean {
+  return groups.some(({ messages }) => messages.some(({ expiresAt }) => expiresAt !== undefined));
+}
+
+function isRefusal(failure: unknown, detail: string): boolean {
+  return failure instanceof PeerError && failure.status === 400 && failure.message.includes(detail);
+}
+
+function tooOld(): PeerError {
+  const detail = "the node cannot publish a message with a deadline (expected: a node of version 0.5.0 or later)";
+  return PeerError.of({ code: "BAD_PARAMETER", detail }, 400);
 }
 
 /** Writes the binary format that docs/reference/messages.md describes. */
@@ -78,9 +113,14 @@ function encode(batches: readonly Batch[]): Buffer {
     writeCount(Buffer.byteLength(text));
     at += body.write(text, at);
   };
-  const writeMessage = ({ headers, bytes }: Outgoing): void => {
+  const writeMessage = ({ headers, expiresAt, bytes }: Outgoing): void => {
     const entries = Object.entries(headers);
-    writeCount(entries.length);
+    if (expiresAt === undefined) {
+      writeCount(entries.length);
+    } else {
+      writeCount(HAS_DEADLINE | entries.length);
+      at = body.writeBigInt64BE(BigInt(expiresAt), at);
+    }
     entries.flat().forEach(writeText);
     at = body.writeUInt32BE(bytes.length, at);
     body.set(bytes, at);
@@ -128,8 +168,8 @@ function runOf(first: PublishReceipt, length: number): PublishReceipt[] {
   return Array.from({ length }, (_, index) => ({ ...first, number: first.number + index }));
 }
 
-function jsonOf({ bytes, headers }: Outgoing): object {
-  return { data: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("base64"), headers };
+function jsonOf({ bytes, headers, expiresAt }: Outgoing): object {
+  return { data: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("base64"), headers, expiresAt };
 }
 
 function httpHeadersOf({ headers }: Outgoing): Record<string, string> {

@@ -119,12 +119,12 @@ export class Subscription {
   }
 
   /** Lets the node keep a delivery, with a verdict if it is a transaction and the token may give one. Retries. */
-  async reject({ sequence, hash }: Delivery, reason: string, signal: AbortSignal): Promise<void> {
+  async reject({ sequence, hash }: Delivery, reason: string, countsExcess: boolean, signal: AbortSignal): Promise<void> {
     const keep = async (): Promise<void> => {
       const verdict = { hash, accepted: false, reason, gaveUp: true };
       if (this.selection || (await orNull("MISSING_RIGHT", this.judge(verdict, signal, Infinity))) === null) {
         const sent = JSON.stringify({ position: sequence, reason });
-        const query = this.countsExcess ? "?countExcess=true" : "";
+        const query = countsExcess || this.countsExcess ? "?countExcess=true" : "";
         await this.api.call("POST", `${this.#path}/rejections${query}`, { sent, signal, patienceMillis: Infinity });
       }
     };

@@ -1,4 +1,4 @@
-import { type ConsumeOptions, type Consumer, type Handler, shortId, Unwanted, warn } from "./consumer.js";
+import { type ConsumeOptions, type Consumer, Expired, type Handler, shortId, Unwanted, warn } from "./consumer.js";
 import type { FailurePolicy } from "./failure-policy.js";
 import { type Message, messageIn } from "./messages.js";
 import type { CallOptions } from "./signals.js";
@@ -18,6 +18,11 @@ export interface MessageConsumeOptions extends Omit<ConsumeOptions, "onError" | 
    * must check their `order`.
    */
   onLate?: MessageHandler;
+  /**
+   * Handles the messages whose deadline has passed, which is checked before every attempt. Without it they are rejected
+   * as `expired`.
+   */
+  onExpired?: MessageHandler;
   /** Called each time a handler throws. If it throws, the consumer ends. The default logs a warning. */
   onError?: (error: unknown, message: Message, attempt: number) => unknown;
 }
@@ -74,7 +79,7 @@ export class TopicSubscriber {
   }
 
   /** Starts to pass messages to a handler, one at a time, and acknowledges each when the handler has finished. */
-  consume(handler: MessageHandler, { onLate, onError, ...options }: MessageConsumeOptions = {}): Consumer {
+  consume(handler: MessageHandler, { onLate, onExpired, onError, ...options }: MessageConsumeOptions = {}): Consumer {
     if (typeof handler !== "function") {
       throw new TypeError("handler (expected: a function)");
     }
@@ -82,6 +87,13 @@ export class TopicSubscriber {
       const message = messageIn(delivery);
       if (message.missing.length > 0) {
         warn(this.name, `lacks messages of ${message.topic} before ${shortId(message.id)}: ${JSON.stringify(message.missing)}`);
+      }
+      // The node's verdict is not enough, because the message may have waited here since then.
+      if (message.expired || Date.now() >= (message.expiresAt ?? Infinity)) {
+        if (!onExpired) {
+          throw new Expired();
+        }
+        return onExpired(Object.assign(message, { expired: true as const }), context);
       }
       // An operator who retries a late message wants it handled.
       const chosen = message.order === "next" || (delivery.retry && !onLate) ? handler : onLate;

@@ -102,7 +102,7 @@ export class Topic {
 
   /**
    * Returns the messages after a cursor that the application keeps, and then each new one, like
-   * `PeerClient.deliveriesAfter`. They include those whose `order` is not `next`.
+   * `PeerClient.deliveriesAfter`. They include those that have expired, or whose `order` is not `next`.
    *
    * @param position that of the last message that the application has handled; 0 for the oldest
    */

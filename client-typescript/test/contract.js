@@ -378,6 +378,26 @@ test("a key publishes once, and a message can wait for custody", async () => {
   await assert.rejects(keyed.publish("b", { key: "row-1" }), { code: "KEY_REUSED" });
 });
 
+test("both routes carry a deadline, and only a consumer holds back an expired message", async (t) => {
+  const [past, future] = [1.7e12, 4e12];
+  const commands = peer.topic("commands");
+  await Promise.all([
+    commands.publish("old", { expiresAt: new Date(past), headers: { source: "test" } }),
+    commands.publish("plain"),
+    commands.publish(Buffer.alloc(600 << 10), { expiresAt: future, wait: Wait.copies(2) }),
+  ]);
+  const read = [];
+  for await (const { expiresAt, expired } of commands.messagesAfter(0)) {
+    if (read.push([expiresAt, expired]) === 3) break;
+  }
+  assert.deepEqual(read, [[past, true], [undefined, undefined], [future, undefined]]);
+
+  const handled = [];
+  consume(t, commands.subscriber("commands"), ({ number }) => handled.push(number), { after: 0 });
+  await until(() => handled.includes(3));
+  assert.deepEqual([handled, (await stateOf("commands")).rejected], [[2, 3], 1]);
+});
+
 test("workers share messages, and the node keeps the one that they give up on", async (t) => {
   const texts = ["a", "poison", "b", "c"];
   await Promise.all(texts.map((each) => peer.topic("jobs").publish(each)));

@@ -54,6 +54,70 @@ test("the log names a message by its short ID", async (t) => {
   assert.match(console.warn.mock.calls[0].arguments[0], /failed on 1032ab75da, attempt 1/);
 });
 
+const FUTURE = 4e12;
+
+test("a message that the node has flagged reaches no handler, and its rejection may be only counted", async (t) => {
+  const flagged = { expiresAt: FUTURE, expired: true };
+  const events = [flagged, { ...flagged, order: "late" }, { ...flagged, retry: true }, { expiresAt: FUTURE }];
+  const { shop, posted, node } = await subscriberOf(t, events.map((more, index) => event(index + 1, more)).join(""));
+  const handled = [];
+  const handle = ({ position }) => handled.push(position);
+  consume(t, shop, handle, { onLate: handle });
+  await until(() => handled.includes(4));
+
+  assert.deepEqual(handled, [4]);
+  assert.deepEqual(posted.rejections, [1, 2, 3].map((position) => ({ position, reason: "expired" })));
+  assert.equal(node.requests.filter((name) => name.endsWith("/rejections?countExcess=true")).length, 3);
+});
+
+test("the clock is checked before a retry and after a wait in the queue, and onExpired is retried too", async (t) => {
+  const { shop, posted } = await subscriberOf(t, event(1, { expiresAt: FUTURE }) + event(2, { expiresAt: FUTURE }));
+  const calls = [];
+  const fail = ({ position }) => {
+    calls.push(`handler ${position}`);
+    t.mock.method(Date, "now", () => FUTURE);
+    throw new Error("the valve is stuck");
+  };
+  const done = gate();
+  const onExpired = ({ position, expired }) => {
+    calls.push(`expired ${position} ${expired}`);
+    if (calls.length === 2) throw new Error("the log is full");
+    if (position === 2) done.open();
+  };
+  consume(t, shop.onFailure(FailurePolicy.retryForever().backoff(1, 1)), fail, { onExpired });
+  await done;
+
+  assert.deepEqual(calls, ["handler 1", "expired 1 true", "expired 1 true", "expired 2 true"]);
+  assert.deepEqual(posted.rejections, []);
+});
+
+test("a deadline that is no point in time is refused", async (t) => {
+  const { peer, posts } = await publisherOf(t);
+  const publish = (expiresAt) => peer.topic("stock").publish("a", { expiresAt });
+
+  for (const duration of [0, 600_000, Date.now() / 1000, new Date(600_000)]) {
+    await assert.rejects(publish(duration), { name: "RangeError", message: /looks like a duration or seconds/ });
+  }
+  for (const invalid of [Number.NaN, Infinity, Date.now() * 1000, new Date("soon"), "10m", null]) {
+    await assert.rejects(publish(invalid), /a point in time/);
+  }
+  assert.deepEqual(posts, []);
+});
+
+test("a node without the bulk route fails a deadline on both other routes", async (t) => {
+  const { peer, posts } = await publisherOf(t, (_, response, { name }) =>
+    name.includes("/batch")
+      ? say(response, 400, { code: "BAD_PARAMETER", detail: "expiresAt: unknown member (expected: text)" })
+      : refuse(response, 404, "NO_SUCH_PATH"),
+  );
+  const fails = () => assert.rejects(peer.topic("stock").publish("a", { expiresAt: FUTURE }), /0\.5\.0 or later/);
+  await fails();
+  await Promise.all([fails(), fails()]);
+
+  const routes = [`expiring?expiresAt=${FUTURE}`, "batch"];
+  assert.deepEqual(posts.map(({ name }) => name), routes.map((route) => `POST /api/v1/topics/stock/${route}`));
+});
+
 test("a retry repeats the same messages with the same key, and later ones wait for it", async (t) => {
   let later;
   const { peer, posts, sent } = await publisherOf(t, (accept, response, _, count) => {

@@ -113,12 +113,13 @@ class AsyncTopic:
         *,
         headers: Mapping[str, str] | None = None,
         key: str | None = None,
+        expires: float | datetime | None = None,
         wait: Wait | None = None,
     ) -> Receipt:
         """Returns when the node has the message on disk. Concurrent calls share requests. See `Topic.publish`."""
         self._client.api.require_own_loop()
         future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
-        message = prepare(self._settings.single_name, payload, headers, key, wait, 0, future)
+        message = prepare(self._settings.single_name, payload, headers, key, expires, wait, 0, future)
         message.is_awaited = True
         self._client.publisher.memory.take(message)
         self._client.publisher.add(message)
@@ -130,13 +131,15 @@ class AsyncTopic:
         *,
         headers: Mapping[str, str] | None = None,
         key: str | None = None,
+        expires: float | datetime | None = None,
         wait: Wait | None = None,
     ) -> asyncio.Future[Receipt]:
         """Queues a message, and returns the future of its receipt. It waits only while 64 MiB wait for the node."""
         publisher = self._client.publisher
         self._client.api.require_own_loop()
         future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
-        message = prepare(self._settings.single_name, payload, headers, key, wait, self._settings.linger, future)
+        topic, linger = self._settings.single_name, self._settings.linger
+        message = prepare(topic, payload, headers, key, expires, wait, linger, future)
         has_room = publisher.memory.take(message)
         publisher.add(message)
         if not has_room:
@@ -200,6 +203,7 @@ class AsyncSubscriber(Generic[Item]):
         handler: Callable[[Item], object],
         *,
         on_late: Callable[[Item], object] | None = None,
+        on_expired: Callable[[Item], object] | None = None,
         on_gap: Callable[[Gap], object] | None = None,
         on_error: Callable[[Exception, Item, int], object] | None = None,
         on_failure: FailurePolicy | None = None,
@@ -208,7 +212,8 @@ class AsyncSubscriber(Generic[Item]):
 
         Each function may be a coroutine function. See `Subscriber.consume`.
         """
-        await self._consumer.run(Handlers(_call, handler, on_late, on_gap, on_error, on_failure or FailurePolicy()))
+        policy = on_failure or FailurePolicy()
+        await self._consumer.run(Handlers(_call, handler, on_late, on_expired, on_gap, on_error, policy))
 
     def stop(self) -> None:
         """Makes `consume` return after the running handler. The handler itself may call this."""

@@ -150,6 +150,7 @@ class Topic:
         *,
         headers: Mapping[str, str] | None = None,
         key: str | None = None,
+        expires: float | datetime | None = None,
         wait: Wait | None = None,
     ) -> Receipt:
         """Returns when the node has the message on disk. It never lingers.
@@ -161,12 +162,14 @@ class Topic:
             headers: Up to 16, of 2 KiB in total. A name has 1 to 64 of `a-z`, `0-9` and `-`.
             key: An idempotency key, which makes it safe to publish again after a restart of the application. The
                 client's own retries need none.
+            expires: The deadline after which no handler starts on the message, as an aware `datetime` or as Unix
+                seconds, such as `time.time() + 600`. If you publish again with the same key, repeat it unchanged.
             wait: Waits for other nodes too. Check `reached` in the receipt.
         """
         engine = self._peer._engine()
         engine.loop.require_other_thread()
         future: Future[Receipt] = SharedFuture()
-        message = prepare(self._settings.single_name, payload, headers, key, wait, 0, future)
+        message = prepare(self._settings.single_name, payload, headers, key, expires, wait, 0, future)
         message.is_awaited = True
         engine.enqueue(message, future)
         try:
@@ -180,6 +183,7 @@ class Topic:
         *,
         headers: Mapping[str, str] | None = None,
         key: str | None = None,
+        expires: float | datetime | None = None,
         wait: Wait | None = None,
     ) -> Future[Receipt]:
         """Queues a message as `publish` does, but returns at once, so that many messages share a request.
@@ -190,7 +194,8 @@ class Topic:
         engine = self._peer._engine()
         publisher, topic = engine.client.publisher, self._settings.single_name
         future = ReceiptFuture(engine.loop, engine.callbacks)
-        if not engine.enqueue(prepare(topic, payload, headers, key, wait, self._settings.linger, future), future):
+        message = prepare(topic, payload, headers, key, expires, wait, self._settings.linger, future)
+        if not engine.enqueue(message, future):
             engine.loop.run(lambda: publisher.wait_for_room(topic))
         # Closing makes room by failing the messages, which must not let their sender go on.
         if publisher.is_closed and (not future.done() or future.exception()):
@@ -211,7 +216,7 @@ class Topic:
         on_gap: Callable[[Gap], object] | None = None,
         timeout: float | None = None,
     ) -> Generator[Message, None, None]:
-        """Yields the messages after a cursor that the application keeps, and then each new one, including late ones.
+        """Yields the messages after a cursor that the application keeps, and then each new one, even late or expired.
 
         It continues after restarts of the node. It raises `CURSOR_TOO_OLD` if later messages are gone; to accept that,
         continue after the error's `gap.through`.
@@ -278,6 +283,7 @@ class Subscriber(Generic[Item]):
         handler: Callable[[Item], object],
         *,
         on_late: Callable[[Item], object] | None = None,
+        on_expired: Callable[[Item], object] | None = None,
         on_gap: Callable[[Gap], object] | None = None,
         on_error: Callable[[Exception, Item, int], object] | None = None,
         on_failure: FailurePolicy | None = None,
@@ -291,6 +297,8 @@ class Subscriber(Generic[Item]):
             handler: Raises `Reject` for an item that it can never use. After any other exception, the item is retried.
             on_late: Handles the messages that come after newer ones. Without it they are rejected, and after an
                 operator's retry the handler gets them.
+            on_expired: Handles the messages whose deadline has passed, which is checked before every attempt. Without
+                it they are rejected as `expired`.
             on_gap: Learns that items are or may be missing. The default logs a warning. An exception ends the consumer.
             on_error: Gets each failure of a handler, with the item and the number of the attempt. The default logs a
                 warning. An exception ends the consumer.
@@ -300,7 +308,7 @@ class Subscriber(Generic[Item]):
         serve_handlers(
             self._loop,
             lambda call: self._consumer.run(
-                Handlers(call, handler, on_late, on_gap, on_error, policy, is_blocking=True)
+                Handlers(call, handler, on_late, on_expired, on_gap, on_error, policy, is_blocking=True)
             ),
         )
 

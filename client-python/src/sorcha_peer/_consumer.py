@@ -4,7 +4,7 @@ import asyncio
 import inspect
 import time
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import islice, takewhile
 from typing import Any
 
@@ -34,6 +34,7 @@ class Handlers:
     """Runs one of the application's functions with its arguments, in the place where the application expects it."""
     on_item: Callable[[Any], object]
     on_late: Callable[[Any], object] | None
+    on_expired: Callable[[Any], object] | None
     on_gap: Callable[[Gap], object] | None
     on_error: Callable[[Exception, Any, int], object] | None
     policy: FailurePolicy
@@ -217,7 +218,7 @@ class Consumer:
         item = row.item
         if self.subscription.shared or not isinstance(item, Message) or row.id in self._failures:
             return False
-        return item.order == "next" and not item.gap and not item.missing
+        return item.order == "next" and not item.gap and not item.missing and not _is_expired(item)
 
     async def _deliver_run(self, feed: Feed, handlers: Handlers) -> None:
         rows = list(takewhile(self._is_ordinary, islice(feed.rows.values(), _MAX_RUN_MESSAGES)))
@@ -226,6 +227,8 @@ class Consumer:
         def handle_rows() -> object:
             end = time.monotonic() + _MAX_RUN_SECONDS
             for row in rows:
+                if _is_expired(row.item):
+                    break
                 if inspect.iscoroutine(result := handlers.on_item(row.item)):
                     return result
                 handled.append(row)
@@ -280,7 +283,12 @@ class Consumer:
         if isinstance(item, Message):
             if item.missing and row.id not in self._failures:
                 self._warn(f"lacks messages of {item.topic} before {row.id[:10]}: {item.missing}")
-            if item.order != "next" and handlers.on_late:
+            if _is_expired(item):
+                if not handlers.on_expired:
+                    return await self._reject(row, Reject("expired"), count_excess=True)
+                handler = handlers.on_expired
+                item = row.item = replace(item, expired=True)
+            elif item.order != "next" and handlers.on_late:
                 handler = handlers.on_late
             elif item.order != "next" and not item.retry:  # An operator who retries it wants it handled.
                 return await self._reject(row, Reject(f"{item.order}: newer messages were delivered before it"))
@@ -326,11 +334,11 @@ class Consumer:
             await self._call(handlers, ask, handlers.policy.counts)
         return all(answers)
 
-    async def _reject(self, row: Row, error: Exception) -> bool:
+    async def _reject(self, row: Row, error: Exception, count_excess: bool = False) -> bool:
         """Returns whether the node has recorded the rejection. A consumer that is stopping waits only briefly."""
         try:
             async with asyncio.timeout(_CLOSE_TIMEOUT_SECONDS if self._is_stopping else None):
-                await self.subscription.reject(row, _reason(error))
+                await self.subscription.reject(row, _reason(error), count_excess)
         except TimeoutError:
             return False
         self._warn(f"rejected {row.id[:10]}: {_reason(error)!r}")
@@ -378,6 +386,13 @@ class Consumer:
 
     def _warn(self, text: str, error: Exception | None = None) -> None:
         log.warning("the subscriber %s %s", self.subscription.name, text, exc_info=error)
+
+
+def _is_expired(item: Message | Delivery) -> bool:
+    """The node's verdict is not enough, because a message may have waited here since then."""
+    if not isinstance(item, Message):
+        return False
+    return item.expired or (item.expires_at is not None and time.time() >= item.expires_at)
 
 
 def _was_moved(feed: Feed) -> bool:

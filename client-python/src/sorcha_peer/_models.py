@@ -81,6 +81,10 @@ class Message:
     """Whether an operator has asked for this rejected message."""
     rewound_at: float | None = None
     """The time of the rewind that has asked for it again."""
+    expires_at: float | None = None
+    """Its deadline, if it has one."""
+    expired: bool = False
+    """Whether it had expired when it was delivered. In your own loop, also compare `expires_at` with the clock."""
 
     @property
     def text(self) -> str:
@@ -177,6 +181,8 @@ def parse_message(event: dict[str, Any], payload: bytes) -> Message:
         deliveries=event.get("deliveries"),
         retry=event.get("retry", False),
         rewound_at=_seconds(event.get("rewoundAt")),
+        expires_at=_seconds(event.get("expiresAt")),
+        expired=event.get("expired", False),
     )
 
 

@@ -5,6 +5,7 @@ import concurrent.futures
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import datetime
 
 from ._errors import PeerError
 from ._models import Receipt
@@ -19,6 +20,10 @@ _MAX_HEADERS = 16
 _MAX_HEADER_BYTES = 2048
 # What a message adds to a request at most, besides its topic, key, headers and payload.
 _OVERHEAD_BYTES = 128
+_DEADLINE_BYTES = 11
+# These are in the years 1973 and 5138. A smaller number is surely a duration, and a larger one counts milliseconds.
+_MIN_DEADLINE_SECONDS = 10**8
+_MAX_DEADLINE_SECONDS = 10**11
 
 
 @dataclass(slots=True, eq=False)
@@ -27,6 +32,7 @@ class Outgoing:
     payload: bytes
     headers: dict[str, str]
     key: str | None
+    expires_at_millis: int | None
     query: str
     """Asks for its wait."""
     size: int
@@ -43,6 +49,7 @@ def prepare(
     payload: Payload,
     headers: Mapping[str, str] | None,
     key: str | None,
+    expires: float | datetime | None,
     wait: Wait | None,
     linger: float,
     future: asyncio.Future[Receipt] | concurrent.futures.Future[Receipt],
@@ -53,7 +60,11 @@ def prepare(
     data = to_bytes(payload)
     copied = dict(headers or {})
     size = _OVERHEAD_BYTES + len(topic) + len(key or "") + _checked_size(copied) + len(data)
-    return Outgoing(topic, data, copied, key, wait_query(wait), size, linger, future)
+    deadline = None
+    if expires is not None:
+        deadline = _deadline_millis(expires)
+        size += _DEADLINE_BYTES
+    return Outgoing(topic, data, copied, key, deadline, wait_query(wait), size, linger, future)
 
 
 def to_bytes(payload: Payload) -> bytes:
@@ -62,6 +73,22 @@ def to_bytes(payload: Payload) -> bytes:
     if isinstance(payload, (bytes, bytearray, memoryview)):
         return bytes(payload)
     raise TypeError(f"payload: {type(payload).__name__} (expected: bytes or str)")
+
+
+def _deadline_millis(expires: object) -> int:
+    """Takes no duration, because a repetition with the same idempotency key must have the same deadline."""
+    expected = "a point in time, as an aware datetime or as Unix seconds such as time.time() + 600"
+    if isinstance(expires, datetime):
+        if expires.utcoffset() is None:
+            raise ValueError(f"expires: {expires} has no time zone (expected: {expected})")
+        return max(1, round(expires.timestamp() * 1000))
+    if isinstance(expires, bool) or not isinstance(expires, (int, float)):
+        raise TypeError(f"expires: {type(expires).__name__} (expected: {expected})")
+    if expires < _MIN_DEADLINE_SECONDS:
+        raise ValueError(f"expires: {expires} looks like a duration (expected: {expected})")
+    if not expires < _MAX_DEADLINE_SECONDS:
+        raise ValueError(f"expires: {expires} is not a time in seconds (expected: {expected}, not milliseconds)")
+    return round(expires * 1000)
 
 
 def _checked_size(headers: dict[str, str]) -> int:

@@ -15,13 +15,16 @@ from ._topic_queue import Batch
 
 _COUNT = struct.Struct(">H").pack
 _LENGTH = struct.Struct(">I").pack
+_TIME = struct.Struct(">q").pack
+# This bit of the count of headers says that a deadline follows.
+_HAS_DEADLINE = 0x8000
 # A line has at most 4,096 receipts of a few hundred bytes.
 _MAX_LINE_BYTES = 16 << 20
 
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """The receipts of the first messages of a batch, and a refusal if those are not all."""
+    """The receipts of the first messages of a batch, and a refusal unless the others are to be sent again."""
 
     receipts: list[Receipt]
     refusal: PeerError | None = None
@@ -31,7 +34,15 @@ async def post_bulk(api: Api, batches: Sequence[Batch], query: str) -> AsyncGene
     """Yields the outcomes of batches of different topics after the fsync, and again after a wait for copies."""
     lines_left = 2 if query else 1
     partial = b""
-    async with aclosing(api.chunks(await api.open("POST", f"/messages{query}", _encode(batches)))) as chunks:
+    try:
+        response = await api.open("POST", f"/messages{query}", _encode(batches))
+    except PeerError as error:
+        # An older node takes the mark of a deadline for too many headers, and refuses all topics of the request.
+        if error.status != 400 or "at most 16 headers" not in error.detail or not any(map(_has_deadline, batches)):
+            raise
+        yield [Outcome([], _too_old() if _has_deadline(batch) else None) for batch in batches]
+        return
+    async with aclosing(api.chunks(response)) as chunks:
         async for chunk in chunks:
             *lines, partial = (partial + chunk).split(b"\n")
             if len(partial) > _MAX_LINE_BYTES:
@@ -49,12 +60,28 @@ async def post_single(api: Api, batches: Sequence[Batch], query: str) -> AsyncGe
     message = group.messages[0]
     headers = {f"Sorcha-Header-{name}": quote(value, safe="") for name, value in message.headers.items()}
     headers["Idempotency-Key"] = group.key
-    response = await api.json("POST", f"/topics/{message.topic}/messages{query}", message.payload, headers)
+    deadline = message.expires_at_millis
+    route = f"messages{query}" if deadline is None else f"expiring?expiresAt={deadline}{query.replace('?', '&')}"
+    try:
+        response = await api.json("POST", f"/topics/{message.topic}/{route}", message.payload, headers)
+    except PeerError as error:
+        if deadline is not None and error.code == "NO_SUCH_PATH":
+            raise _too_old() from None
+        raise
     try:
         receipts = _parse_receipts(response, 1)
     except (KeyError, TypeError):
         raise bad_response("the response has no receipt") from None
     yield [Outcome(receipts)]
+
+
+def _has_deadline(batch: Batch) -> bool:
+    return any(message.expires_at_millis is not None for message in batch.messages)
+
+
+def _too_old() -> PeerError:
+    detail = "the node cannot publish a message with a deadline (expected: a node of version 0.5.0 or later)"
+    return PeerError("BAD_PARAMETER", 400, detail)
 
 
 def _encode(batches: Sequence[Batch]) -> bytes:
@@ -64,7 +91,10 @@ def _encode(batches: Sequence[Batch]) -> bytes:
         for group in batch.groups:
             parts += (_text(group.key), _COUNT(len(group.messages)))
             for message in group.messages:
-                parts.append(_COUNT(len(message.headers)))
+                if message.expires_at_millis is None:
+                    parts.append(_COUNT(len(message.headers)))
+                else:
+                    parts += (_COUNT(_HAS_DEADLINE | len(message.headers)), _TIME(message.expires_at_millis))
                 for name, value in message.headers.items():
                     parts += (_text(name), _text(value))
                 parts += (_LENGTH(len(message.payload)), message.payload)

@@ -68,14 +68,14 @@ class Subscription:
         document: dict[str, object] = {"sequences": sequences} if self.shared else {"sequence": highest}
         await unless("NOT_SENT", self._post(f"ack?rewoundAt={rewound_at_millis}", document))
 
-    async def reject(self, row: Row, reason: str) -> None:
+    async def reject(self, row: Row, reason: str, count_excess: bool) -> None:
         """Lets the node keep an item, with a verdict if it is a transaction and the token may give one."""
         try:
             verdict = {"hash": row.id, "accepted": False, "reason": reason}
             if self.selection or not await unless(
                 "MISSING_RIGHT", self._post_until_done("verdicts?gaveUp=true", verdict)
             ):
-                action = "rejections?countExcess=true" if self.count_excess_rejections else "rejections"
+                action = "rejections?countExcess=true" if count_excess or self.count_excess_rejections else "rejections"
                 await self._post_until_done(action, {"position": row.sequence, "reason": reason})
         except PeerError as error:
             if error.code != "NOT_FOUND":  # What the node no longer has cannot be rejected.
