@@ -20,6 +20,7 @@ api-grpc-port: 0
 telemetry-port: 0
 network-address: {stun-servers: [], http-lookup-services: [], port-mapping: false}
 TransactionDistribution: {MaxTransactionSize: 2097152}
+Topics: {Values: ['values.*']}
 """
 
 

@@ -31,7 +31,7 @@ interface RequestOptions extends CallOptions {
   sent?: string | Uint8Array;
   traceparent?: string | undefined;
   headers?: Record<string, string>;
-  /** Whether the node may hold the request until other nodes have a transaction. */
+  /** Whether the node may hold the request until other nodes have a transaction, or a table differs. */
   waits?: boolean;
   /** The request fails after this time without a byte. */
   silenceMillis?: number;

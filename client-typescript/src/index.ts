@@ -21,6 +21,7 @@ import { Subscriber } from "./subscriber.js";
 import { Subscription } from "./subscription.js";
 import { Topic, type TopicOptions } from "./topic.js";
 import { warningAtExit } from "./unsent.js";
+import { Values, type ValuesOptions } from "./values.js";
 import { Wait, waitQuery } from "./wait.js";
 
 export type { NodeOptions } from "./access.js";
@@ -50,8 +51,10 @@ export type { CallOptions } from "./signals.js";
 export type { Receipt, SubmitOptions } from "./submissions.js";
 export type { Subscriber } from "./subscriber.js";
 export type { SharedOptions, StartOptions } from "./subscription.js";
+export type { ValueTable, ValueEntry, ValuesReceipt, TableState, Value } from "./tables.js";
 export type { MessageCursorOptions, Topic, TopicOptions } from "./topic.js";
 export type { MessageConsumeOptions, MessageHandler, TopicSubscriber } from "./topic-subscriber.js";
+export type { Entries, ReplaceOptions, UpdateOptions, Values, ValuesOptions } from "./values.js";
 export { Wait } from "./wait.js";
 
 export type PeerClientOptions = NodeOptions & {
@@ -91,6 +94,16 @@ export class PeerClient {
    */
   topic(patterns: string, options: TopicOptions = {}): Topic {
     return new Topic(this.#api, this.#publications, patterns, options);
+  }
+
+  /**
+   * Returns a table of the latest values. The node must have its topic in the setting `Topics.Values`.
+   *
+   * @param topic a name such as `all.prices`
+   * @throws PeerError with `BAD_TOPIC`
+   */
+  values(topic: string, options: ValuesOptions = {}): Values {
+    return new Values(this.#api, topic, options);
   }
 
   /** Flushes every topic, as `Topic.flush` does. Call it before the process exits if messages may still linger. */

@@ -12,9 +12,9 @@ import { Subscription } from "./subscription.js";
 import { TopicSubscriber } from "./topic-subscriber.js";
 import { Wait } from "./wait.js";
 
-const NAME = /^(?=.{1,128}$)[\w-]+(\.[\w-]+)*$/;
+export const NAME = /^(?=.{1,128}$)[\w-]+(\.[\w-]+)*$/;
 
-const ORIGIN = /^([A-Za-z0-9][\w.-]{0,62}|[0-9a-f]{64})$/;
+export const ORIGIN = /^([A-Za-z0-9][\w.-]{0,62}|[0-9a-f]{64})$/;
 
 const MAX_ORIGINS = 64;
 
@@ -144,6 +144,6 @@ function conditionsOf(options: TopicOptions): string[] {
   return [...origins.map((each) => `origin:${each}`), ...keys];
 }
 
-function badTopic(topic: string, expected: string): PeerError {
+export function badTopic(topic: string, expected: string): PeerError {
   return PeerError.of({ code: "BAD_TOPIC", detail: `topic: ${JSON.stringify(topic)} (expected: ${expected})` }, 400);
 }

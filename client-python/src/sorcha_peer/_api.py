@@ -171,7 +171,7 @@ class Api:
         return bytes(content)
 
     def _session(self, waits: bool) -> aiohttp.ClientSession:
-        """Requests that wait for copies have their own connections, so that they cannot hold up the others."""
+        """Requests that wait for copies or values have their own connections, so that they cannot hold up the others."""
         if self._is_closed:
             raise closed()
         self.require_own_loop()

@@ -17,6 +17,8 @@ from ._options import FailurePolicy, Shared, Wait, select
 from ._outgoing import Payload, prepare, to_bytes
 from ._readers import AsyncReader, Source
 from ._subscription import Subscription
+from ._tables import ValueEntry, ValuesReceipt, ValueTable
+from ._values import TableRoutes, encode_changes, encode_snapshot
 
 Item = TypeVar("Item", Message, Delivery)
 
@@ -60,6 +62,10 @@ class AsyncPeer:
         """Returns a topic, in which to publish and read messages. See `Peer.topic`."""
         selection = select(patterns, origins, valid_keys_only, strangers)
         return AsyncTopic(self._client, TopicSettings(patterns, selection, linger))
+
+    def values(self, topic: str, *, origin: str | None = None) -> "AsyncValues":
+        """Returns a table of the latest values. See `Peer.values`."""
+        return AsyncValues(self._client, TableRoutes(topic, origin))
 
     async def flush(self) -> None:
         """Does what `AsyncTopic.flush` does, for all topics."""
@@ -180,6 +186,37 @@ class AsyncTopic:
         api, selection = self._client.api, self._settings.selection
         subscription = Subscription(api, name, selection, after, since, shared, window, count_excess_rejections)
         return AsyncSubscriber(self._client, subscription)
+
+
+class AsyncValues:
+    """One origin's table in one topic. Keys are text, and values are text or bytes."""
+
+    def __init__(self, client: Client, routes: TableRoutes) -> None:
+        """Use `AsyncPeer.values`."""
+        self._api = client.api
+        self._routes = routes
+
+    async def replace(
+        self, values: Mapping[str, Payload], *, version: int | None = None, dry_run: bool = False
+    ) -> ValuesReceipt:
+        """Publishes the whole table, and makes the node its owner. See `Values.replace`."""
+        return await self._routes.write(self._api, "PUT", encode_snapshot(values, version), dry_run)
+
+    async def update(self, changes: Mapping[str, Payload | None], *, dry_run: bool = False) -> ValuesReceipt:
+        """Sets some keys, and deletes those with None, all at once. Concurrent calls have no fixed order."""
+        return await self._routes.write(self._api, "PATCH", encode_changes(changes), dry_run)
+
+    async def get(self) -> ValueTable:
+        """Returns the node's copy of the table. Raises `TABLE_UNKNOWN` if it has none yet."""
+        return await self._routes.get(self._api)
+
+    async def lookup(self, key: str) -> ValueEntry:
+        """Does what `get` does, but reads only one value."""
+        return await self._routes.lookup(self._api, key)
+
+    def watch(self, *, timeout: float | None = None) -> AsyncGenerator[ValueTable, None]:
+        """Yields the table as soon as the node has it, and again whenever it differs. See `Values.watch`."""
+        return AsyncReader(self._api, Source(self._routes.watch(self._api), None, timeout))
 
 
 class AsyncSubscriber(Generic[Item]):

@@ -19,7 +19,9 @@ from ._options import FailurePolicy, Shared, Wait, select
 from ._outgoing import Payload, prepare, to_bytes
 from ._readers import Reader, Source
 from ._subscription import Subscription
+from ._tables import ValueEntry, ValuesReceipt, ValueTable
 from ._threads import ReceiptFuture, SharedFuture, serve_handlers
+from ._values import TableRoutes, encode_changes, encode_snapshot
 
 T = TypeVar("T")
 Item = TypeVar("Item", Message, Delivery)
@@ -86,6 +88,16 @@ class Peer:
             linger: Gathers the messages of `send` for up to this many seconds, so that they share an envelope.
         """
         return Topic(self, TopicSettings(patterns, select(patterns, origins, valid_keys_only, strangers), linger))
+
+    def values(self, topic: str, *, origin: str | None = None) -> "Values":
+        """Returns a table of the latest values. The node must have its topic in the setting `Topics.Values`.
+
+        Args:
+            topic: A name such as `all.prices`.
+            origin: The member whose table to read, by name or full ID. The default is the node's own table, which is
+                the only one that it can write.
+        """
+        return Values(self, TableRoutes(topic, origin))
 
     def flush(self) -> None:
         """Does what `Topic.flush` does, for all topics."""
@@ -257,6 +269,49 @@ class Topic:
         api, selection = engine.client.api, self._settings.selection
         subscription = Subscription(api, name, selection, after, since, shared, window, count_excess_rejections)
         return Subscriber(engine, subscription)
+
+
+class Values:
+    """One origin's table in one topic. Keys are text, and values are text or bytes."""
+
+    def __init__(self, peer: Peer, routes: TableRoutes) -> None:
+        """Use `Peer.values`."""
+        self._peer = peer
+        self._routes = routes
+
+    def replace(
+        self, values: Mapping[str, Payload], *, version: int | None = None, dry_run: bool = False
+    ) -> ValuesReceipt:
+        """Publishes the whole table, and makes the node its owner. Readers delete all other keys.
+
+        Args:
+            values: The new content. An empty mapping empties the table.
+            version: The last version that any node has, if you resume publishing after a restore.
+            dry_run: Only counts what would change.
+        """
+        body = encode_snapshot(values, version)
+        return self._peer._run(lambda client: self._routes.write(client.api, "PUT", body, dry_run))
+
+    def update(self, changes: Mapping[str, Payload | None], *, dry_run: bool = False) -> ValuesReceipt:
+        """Sets some keys, and deletes those with None, all at once. Before a `replace`, it raises `NOT_OWNER`."""
+        body = encode_changes(changes)
+        return self._peer._run(lambda client: self._routes.write(client.api, "PATCH", body, dry_run))
+
+    def get(self) -> ValueTable:
+        """Returns the node's copy of the table. Raises `TABLE_UNKNOWN` if it has none yet."""
+        return self._peer._run(lambda client: self._routes.get(client.api))
+
+    def lookup(self, key: str) -> ValueEntry:
+        """Does what `get` does, but reads only one value."""
+        return self._peer._run(lambda client: self._routes.lookup(client.api, key))
+
+    def watch(self, *, timeout: float | None = None) -> Generator[ValueTable, None, None]:
+        """Yields the table as soon as the node has it, and again whenever it changes or is confirmed.
+
+        It continues after restarts of the node. A slow reader skips versions. See `Topic.messages` for the timeout.
+        """
+        engine = self._peer._engine()
+        return Reader(engine.loop, Source(self._routes.watch(engine.client.api), None, timeout))
 
 
 class Subscriber(Generic[Item]):

@@ -9,7 +9,7 @@ from typing import Self
 from ._errors import PeerError
 
 TOPIC_NAME = re.compile(r"(?=.{1,128}\Z)[\w-]+(\.[\w-]+)*", re.ASCII)
-_ORIGIN = re.compile(r"[A-Za-z0-9][\w.-]{0,62}|[0-9a-f]{64}", re.ASCII)
+ORIGIN = re.compile(r"[A-Za-z0-9][\w.-]{0,62}|[0-9a-f]{64}", re.ASCII)
 _MAX_ORIGINS = 64
 
 
@@ -100,7 +100,7 @@ def select(patterns: str, origins: Iterable[str] | None, valid_keys_only: bool, 
         )
     if origins is not None:
         names = [origins] if isinstance(origins, str) else list(origins)
-        if not 1 <= len(names) <= _MAX_ORIGINS or not all(_ORIGIN.fullmatch(name) for name in names):
+        if not 1 <= len(names) <= _MAX_ORIGINS or not all(ORIGIN.fullmatch(name) for name in names):
             raise ValueError(f"origins: {names!r} (expected: 1 to {_MAX_ORIGINS} names of members, or full IDs)")
         terms += [f"origin:{name}" for name in names]
     if valid_keys_only:

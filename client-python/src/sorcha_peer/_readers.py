@@ -1,4 +1,4 @@
-"""The iterators of `messages` and `transactions`.
+"""The iterators of `messages`, `transactions` and `watch`.
 
 They are classes, because any exception ends a real generator. A wait that times out or is cancelled leaves the read
 running, and the next wait gets its result.
@@ -19,7 +19,7 @@ from ._threads import Job, LoopThread
 
 
 class Source:
-    """Keeps what `follow` has yielded until the application takes it."""
+    """Keeps what `follow` or `watch` has yielded until the application takes it."""
 
     def __init__(
         self, items: AsyncGenerator[Any, None], on_gap: Callable[[Gap], object] | None, timeout: float | None
