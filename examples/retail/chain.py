@@ -20,6 +20,7 @@ api-port: 0
 api-grpc-port: 0
 telemetry-port: 0
 network-address: {stun-servers: [], http-lookup-services: [], port-mapping: false}
+Topics: {Values: [all.prices]}
 """
 
 
@@ -72,6 +73,10 @@ class Chain:
         if node not in self.clients:
             self.clients[node] = Peer(self.folder / node)
         return self.clients[node]
+
+    def application(self, node: str, token: str) -> Peer:
+        client = self.clients[token] = Peer(self.folder / node, token=token)
+        return client
 
     def wait(self, description: str, condition: Callable[[], object]) -> None:
         deadline = time.monotonic() + TIMEOUT_SECONDS

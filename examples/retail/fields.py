@@ -1,4 +1,4 @@
-"""Checks the content of messages, so that a malformed one is rejected and cannot stop its reader."""
+"""Checks the content of messages and tables, so that a malformed one is rejected and cannot stop its reader."""
 
 import re
 from typing import Any
@@ -36,3 +36,7 @@ def cents(field: str, value: object) -> int:
     if not isinstance(value, int) or isinstance(value, bool) or not 0 <= value <= MAX_CENTS:
         raise Reject(f"{field}: expected a whole number from 0 to {MAX_CENTS}")
     return value
+
+
+def cents_in_text(field: str, value: str | bytes) -> int:
+    return cents(field, int(value) if isinstance(value, str) and re.fullmatch(r"[0-9]{1,10}", value) else None)

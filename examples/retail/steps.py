@@ -1,6 +1,5 @@
 """The steps of the demo. demo.py runs this in a virtual environment, and names a temporary folder and a database."""
 
-import json
 import shutil
 import signal
 import sqlite3
@@ -9,12 +8,11 @@ from contextlib import closing
 from pathlib import Path
 
 import outbox
-import prices
 import till
 from chain import Chain
 from fields import Json
 from sales import Row, Sales
-from sorcha_peer import PeerError
+from sorcha_peer import PeerError, Values
 
 HUBS = ("office", "depot")
 SHOPS = {"name": "shop", "uses": 3, "role": "leaf", "receive": ["all.*"], "publish": ["sales.{name}"]}
@@ -28,7 +26,8 @@ class Demo:
         self.sales = Sales(database, create=True)
         self.earlier_rows = self.sales.rows()
         self.sold: list[Row] = []
-        self.office = prices.open_database(chain.folder / "office.db", create=True)
+        self.prices = {"bread": "320", "milk": "120", "tea": "250"}
+        self.office: Values
         self.tills: dict[str, sqlite3.Connection] = {}
         self.tokens: dict[str, str] = {}
 
@@ -50,12 +49,12 @@ class Demo:
         self.sell_offline()
         print("5. The hubs prune all prices. Then a price changes, and shop-3 opens.")
         self.prune_prices()
-        prices.change(self.office, "tea", 270)
+        self.change_price("tea", "270")
         self.open_shop("shop-3", invitation)
         self.chain.wait("shop-3 has the change", lambda: till.price_list(self.tills["shop-3"]))
         self.show_prices("shop-3")
-        print("6. Head office publishes its next snapshot.")
-        prices.snapshot(self.office)
+        print("6. Head office publishes the whole table again, as its node does once a day.")
+        self.office.replace(self.prices)
         self.show_current_prices(*self.tills)
         print("7. Head office fails, and each shop sells ten more articles.")
         self.sell_without_office()
@@ -69,9 +68,12 @@ class Demo:
             reader = chain.add_token(hub, "sales", "read:sales.*,subscriber:sales")
             chain.start_node(hub, "" if hub == "office" else self.invite({"name": hub}))
             chain.start_script(f"{hub}-sales", reader, "sales.py", self.database, "store", hub)
-        for article, cents in {"bread": 320, "milk": 120, "tea": 250}.items():
-            prices.change(self.office, article, cents)
-        chain.start_script("office-prices", publisher, "prices.py", "office.db", "send", "office")
+        self.office = chain.application("office", publisher).values(till.PRICES)
+        self.office.replace(self.prices)
+
+    def change_price(self, article: str, cents: str) -> None:
+        self.prices[article] = cents
+        self.office.update({article: cents})
 
     def invite(self, request: Json) -> str:
         return str(self.chain.operator("office").request("POST", "/network/invitations", request)["invitation"])
@@ -88,25 +90,22 @@ class Demo:
         self.chain.start_script(f"{shop}-follow", self.tokens[shop], "till.py", f"{shop}.db", "follow", shop)
 
     def forge_prices(self) -> None:
-        forged = json.dumps({"snapshot": False, "prices": {"tea": 1}})
+        forged = {"tea": "1"}
         try:
-            self.chain.operator("shop-1").topic(prices.TOPIC).publish(forged)
+            self.chain.operator("shop-1").values(till.PRICES).replace(forged)
         except PeerError as refused:
             print(f"   shop-1 offers tea for 1 cent, and its node refuses with {refused.code}")
         else:
             raise SystemExit("shop-1 was able to publish a price")
-        self.chain.operator("depot").topic(prices.TOPIC).publish(forged)
-        self.chain.wait(
-            "the shops have the depot's price",
-            lambda: all(self.messages(shop, "all.prices,origin:depot") for shop in self.tills),
-        )
-        print("   depot offers tea for 1 cent, and the tills' origin filter leaves it out")
+        self.chain.operator("depot").values(till.PRICES).replace(forged)
+        self.chain.wait("the shops have both tables", lambda: all(self.count_tables(shop) == 2 for shop in self.tills))
+        print("   depot offers tea for 1 cent, but in a table of its own, which no till reads")
 
     def restore_till_after_change(self, shop: str) -> None:
         db = self.tills[shop]
         with closing(sqlite3.connect(":memory:")) as backup:
             db.backup(backup)
-            prices.change(self.office, "milk", 130)
+            self.change_price("milk", "130")
             self.chain.wait(f"{shop} has the change", lambda: till.price_list(db)["milk"] == 130)
             self.chain.kill(f"{shop}-follow")
             backup.backup(db)
@@ -127,7 +126,7 @@ class Demo:
         for shop in self.tills:
             topics = sorted({message["topic"] for message in self.messages(shop, "*")})
             print(f"   {shop} holds the topics {', '.join(topics)}")
-            if topics != [prices.TOPIC, f"sales.{shop}"]:
+            if topics != [till.PRICES, f"sales.{shop}"]:
                 raise SystemExit(f"{shop} should hold only the prices and its own sales")
 
     def sell_offline(self) -> None:
@@ -145,12 +144,12 @@ class Demo:
 
     def prune_prices(self) -> None:
         self.configure_hubs(SHORT_RETENTION)
-        self.chain.wait("the hubs have pruned", lambda: not any(self.messages(hub, prices.TOPIC) for hub in HUBS))
+        self.chain.wait("the hubs have pruned", lambda: not any(self.messages(hub, till.PRICES) for hub in HUBS))
         self.configure_hubs("")
 
     def sell_without_office(self) -> None:
         self.chain.wait("every shop knows both hubs", lambda: all(self.knows_both_hubs(shop) for shop in self.tills))
-        self.chain.kill("office-prices", "office-sales", "office")
+        self.chain.kill("office-sales", "office")
         for shop in self.tills:
             self.sell(shop, "tea", 10)
         self.show_sales()
@@ -168,6 +167,9 @@ class Demo:
     def messages(self, node: str, topics: str) -> list[Json]:
         return list(self.chain.operator(node).request("GET", f"/messages?topics={topics}")["messages"])
 
+    def count_tables(self, node: str) -> int:
+        return len(self.chain.operator(node).request("GET", "/values")["tables"])
+
     def knows_both_hubs(self, shop: str) -> bool:
         return len(self.chain.operator(shop).request("GET", "/peers")["peers"]) == len(HUBS)
 
@@ -178,7 +180,7 @@ class Demo:
         return [each["behind"] for each in subscribers] == [0]
 
     def show_current_prices(self, *shops: str) -> None:
-        current = dict(self.office.execute("SELECT article, cents FROM prices"))
+        current = {article: int(cents) for article, cents in self.prices.items()}
         tills = [self.tills[shop] for shop in shops]
         self.chain.wait(
             "the tills have the current prices",

@@ -1,21 +1,20 @@
 """Tests the cases that the demo does not bring about. Install sorcha-peer, and run `python3 -m unittest` here."""
 
 import json
-import sqlite3
 import subprocess
 import sys
 import tempfile
 import time
 import unittest
+from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-import prices
 import till
 from sales import Sales
-from sorcha_peer import Gap, Message, Origin, PeerError, Reject
+from sorcha_peer import Message, Origin, Reject, ValueTable
 
 SALE: dict[str, object] = {"receipt": "r1", "article": "tea", "cents": 250}
 WEEK_SECONDS = 7 * 86_400
@@ -24,7 +23,7 @@ WEEK_SECONDS = 7 * 86_400
 def message(payload: object, **members: Any) -> Message:
     data = json.dumps(payload).encode()
     usual = Message(topic="sales.shop-1", origin=Origin("1", "shop-1"), data=data, key_status="valid")
-    return replace(usual, **{"published_at": time.time(), **members})
+    return replace(usual, **members)
 
 
 class FolderTest(unittest.TestCase):
@@ -35,8 +34,8 @@ class FolderTest(unittest.TestCase):
 class MissingStateTest(FolderTest):
     def test_only_init_creates_a_database(self) -> None:
         for script, *arguments in (
-            ("prices.py", "send", "node"),
-            ("prices.py", "set", "tea", "1"),
+            ("till.py", "follow", "node"),
+            ("till.py", "sell", "tea"),
             ("till.py", "send", "node", "shop-1"),
             ("sales.py", "store", "node"),
         ):
@@ -46,57 +45,41 @@ class MissingStateTest(FolderTest):
             self.assertEqual(list(self.folder.iterdir()), [])
 
     def test_an_empty_file_is_no_database(self) -> None:
-        (self.folder / "office.db").touch()
+        (self.folder / "till.db").touch()
         with self.assertRaisesRegex(SystemExit, "no such table"):
-            prices.open_database(self.folder / "office.db")
-
-    def test_head_office_queues_no_empty_snapshot(self) -> None:
-        with closing(prices.open_database(self.folder / "office.db", create=True)) as db:
-            with self.assertRaisesRegex(SystemExit, "no prices"):
-                prices.snapshot(db)
-            self.assertEqual(db.execute("SELECT * FROM outbox").fetchall(), [])
+            till.open_database(self.folder / "till.db")
 
 
 class TillTest(FolderTest):
     def setUp(self) -> None:
         super().setUp()
         self.db = self.enterContext(closing(till.open_database(self.folder / "till.db", create=True)))
-        till.apply_prices(self.db, message({"snapshot": True, "prices": {"tea": 250}}, position=5, id="five"))
-
-    def test_only_a_snapshot_ends_staleness_and_it_replaces_the_list(self) -> None:
-        till.apply_prices(self.db, message({"snapshot": False, "prices": {"milk": 120}}, gap=Gap(5, 6, "lost")))
         self.assertTrue(till.is_stale(self.db))
-        till.apply_prices(self.db, message({"snapshot": True, "prices": {"milk": 130}}))
-        self.assertFalse(till.is_stale(self.db))
-        self.assertEqual(till.price_list(self.db), {"milk": 130})
+        self.store({"tea": "250"})
 
-    def test_a_snapshot_from_another_week_is_stale(self) -> None:
-        for offset in (-WEEK_SECONDS, WEEK_SECONDS):
-            snapshot = message({"snapshot": True, "prices": {"tea": 1}}, published_at=time.time() + offset)
-            till.apply_prices(self.db, snapshot)
+    def store(self, prices: Mapping[str, str | bytes], complete: bool = True, age: float = 0) -> None:
+        origin, confirmed_at = Origin("1", "office"), time.time() - age
+        table = ValueTable(
+            prices, topic=till.PRICES, origin=origin, version=1, complete=complete, confirmed_at=confirmed_at
+        )
+        till.store_prices(self.db, table)
+
+    def test_only_a_complete_table_removes_articles_and_ends_staleness(self) -> None:
+        self.store({"milk": "120"}, complete=False)
+        self.assertEqual((till.price_list(self.db), till.is_stale(self.db)), ({"milk": 120, "tea": 250}, True))
+        self.store({"milk": "130"})
+        self.assertEqual((till.price_list(self.db), till.is_stale(self.db)), ({"milk": 130}, False))
+
+    def test_a_table_from_another_week_is_stale(self) -> None:
+        for age in (-WEEK_SECONDS, WEEK_SECONDS):
+            self.store({"tea": "1"}, age=age)
             self.assertTrue(till.is_stale(self.db))
 
-    def test_an_old_snapshot_does_not_restore_old_prices(self) -> None:
-        for order in ("late", "reused"):
-            till.apply_prices(self.db, message({"snapshot": True, "prices": {"tea": 100}}, order=order))
-        self.assertEqual(till.price_list(self.db), {"tea": 250})
-
-    def test_a_malformed_or_empty_update_keeps_the_prices_and_makes_them_stale(self) -> None:
-        for listed in ({"tea": "free"}, {}):
-            till.apply_prices(self.db, message({"snapshot": True, "prices": listed}))
-            self.assertEqual(till.price_list(self.db), {"tea": 250})
-            self.assertTrue(till.is_stale(self.db))
-
-    def test_a_backup_has_the_cursor_of_its_own_prices(self) -> None:
-        with closing(sqlite3.connect(":memory:")) as backup:
-            self.db.backup(backup)
-            till.apply_prices(self.db, message({"prices": {"tea": 270}}, position=6, id="six"))
-            self.assertEqual(backup.execute("SELECT position, message_id FROM progress").fetchall(), [(5, "five")])
-
-    def test_a_replaced_node_is_read_from_its_start(self) -> None:
-        till.recover(self.db, PeerError("CURSOR_AHEAD", 410, "another data folder"))
-        self.assertEqual(self.db.execute("SELECT position, message_id FROM progress").fetchall(), [(0, None)])
-        self.assertTrue(till.is_stale(self.db))
+    def test_a_malformed_price_keeps_the_earlier_one_and_makes_the_list_stale(self) -> None:
+        malformed: list[str | bytes] = ["free", "2.50", "-1", "", "9" * 5000, str(2**31), b"\xff"]
+        for price in malformed:
+            self.store({"tea": price, "milk": "120"})
+            self.assertEqual((till.price_list(self.db), till.is_stale(self.db)), ({"milk": 120, "tea": 250}, True))
 
 
 class SalesTest(FolderTest):

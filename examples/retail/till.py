@@ -10,22 +10,22 @@ from pathlib import Path
 import fields
 import outbox
 import storage
-from prices import SNAPSHOT_SECONDS, TOPIC
-from sorcha_peer import Message, Peer, PeerError, Reject
+from sorcha_peer import Peer, PeerError, Reject, ValueTable
 
 from node import connect
 
-MAX_SNAPSHOT_AGE_SECONDS = 3 * SNAPSHOT_SECONDS
-# The cursor is stored with the prices, so that a restored database reads again what it has lost.
+PRICES = "all.prices"
+# Head office's node confirms its table once a day, even if no price changes.
+MAX_PRICES_AGE_SECONDS = 3 * 86_400
 SCHEMA = """
 CREATE TABLE IF NOT EXISTS prices (article TEXT PRIMARY KEY, cents INTEGER NOT NULL);
 CREATE TABLE IF NOT EXISTS receipts (receipt TEXT PRIMARY KEY, article TEXT NOT NULL, cents INTEGER NOT NULL);
-CREATE TABLE IF NOT EXISTS progress AS SELECT 0 AS position, NULL AS message_id, NULL AS snapshot_at;
+CREATE TABLE IF NOT EXISTS price_state AS SELECT 0 AS complete, 0 AS confirmed_at;
 """
 
 
 def open_database(file: Path, create: bool = False) -> sqlite3.Connection:
-    return storage.open_database(file, "progress", outbox.SCHEMA + SCHEMA if create else "")
+    return storage.open_database(file, "price_state", outbox.SCHEMA + SCHEMA if create else "")
 
 
 def price_list(db: sqlite3.Connection) -> dict[str, int]:
@@ -33,43 +33,26 @@ def price_list(db: sqlite3.Connection) -> dict[str, int]:
 
 
 def is_stale(db: sqlite3.Connection) -> bool:
-    """Returns whether the till has no recent snapshot, or may have missed a change since the last one."""
-    (snapshot_at,) = db.execute("SELECT snapshot_at FROM progress").fetchone()
-    # A snapshot from the future means that a clock is wrong, so its age is unknown.
-    return snapshot_at is None or bool(abs(time.time() - snapshot_at) > MAX_SNAPSHOT_AGE_SECONDS)
+    """Returns whether the till may lack a price, or has not heard from head office for long."""
+    complete, confirmed_at = db.execute("SELECT complete, confirmed_at FROM price_state").fetchone()
+    # A time in the future means that a clock is wrong, so the age is unknown.
+    return not complete or bool(abs(time.time() - confirmed_at) > MAX_PRICES_AGE_SECONDS)
 
 
-def mark_stale(db: sqlite3.Connection) -> None:
-    """Belongs in the caller's database transaction."""
-    db.execute("UPDATE progress SET snapshot_at = NULL")
-
-
-def apply_prices(db: sqlite3.Connection, message: Message) -> None:
-    with db:
-        db.execute("UPDATE progress SET position = ?, message_id = ?", (message.position, message.id))
-        if message.gap or message.missing or message.began_earlier:
-            mark_stale(db)
-        if message.order != "next":
-            return  # Newer prices may have been applied.
+def store_prices(db: sqlite3.Connection, table: ValueTable) -> None:
+    """Copies the table, so that the till can sell while its node is down."""
+    rows = []
+    for article, price in table.items():
         try:
-            is_snapshot, rows = read_update(message)
+            rows.append((fields.text("article", article), fields.cents_in_text("price", price)))
         except Reject as reason:
-            print(f"till: ignoring the message {message.id[:10]}: {reason}", file=sys.stderr)
-            mark_stale(db)
-            return
-        if is_snapshot:
+            print(f"till: ignoring the price of {article!r}: {reason}", file=sys.stderr)
+    complete = table.complete and len(rows) == len(table)
+    with db:
+        if complete:  # Only then does a missing key mean that the article is gone.
             db.execute("DELETE FROM prices")
-            db.execute("UPDATE progress SET snapshot_at = ?", (message.published_at,))
         db.executemany("INSERT OR REPLACE INTO prices VALUES (?, ?)", rows)
-
-
-def read_update(message: Message) -> tuple[bool, list[tuple[str, int]]]:
-    update = fields.payload(message)
-    prices = fields.mapping("prices", update.get("prices"))
-    if not prices:
-        raise Reject("prices: expected at least one article")
-    rows = [(fields.text("article", name), fields.cents(f"price of {name}", cents)) for name, cents in prices.items()]
-    return update.get("snapshot") is True, rows
+        db.execute("UPDATE price_state SET complete = ?, confirmed_at = ?", (complete, table.confirmed_at))
 
 
 def sell(db: sqlite3.Connection, article: str) -> fields.Json:
@@ -85,30 +68,8 @@ def sell(db: sqlite3.Connection, article: str) -> fields.Json:
 
 
 def follow(db: sqlite3.Connection, peer: Peer) -> None:
-    def on_gap(_: object) -> None:
-        with db:
-            mark_stale(db)
-
-    prices = peer.topic(TOPIC, origins=["office"], valid_keys_only=True)
-    while True:
-        position, message_id = db.execute("SELECT position, message_id FROM progress").fetchone()
-        try:
-            for message in prices.messages(position, after_id=message_id, on_gap=on_gap):
-                apply_prices(db, message)
-        except PeerError as error:
-            recover(db, error)
-            print(f"till: retrying after {error}", file=sys.stderr)
-            time.sleep(1)
-
-
-def recover(db: sqlite3.Connection, error: PeerError) -> None:
-    if error.code in ("CURSOR_TOO_OLD", "CURSOR_AHEAD"):
-        # The node has pruned unread messages, or was restored or replaced.
-        with db:
-            mark_stale(db)
-            db.execute("UPDATE progress SET position = ?, message_id = NULL", (error.gap.through if error.gap else 0,))
-    elif error.code != "BAD_PARAMETER":  # A new node refuses the origin's name until it has the member list.
-        raise error
+    for table in peer.values(PRICES, origin="office").watch():
+        store_prices(db, table)
 
 
 def send(db: sqlite3.Connection, peer: Peer, shop: str) -> None:
@@ -123,7 +84,7 @@ def main() -> None:
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("init", help="create the database")
     commands.add_parser("sell", help="sell one article").add_argument("article")
-    following = commands.add_parser("follow", help="keep applying prices, with the token in RETAIL_TOKEN")
+    following = commands.add_parser("follow", help="keep copying prices, with the token in RETAIL_TOKEN")
     following.add_argument("folder", type=Path, help="the node's data folder")
     sending = commands.add_parser("send", help="keep publishing sales, with the token in RETAIL_TOKEN")
     sending.add_argument("folder", type=Path, help="the node's data folder")
@@ -133,7 +94,7 @@ def main() -> None:
     db = open_database(args.database, create=args.command == "init")
     if args.command == "sell":
         if is_stale(db):
-            print("till: the prices may be out of date until the next snapshot", file=sys.stderr)
+            print("till: the prices may be out of date", file=sys.stderr)
         print("{receipt}  {article}  {cents}".format(**sell(db, args.article)))
     elif args.command == "follow":
         with connect(args.folder) as peer:
