@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from functools import partial
 from typing import Any
 
-from sorcha_peer import FailurePolicy, Message, Peer, PeerError, Receipt, Wait
+from sorcha_peer import FailurePolicy, Message, Peer, PeerError, Receipt, Values, Wait
 
 PATIENCE_SECONDS = 300
 
@@ -35,7 +35,12 @@ def report(number: int, awaited: Future[Receipt] | None, future: Future[Receipt]
 def publish(peer: Peer, command: dict[str, Any]) -> None:
     wait = Wait(**command["wait"], strict=True) if command.get("wait") else None
     sent = {
-        each["id"]: peer.topic(each["topic"]).send(base64.b64decode(each["data"]), key=each.get("key"), wait=wait)
+        each["id"]: peer.topic(each["topic"]).send(
+            base64.b64decode(each["data"]),
+            key=each.get("key"),
+            expires=each["expiresAt"] / 1000 if "expiresAt" in each else None,
+            wait=wait,
+        )
         for each in command["messages"]
     }
     for each in command["messages"]:
@@ -74,6 +79,20 @@ def subscribe(peer: Peer, command: dict[str, Any], resources: ExitStack) -> None
     resources.callback(subscriber.stop)
 
 
+def decode(values: dict[str, str | None]) -> dict[str, Any]:
+    return {key: None if data is None else base64.b64decode(data) for key, data in values.items()}
+
+
+def watch(values: Values) -> None:
+    try:
+        for table in values.watch():
+            encoded = {key: base64.b64encode(table.data(key)).decode() for key in table}
+            emit("table", topic=table.topic, complete=table.complete, values=encoded)
+    except PeerError as error:
+        if error.code != "CLOSED":
+            raise
+
+
 def main() -> None:
     with ExitStack() as resources:
         for line in sys.stdin:
@@ -84,6 +103,12 @@ def main() -> None:
                 resources.callback(peer.close, 0)
             elif command["command"] == "publish":
                 publish(peer, command)
+            elif command["command"] == "replace":
+                peer.values(command["topic"]).replace(decode(command["values"]))
+            elif command["command"] == "update":
+                peer.values(command["topic"]).update(decode(command["values"]))
+            elif command["command"] == "watch":
+                threading.Thread(target=watch, args=[peer.values(command["topic"], origin=command["origin"])]).start()
             else:
                 subscribe(peer, command, resources)
             emit("done")

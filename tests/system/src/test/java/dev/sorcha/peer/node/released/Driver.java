@@ -38,6 +38,9 @@ import tools.jackson.databind.json.JsonMapper;
  *       {@code origins} and {@code countExcess}. It rejects a payload that begins with "bad" as
  *       "unusable". For others it writes {@code message} with id, topic, data, origin, envelope and
  *       number. Its listener writes {@code gap} with the cause.
+ *   <li>{@code replace} and {@code update} write {@code values} to the own table of {@code topic}.
+ *   <li>{@code watch} follows the table of {@code topic} and {@code origin}, and writes {@code
+ *       table} with topic, complete and values.
  * </ul>
  */
 final class Driver implements AutoCloseable {
@@ -46,11 +49,22 @@ final class Driver implements AutoCloseable {
    * A message to publish.
    *
    * @param waitsFor the ID of a later message, for whose receipt this one's callback first blocks
+   * @param expiresAt its deadline in Unix milliseconds
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   @SuppressWarnings("ArrayRecordComponent") // Nobody changes or compares it.
   record Outgoing(
-      int id, String topic, byte[] data, @Nullable String key, @Nullable Integer waitsFor) {}
+      int id,
+      String topic,
+      byte[] data,
+      @Nullable String key,
+      @Nullable Integer waitsFor,
+      @Nullable Long expiresAt) {
+
+    Outgoing(int id, String topic, byte[] data, @Nullable String key, @Nullable Integer waitsFor) {
+      this(id, topic, data, key, waitsFor, null);
+    }
+  }
 
   private final String name;
   private final Path log;
@@ -85,6 +99,27 @@ final class Driver implements AutoCloseable {
 
   void subscribe(String topics, String subscriber, Map<String, ?> options) throws IOException {
     send("subscribe", options, Map.of("topics", topics, "subscriber", own(subscriber)));
+  }
+
+  void replace(String topic, Map<String, byte[]> values) throws IOException {
+    send("replace", Map.of("topic", topic, "values", values));
+  }
+
+  void update(String topic, Map<String, byte @Nullable []> changes) throws IOException {
+    send("update", Map.of("topic", topic, "values", changes));
+  }
+
+  void watch(String topic, String origin) throws IOException {
+    send("watch", Map.of("topic", topic, "origin", origin));
+  }
+
+  /** Waits until a watch has reported a complete table with exactly these values. */
+  void awaitTable(String topic, Map<String, byte[]> values) throws IOException {
+    JsonMapper json = JsonMapper.shared();
+    Map<String, ?> table =
+        Map.of("event", "table", "topic", topic, "complete", true, "values", values);
+    JsonNode expected = json.readTree(json.writeValueAsString(table));
+    awaitThat(expected.toString(), () -> events.contains(expected));
   }
 
   private void send(String command, Map<String, ?> members) throws IOException {

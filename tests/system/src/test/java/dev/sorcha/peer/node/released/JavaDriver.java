@@ -10,12 +10,15 @@ import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.PublishReceipt;
 import dev.sorcha.peer.client.Topic;
 import dev.sorcha.peer.client.TopicSubscriber;
+import dev.sorcha.peer.client.ValueTable;
+import dev.sorcha.peer.client.Values;
 import dev.sorcha.peer.client.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +43,9 @@ final class JavaDriver {
         case "connect" -> driver.connect(Path.of(command.required("dataFolder").asString()));
         case "publish" -> driver.publish(command.required("messages"), command.path("wait"));
         case "subscribe" -> driver.subscribe(command);
+        case "replace" -> driver.replace(command);
+        case "update" -> driver.update(command);
+        case "watch" -> driver.watch(command);
         default -> throw new IllegalArgumentException("unknown command: " + line);
       }
       write(Map.of("event", "done"));
@@ -70,9 +76,13 @@ final class JavaDriver {
                 .atMost(Duration.ofSeconds(wait.required("seconds").asInt()));
     Map<Integer, CompletableFuture<PublishReceipt>> receipts = new HashMap<>();
     for (JsonNode each : messages) {
-      OutgoingMessage plain = OutgoingMessage.of(each.required("data").binaryValue());
-      OutgoingMessage message =
-          each.has("key") ? plain.withKey(each.required("key").asString()) : plain;
+      OutgoingMessage message = OutgoingMessage.of(each.required("data").binaryValue());
+      if (each.has("key")) {
+        message = message.withKey(each.required("key").asString());
+      }
+      if (each.has("expiresAt")) {
+        message = message.withExpiry(Instant.ofEpochMilli(each.required("expiresAt").asLong()));
+      }
       receipts.put(
           each.required("id").asInt(),
           topic(each.required("topic")).withWait(copies).publish(message).toCompletableFuture());
@@ -129,6 +139,44 @@ final class JavaDriver {
         .onFailure(FailurePolicy.rejectAfter(1))
         .onGap(gap -> write(Map.of("event", "gap", "cause", gap.cause())))
         .consume(JavaDriver::handle);
+  }
+
+  private Values ownTable(JsonNode command) {
+    return Objects.requireNonNull(client).values(command.required("topic").asString());
+  }
+
+  private void replace(JsonNode command) {
+    Map<String, byte[]> values = new HashMap<>();
+    command.required("values").forEachEntry((key, value) -> values.put(key, value.binaryValue()));
+    ownTable(command).replaceBytes(values).toCompletableFuture().join();
+  }
+
+  private void update(JsonNode command) {
+    Map<String, byte @Nullable []> changes = new HashMap<>();
+    command
+        .required("values")
+        .forEachEntry(
+            (key, value) -> changes.put(key, value.isNull() ? null : value.binaryValue()));
+    ownTable(command).updateBytes(changes).toCompletableFuture().join();
+  }
+
+  private void watch(JsonNode command) {
+    Objects.requireNonNull(client)
+        .values(command.required("topic").asString(), command.required("origin").asString())
+        .watch(JavaDriver::report);
+  }
+
+  private static void report(ValueTable table) {
+    write(
+        Map.of(
+            "event",
+            "table",
+            "topic",
+            table.topic(),
+            "complete",
+            table.complete(),
+            "values",
+            table.values()));
   }
 
   private static void handle(Message message) throws IOException {

@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +47,11 @@ final class LibraryScenariosIT {
   private static final int TOPICS = 3;
   private static final int KILLS = 3;
   private static final int FOLLOWERS = 100;
-  private static final String SETTINGS = "transaction-distribution: {max-transaction-size: 1MiB}\n";
+  private static final String SETTINGS =
+      """
+      transaction-distribution: {max-transaction-size: 1MiB}
+      topics: {values: ['tables.*']}
+      """;
 
   /** There is no third node, so every batch stays open for the whole wait. */
   private static final Map<String, ?> LONG_WAIT = Map.of("wait", Map.of("copies", 3, "seconds", 2));
@@ -256,6 +262,52 @@ final class LibraryScenariosIT {
             .isEqualTo(countsExcess ? 1 : 0);
       });
     }
+  }
+
+  @Test
+  void expiredMessagesOfAnyLibraryAreRejectedAndReachNoHandler() throws Exception {
+    long now = System.currentTimeMillis();
+    forAll(driver -> {
+      driver.connect(shop);
+      driver.publish(
+          List.of(
+              new Outgoing(0, "commands", "old".getBytes(UTF_8), null, null, now - 1),
+              new Outgoing(1, "commands", "new".getBytes(UTF_8), null, null, now + 86_400_000)),
+          Map.of());
+      driver.awaitOutcomes(2);
+    });
+    connectToTheHub();
+
+    forAll(driver -> driver.subscribe("commands", "commands", Map.of()));
+
+    forAll(driver -> {
+      assertThat(awaitTexts(driver, drivers.size())).as("%s", driver).containsOnly("new");
+      JsonNode page = api.get(hub, "/subscribers/" + driver.own("commands") + "/rejections");
+      assertThat(
+              page.required("rejections").valueStream().map(it -> it.required("reason").asString()))
+          .as("%s", driver)
+          .hasSize(drivers.size())
+          .containsOnly("expired");
+    });
+  }
+
+  @Test
+  void watchesWaitForTheTablesOfAllLibrariesAndContinueAfterAKill() throws Exception {
+    byte[] text = "2,50 \u20ac".getBytes(UTF_8);
+    byte[] binary = {(byte) 0xff, 0};
+    Map<String, byte[]> first = Map.of("__proto__", binary, "tea", text, "milk", text);
+    Map<String, byte @Nullable []> changes = new HashMap<>(Map.of("tea", new byte[0]));
+    changes.put("milk", null);
+    forAll(reader -> forAll(writer -> reader.watch("tables." + writer, "hub")));
+
+    forAll(writer -> writer.replace("tables." + writer, first));
+    forAll(reader -> forAll(writer -> reader.awaitTable("tables." + writer, first)));
+    killHub();
+    hub = startHub();
+    forAll(writer -> writer.update("tables." + writer, changes));
+
+    Map<String, byte[]> second = Map.of("__proto__", binary, "tea", new byte[0]);
+    forAll(reader -> forAll(writer -> reader.awaitTable("tables." + writer, second)));
   }
 
   /** It comes last, because every later reader of the shop would get the gap. */
