@@ -46,6 +46,7 @@ export type {
   TopicTopicRow as Topic,
   Trace,
   TraceStep as Step,
+  ValueTableRow as ValueTable,
   WaitWaitRow as Wait,
 } from 'generated-api';
 

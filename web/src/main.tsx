@@ -14,6 +14,7 @@ import { TopicPage } from './pages/topic';
 import { TopicsPage } from './pages/topics';
 import { TopologyPage } from './pages/topology';
 import { TransactionsPage } from './pages/transactions';
+import { ValuesPage } from './pages/values';
 import { listen, route } from './router';
 import { key, useLink } from './session';
 import './style.css';
@@ -34,6 +35,8 @@ function Page() {
       return <QueuePage />;
     case 'topics':
       return of ? <TopicPage name={of} /> : <TopicsPage />;
+    case 'values':
+      return <ValuesPage />;
     case 'subscribers':
       return <SubscribersPage />;
     case 'storage':

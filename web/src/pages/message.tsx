@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
-import { bytes, count, exact, plural, shortId, when } from '../format';
+import { bytes, count, exact, plural, shortId, until, when } from '../format';
 import { nodeTime, now } from '../live';
 import { nameOf, PeerName, WithDisplayName } from '../names';
 import { type Format, oneLine, type Preview, previewOf, visible } from '../payload';
@@ -33,7 +33,18 @@ function Signer({ origin }: { origin: Origin }) {
   );
 }
 
-function Marks({ message: { order, missing = [], gap, beganEarlier, keyStatus } }: { message: Preview }) {
+/** The node judges a message when it sends it, so the page goes on comparing the deadline with the time. */
+function Deadline({ at, expired }: { at: number; expired: boolean | undefined }) {
+  return expired || at <= nodeTime.value ? (
+    <span class="deadline" title={`Consumers no longer act on it. Its deadline was ${exact(at)}.`}>
+      <Chip tone="idle">Expired</Chip>
+    </span>
+  ) : (
+    <span class="deadline tag" title={exact(at)}>expires {until(at, nodeTime.value)}</span>
+  );
+}
+
+function Marks({ message: { order, missing = [], gap, beganEarlier, keyStatus, expiresAt, expired } }: { message: Preview }) {
   const lacking = missing.reduce((sum, { first, last }) => sum + last - first + 1, 0);
   return (
     <>
@@ -52,6 +63,7 @@ function Marks({ message: { order, missing = [], gap, beganEarlier, keyStatus } 
           <Chip tone="bad">{plural(lacking, 'message')} missing before it</Chip>
         </span>
       )}
+      {expiresAt !== undefined && <Deadline at={expiresAt} expired={expired} />}
       {beganEarlier && <span class="tag" title="Its origin published in this topic before this node's history begins.">began earlier</span>}
       {gap && <Chip tone="warn">After a gap: {gap.cause}</Chip>}
     </>
@@ -87,6 +99,7 @@ function Details({ message, format }: { message: Preview; format: Format }) {
         {message.application && <bdi title="The token that published it, as the origin states it">{visible(message.application)}</bdi>}
         <span title={exact(message.publishedAt)}>published {when(message.publishedAt, nodeTime.peek())} by the origin's clock</span>
         <Received at={message.receivedAt} />
+        {message.expiresAt !== undefined && <span title={exact(message.expiresAt)}>deadline {when(message.expiresAt, nodeTime.peek())}</span>}
         <span>no. {count(message.number)}</span>
         <span>{bytes(message.size)}</span>
         <a href={`/admin/transactions/${message.envelope}`}>Trace its envelope</a>

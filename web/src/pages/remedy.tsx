@@ -40,6 +40,7 @@ const PAGES: Record<string, { path: string; title: string }> = {
   disk: { path: 'storage', title: 'storage' },
   storage: { path: 'storage', title: 'storage' },
   topics: { path: 'topics', title: 'topics' },
+  values: { path: 'values', title: 'the tables' },
   limits: { path: 'events', title: 'events' },
 };
 

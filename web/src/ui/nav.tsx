@@ -20,6 +20,7 @@ export const PAGES: Page[] = [
   { id: 'events', title: 'Events', key: 'e', primary: true },
   { id: 'topology', title: 'Topology', key: 't' },
   { id: 'topics', title: 'Topics', key: 'o', startsGroup: true },
+  { id: 'values', title: 'Values', key: 'v' },
   { id: 'subscribers', title: 'Subscribers', key: 'u' },
   { id: 'storage', title: 'Storage', key: 's', startsGroup: true },
   { id: 'config', title: 'This node', key: 'c' },
