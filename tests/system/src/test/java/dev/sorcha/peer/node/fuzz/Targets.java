@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.peerport.limits.HttpFrames;
 import dev.sorcha.peer.node.peerport.rest.HttpAnswers;
 import dev.sorcha.peer.node.peerport.rest.HttpRequests;
 import dev.sorcha.peer.node.tls.CertificateChains;
+import dev.sorcha.peer.node.values.TablePayloads;
 import dev.sorcha.peer.support.FuzzTarget;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -52,6 +53,7 @@ public final class Targets {
     ALL.put("invitations", Invitations::new);
     ALL.put("envelopes", Envelopes::new);
     ALL.put("exchange-files", ExchangeFiles::new);
+    ALL.put("table-payloads", TablePayloads::new);
   }
 
   /** Made when the fuzzer needs them, because JUnit needs only the names. */
