@@ -48,6 +48,10 @@ public final class DemoNetwork implements AutoCloseable {
   private static final int MAX_WATCHED = 50;
 
   private static final String SUBSCRIBER = "ledger";
+
+  /** The topic in which a user can try tables of values. */
+  static final String VALUES_TOPIC = "prices";
+
   private static final String LOOPBACK = "127.0.0.1";
   private static final List<String> TREES =
       List.of(
@@ -184,6 +188,10 @@ public final class DemoNetwork implements AutoCloseable {
               // A kept folder must stay an archive node, whatever the size of the next demo.
               if (index == 1 && (watched || keep)) {
                 changes.retention = changes.retention.withArchive(true);
+              }
+              // Commands can reach only these two.
+              if (faults.isPresent() && (index == 0 || index == second)) {
+                changes.topics = changes.topics.withValues(List.of(VALUES_TOPIC));
               }
               // This includes the first node, so commands show the effect.
               if (index % 3 == 0) {

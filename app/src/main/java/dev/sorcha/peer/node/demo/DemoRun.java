@@ -136,13 +136,33 @@ final class DemoRun {
             + network.directory()
             + (settings.keep().isEmpty() ? "   (removed at the end)" : ""));
     if (interactive) {
-      String folder = " --data-dir " + CommandHints.word(network.directory().resolve(first.name()));
+      String folder = folderOption(network, first);
       screen.say("Try these in another terminal:");
       screen.say("  ./sorcha-peer publish greetings hello" + folder);
       screen.say("  ./sorcha-peer subscribe greetings --last 1 --count 1" + folder);
       screen.say("  ./sorcha-peer members" + folder);
+      suggestValues(network);
     }
     screen.say("");
+  }
+
+  /** One node writes a table, and another one reads it. */
+  private void suggestValues(DemoNetwork network) {
+    PeerNode owner = network.nodes().getFirst();
+    boolean isNamed = DemoMembership.isMember(network.directory().resolve(owner.name()));
+    screen.say(
+        "  echo tea,270 | ./sorcha-peer values replace %s -%s"
+            .formatted(DemoNetwork.VALUES_TOPIC, folderOption(network, owner)));
+    screen.say(
+        "  ./sorcha-peer values watch %s --origin %s%s"
+            .formatted(
+                DemoNetwork.VALUES_TOPIC,
+                isNamed ? owner.name() : owner.id().hex(),
+                folderOption(network, network.withDashboard().getLast())));
+  }
+
+  private static String folderOption(DemoNetwork network, PeerNode node) {
+    return " --data-dir " + CommandHints.word(network.directory().resolve(node.name()));
   }
 
   private void watch(

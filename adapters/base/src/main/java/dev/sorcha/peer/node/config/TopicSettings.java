@@ -35,4 +35,9 @@ public record TopicSettings(
   public TopicSettings(Duration maxWait, Duration retryWindow) {
     this(maxWait, retryWindow, List.of());
   }
+
+  /** The same settings, with the tables of values of these topics. */
+  public TopicSettings withValues(List<String> patterns) {
+    return new TopicSettings(maxWait, retryWindow, priority, patterns, valuesRepeat);
+  }
 }
