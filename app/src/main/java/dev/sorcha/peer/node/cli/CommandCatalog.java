@@ -85,7 +85,6 @@ final class CommandCatalog {
               List.of(
                   new Entry("publish", PublishCommand.class),
                   new Entry("subscribe", SubscribeCommand.class),
-                  new Entry("values", ValuesCommand.class),
                   new Entry("network", NetworkCommand.class))));
 
   private static final List<Group> FURTHER =
@@ -98,6 +97,7 @@ final class CommandCatalog {
                   new Entry("tx", TxCommand.class),
                   new Entry("trace", TraceCommand.class),
                   new Entry("hash", HashCommand.class))),
+          new Group("Use tables of values", List.of(new Entry("values", ValuesCommand.class))),
           new Group(
               "Inspect topics, subscribers and members",
               List.of(

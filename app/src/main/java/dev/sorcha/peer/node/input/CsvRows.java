@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.input;
 
-import dev.sorcha.peer.node.input.TableFile.Refused;
+import dev.sorcha.peer.node.input.TableInput.Refused;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.input;
 
 import dev.sorcha.peer.node.input.CsvRows.Row;
-import dev.sorcha.peer.node.input.TableFile.FirstRow;
-import dev.sorcha.peer.node.input.TableFile.Refused;
+import dev.sorcha.peer.node.input.TableInput.FirstRow;
+import dev.sorcha.peer.node.input.TableInput.Refused;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.input;
 
 import dev.sorcha.peer.core.model.PrintableText;
-import dev.sorcha.peer.node.input.TableFile.Refused;
+import dev.sorcha.peer.node.input.TableInput.Refused;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -24,15 +24,15 @@ final class JsonTable {
 
   private JsonTable() {}
 
-  static TableFile parse(String text) throws Refused {
+  static TableInput parse(String text) throws Refused {
     boolean isListing = isListing(text);
     try (JsonParser in = TOKENS.createParser(ObjectReadContext.empty(), text)) {
       try {
         in.nextToken();
-        TableFile table =
+        TableInput table =
             isListing
                 ? listing(in)
-                : new TableFile(values(in), OptionalLong.empty(), Optional.empty());
+                : new TableInput(values(in), OptionalLong.empty(), Optional.empty());
         if (in.nextToken() != null) {
           throw new Refused(line(in), "more follows the JSON object (expected: one object)");
         }
@@ -66,7 +66,7 @@ final class JsonTable {
     }
   }
 
-  private static TableFile listing(JsonParser in) throws Refused {
+  private static TableInput listing(JsonParser in) throws Refused {
     Map<String, byte[]> values = Map.of();
     OptionalLong version = OptionalLong.empty();
     OptionalLong keys = OptionalLong.empty();
@@ -83,9 +83,9 @@ final class JsonTable {
       }
     }
     if (!isComplete) {
-      return new TableFile(values, version, Optional.of("it lists an incomplete table"));
+      return new TableInput(values, version, Optional.of("it lists an incomplete table"));
     }
-    return new TableFile(
+    return new TableInput(
         values,
         version,
         values.size() < keys.orElse(0)

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.input;
 
 import dev.sorcha.peer.core.model.PrintableText;
-import dev.sorcha.peer.node.input.TableFile.Refused;
+import dev.sorcha.peer.node.input.TableInput.Refused;
 import dev.sorcha.peer.node.values.Entry;
 import dev.sorcha.peer.node.values.ValueRule;
 import java.util.HashMap;

@@ -710,7 +710,7 @@ public enum FindingCode {
       "After a restore, a new key or a lost values.db, this node's table may be out of date. The"
           + " node refuses changes and sends no repeats, so new sites may get nothing. Readers keep"
           + " their values.",
-      "check the values, then run 'sorcha-peer values replace'",
+      "check the values, then run 'sorcha-peer values replace TOPIC FILE'",
       List.of()),
   VALUES_FAILING(
       "values.failing",

@@ -15,6 +15,7 @@ import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.topics.MessageText;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -61,17 +62,25 @@ record TableListing(Document<ValueJson.TableList> document) {
         }
       }
     }
+  }
+
+  /** Returns what the user should do, if anything. */
+  Optional<String> advice() {
+    ValueJson.TableList list = document.value();
     if (list.patterns().isEmpty()) {
-      console.say(
-          "the node keeps no tables: name their topics in the setting Topics.Values, or start it"
-              + " with --values TOPIC");
-    } else if (list.tables().isEmpty()) {
-      console.say(
-          "the node has no table in %s yet; 'values replace TOPIC FILE' publishes one"
-              .formatted(Cells.text(String.join(", ", list.patterns()))));
-    } else if (list.tables().stream().anyMatch(row -> row.role().equals("paused"))) {
-      console.say("a paused table is not published; 'health' shows how to resume it");
+      return Optional.of(
+          "the node keeps no tables that you may read: name their topics in the setting"
+              + " Topics.Values, or start it with --values TOPIC");
     }
+    if (list.tables().isEmpty()) {
+      return Optional.of(
+          "the node has no table in %s yet; 'sorcha-peer values replace TOPIC FILE' publishes one"
+              .formatted(Cells.text(String.join(", ", list.patterns()))));
+    }
+    return list.tables().stream().anyMatch(row -> row.role().equals("paused"))
+        ? Optional.of(
+            "a paused table is not published; 'sorcha-peer health' shows how to resume it")
+        : Optional.empty();
   }
 
   private static JsonNode csvRow(ValueJson.TableRow row) {

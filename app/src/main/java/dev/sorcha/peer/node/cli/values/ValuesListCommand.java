@@ -51,8 +51,9 @@ final class ValuesListCommand extends NodeCommand {
     if (topic != null) {
       print(new ValueClient(client()).table(topic, options.origin(), null));
     } else if (options.origin() == null) {
-      TableListing.fetch(new ValueClient(client()))
-          .print(output.format(), console(), client().now());
+      TableListing tables = TableListing.fetch(new ValueClient(client()));
+      tables.print(output.format(), console(), client().now());
+      tables.advice().map(hints()::in).ifPresent(console()::say);
     } else {
       throw new UsageException("--origin: it needs a TOPIC");
     }

@@ -8,7 +8,7 @@ import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.InputFiles;
 import dev.sorcha.peer.node.cli.terminal.StandardStreams;
-import dev.sorcha.peer.node.input.TableFile;
+import dev.sorcha.peer.node.input.TableInput;
 import java.io.IOException;
 import java.io.InputStream;
 import picocli.CommandLine.Command;
@@ -63,7 +63,7 @@ final class ValuesReplaceCommand extends NodeCommand {
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
-    TableFile table = read();
+    TableInput table = read();
     if (table.defect().isPresent() && !allowsIncomplete) {
       throw refusal(
           table.defect().get()
@@ -79,25 +79,25 @@ final class ValuesReplaceCommand extends NodeCommand {
     return ExitCode.OK;
   }
 
-  private TableFile read() throws CommandFailed {
-    TableFile.FirstRow firstRow = firstRow();
+  private TableInput read() throws CommandFailed {
+    TableInput.FirstRow firstRow = firstRow();
     try (InputStream in = InputFiles.open(console(), file)) {
-      return TableFile.read(in, file, firstRow);
+      return TableInput.read(in, file, firstRow);
     } catch (IOException broken) {
       throw InputFiles.unreadable(file, broken);
-    } catch (TableFile.Refused refused) {
+    } catch (TableInput.Refused refused) {
       throw refusal(String.valueOf(refused.getMessage()));
     }
   }
 
-  private TableFile.FirstRow firstRow() {
+  private TableInput.FirstRow firstRow() {
     if (hasHeader && hasNoHeader) {
       throw new UsageException("--header, --no-header: both given (expected: at most one)");
     }
     if (hasHeader) {
-      return TableFile.FirstRow.HEADER;
+      return TableInput.FirstRow.HEADER;
     }
-    return hasNoHeader ? TableFile.FirstRow.VALUES : TableFile.FirstRow.UNSTATED;
+    return hasNoHeader ? TableInput.FirstRow.VALUES : TableInput.FirstRow.UNSTATED;
   }
 
   private CommandFailed refusal(String reason) {

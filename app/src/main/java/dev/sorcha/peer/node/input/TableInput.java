@@ -19,7 +19,8 @@ import java.util.OptionalLong;
  * @param version present if the file is the listing of a node's table
  * @param defect why such a listing is not the whole table
  */
-public record TableFile(Map<String, byte[]> values, OptionalLong version, Optional<String> defect) {
+public record TableInput(
+    Map<String, byte[]> values, OptionalLong version, Optional<String> defect) {
 
   /** Enough for the largest table in UTF-16, or with indentation. */
   public static final int MAX_BYTES = 32 << 20;
@@ -51,7 +52,7 @@ public record TableFile(Map<String, byte[]> values, OptionalLong version, Option
    *
    * @param name its extension decides between JSON and CSV, and otherwise its first character does
    */
-  public static TableFile read(InputStream in, String name, FirstRow firstRow)
+  public static TableInput read(InputStream in, String name, FirstRow firstRow)
       throws IOException, Refused {
     byte[] bytes = in.readNBytes(MAX_BYTES + 1);
     if (bytes.length > MAX_BYTES) {
@@ -64,7 +65,7 @@ public record TableFile(Map<String, byte[]> values, OptionalLong version, Option
     }
     return isJson(name, text)
         ? JsonTable.parse(text)
-        : new TableFile(CsvTable.parse(text, firstRow), OptionalLong.empty(), Optional.empty());
+        : new TableInput(CsvTable.parse(text, firstRow), OptionalLong.empty(), Optional.empty());
   }
 
   private static boolean isJson(String name, String text) {
