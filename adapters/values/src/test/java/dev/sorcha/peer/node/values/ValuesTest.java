@@ -1,0 +1,263 @@
+package dev.sorcha.peer.node.values;
+
+import static dev.sorcha.peer.node.values.Samples.entries;
+import static dev.sorcha.peer.node.values.ValuesNode.OFFICE;
+import static dev.sorcha.peer.node.values.ValuesNode.SELF;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.node.topics.envelope.MessageMarks;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ValuesTest {
+
+  private static final String TOPIC = "prices";
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final ValuesNode node;
+
+  ValuesTest(@TempDir Path folder) throws StoreException {
+    node = new ValuesNode(folder);
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private Write.Result replace(String json) {
+    return node.write(new Write(TOPIC, true, entries(json), 0, false, "till")).resultNow();
+  }
+
+  private CompletableFuture<Write.Result> change(String json) {
+    return node.write(new Write(TOPIC, false, entries(json), 0, false, "till"));
+  }
+
+  @Test
+  void onlyAnOwnerChangesATableAndOnlyWhatDiffersIsPublished() throws Exception {
+    assertThat(change("{'a':'1'}")).isCompletedWithValue(new Write.NotOwner(false));
+    replace("{'a':'1','b':'','c':'3'}");
+    long version = node.wallMillis + 1;
+
+    assertThat(change("{'a':'2','c':null,'d':'4'}"))
+        .isCompletedWithValue(new Write.Done(version, new Write.Counts(1, 1, 1, 3), true));
+    assertThat(change("{'a':'2','c':null}"))
+        .isCompletedWithValue(new Write.Done(version, new Write.Counts(0, 0, 0, 3), false));
+    assertThat(node.write(new Write(TOPIC, true, List.of(), 0, true, "")))
+        .isCompletedWithValue(new Write.Done(version, new Write.Counts(0, 0, 3, 0), false));
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'2','b':'','d':'4'}");
+    assertThat(node.published)
+        .containsExactly(
+            new MessageMarks(0, version - 1, 0), new MessageMarks(0, version, version - 1));
+  }
+
+  @Test
+  void aWriteWithAnUnknownOutcomeIsPublishedOnceAndBeforeLaterOnes() throws Exception {
+    replace("{}");
+    node.refusal = Optional.of(Report.Refusal.STORAGE_ERROR);
+    assertThat(change("{'a':'1'}").resultNow()).isInstanceOf(Write.Unpublished.class);
+    CompletableFuture<Write.Result> behind = change("{'b':'lost'}");
+    node.pass(SECOND);
+    assertThat(behind.resultNow()).isInstanceOf(Write.Unpublished.class);
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{}");
+
+    node.refusal = Optional.empty();
+    CompletableFuture<Write.Result> later = change("{'c':'3'}");
+    node.pass(SECOND);
+
+    assertThat(later.resultNow()).isInstanceOf(Write.Done.class);
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'1','c':'3'}");
+    assertThat(node.published).hasSize(3);
+    assertThat(node.published.get(2).tableBase()).isEqualTo(node.published.get(1).tableVersion());
+  }
+
+  @Test
+  void aWriteThatIsCertainlyRefusedIsNeverPublished() throws Exception {
+    replace("{}");
+    node.refusal = Optional.of(Report.Refusal.DISK_LOW);
+    assertThat(change("{'a':'1'}").resultNow()).isInstanceOf(Write.Unpublished.class);
+
+    node.refusal = Optional.empty();
+    node.pass(SECOND);
+
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{}");
+    assertThat(node.published).hasSize(1);
+  }
+
+  @Test
+  void aWriteAfterTheStopIsAnsweredAtOnce() {
+    node.stop();
+
+    assertThat(replace("{}")).isInstanceOf(Write.Unpublished.class);
+  }
+
+  @Test
+  void aRepeatWaitsForALinkAndKeepsItsVersion() {
+    replace("{'a':'1'}");
+    node.isLinked = false;
+    node.pass(ValuesNode.REPEAT);
+    node.isLinked = true;
+    node.refusal = Optional.of(Report.Refusal.QUEUE_FULL);
+    assertThat(node.published).hasSize(1);
+    node.pass(Duration.ofMinutes(1));
+    assertThat(node.values.facts().unrepeated()).containsOnlyKeys(TOPIC);
+
+    node.refusal = Optional.empty();
+    node.pass(Duration.ofMinutes(1));
+    node.pass(Duration.ofMinutes(1));
+
+    assertThat(node.published).hasSize(2).containsOnly(node.published.getFirst());
+    assertThat(node.values.facts()).isEqualTo(Values.Facts.NONE);
+  }
+
+  @Test
+  void aTableAboveWhatOneMessageHoldsIsRefusedEvenIfTheChangeIsSmall() {
+    String large = "x".repeat(60_000);
+    replace("{'a':'" + large + "'}");
+
+    assertThat(change("{'b':'" + large + "'}").resultNow()).isInstanceOf(Write.TooLarge.class);
+    assertThat(node.published).hasSize(1);
+  }
+
+  @Test
+  void aReaderWithoutRoomIsIncompleteUntilASnapshotFits() throws Exception {
+    node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
+    node.stop();
+    try (Connection on = Database.small(node.file, ValueRows.SCHEMA).openWriter()) {
+      Table full = Table.unknown(new TableId("full", OFFICE.id()));
+      long bytes = ValueRule.MAX_ORIGIN_BYTES - 2 * ValueRule.TABLE_OVERHEAD_BYTES - 10;
+      new ValueRows(on).save(full.with(new Table.Totals(0, bytes, 0)));
+    }
+    node.restart("*");
+
+    node.receive(OFFICE, TOPIC, 2, 1, "{'b':'2'}");
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'a':'1'} incomplete");
+    assertThat(node.values.facts().oversized()).containsOnlyKeys(new TableId(TOPIC, OFFICE.id()));
+
+    node.receive(OFFICE, TOPIC, 3, 0, "{'b':'2'}");
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'b':'2'}");
+    assertThat(node.values.facts().oversized()).isEmpty();
+  }
+
+  @Test
+  void aMalformedMessageLeavesNoTrace() throws Exception {
+    node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
+    node.receive(OFFICE, TOPIC, 3, 0, "{'a':'2','b':'2','c':2}");
+    node.receive(OFFICE, TOPIC, 2, 1, "{'b':'1'}");
+
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'a':'1','b':'1'}");
+  }
+
+  @Test
+  void aWriteSucceedsAfterAnotherKeyOfTheSameRankAndIsRefusedAfterANewerOne() throws Exception {
+    EnvelopeSigner other = ValuesNode.signer("other");
+    node.admit(other, SELF, 0);
+    node.receive(other, TOPIC, 2 * node.wallMillis, 0, "{'a':'other'}");
+    assertThat(node.values.facts().paused()).containsExactly(TOPIC);
+
+    replace("{'a':'own'}");
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'own'}");
+    assertThat(node.values.facts().paused()).isEmpty();
+
+    EnvelopeSigner newer = ValuesNode.signer("newer");
+    node.admit(newer, SELF, 1);
+    node.receive(newer, TOPIC, 1, 0, "{'a':'newer'}");
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'newer'}");
+    assertThat(replace("{}")).isInstanceOf(Write.Unpublished.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE entries SET value = x'32'",
+        "DELETE FROM entries",
+        "UPDATE tables SET version = version + (1 << 50)",
+        "UPDATE progress SET history = 1 << 60",
+        "ALTER TABLE tables RENAME COLUMN topic TO topiq"
+      })
+  void aDamagedFileIsRebuiltAndEndsTheOwnership(String damage) throws Exception {
+    replace("{'a':'1'}");
+    node.stop();
+    try (Connection on = Database.small(node.file, ValueRows.SCHEMA).openWriter()) {
+      Sql.execute(on, damage);
+    }
+    node.restart("*");
+
+    // A repeat reads every row.
+    node.pass(ValuesNode.REPEAT);
+    node.pass(SECOND);
+
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'1'}");
+    assertThat(node.published).hasSize(1);
+    assertThat(change("{'a':'2'}")).isCompletedWithValue(new Write.NotOwner(true));
+    assertThat(node.values.facts().problem()).isEmpty();
+  }
+
+  @Test
+  void aFileThatIsNoDatabaseIsRebuilt() throws Exception {
+    node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
+    node.stop();
+    Files.writeString(node.file, "x".repeat(8_192));
+    node.restart("*");
+    assertThatThrownBy(() -> node.shown(OFFICE, TOPIC)).hasMessageContaining("being rebuilt");
+
+    node.pass(SECOND);
+
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'a':'1'}");
+  }
+
+  @Test
+  void aFailedReadSkipsNoMessageAndWritesAreAnsweredMeanwhile() throws Exception {
+    node.failsReads = true;
+    node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
+    assertThat(node.values.facts().problem()).contains("the disk fails");
+    assertThat(replace("{}")).isInstanceOf(Write.Unpublished.class);
+
+    node.failsReads = false;
+    node.pass(SECOND);
+
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'a':'1'}");
+    assertThat(node.values.facts().problem()).isEmpty();
+  }
+
+  @Test
+  void newPatternsReadStoredMessagesAndNeverDestroyAnOwnTable() throws Exception {
+    replace("{'a':'own'}");
+    node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
+    node.restart("stock");
+    node.receive(OFFICE, "rates", 1, 0, "{'b':'2'}");
+    assertThat(node.values.tables("", "", _ -> true, 10)).isEmpty();
+    assertThatThrownBy(() -> replace("{}")).isInstanceOf(IllegalArgumentException.class);
+
+    node.restart("prices,rates");
+
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'a':'1'}");
+    assertThat(node.shown(OFFICE, "rates")).isEqualTo("{'b':'2'}");
+    assertThat(change("{'a':null}").resultNow()).isInstanceOf(Write.Done.class);
+  }
+
+  @Test
+  void aStartDoesNotOpenPlainMessagesAgain() {
+    node.receive(OFFICE, TOPIC, 0, 0, "plain");
+
+    node.restart("*");
+
+    assertThat(node.openedEnvelopes).isEqualTo(1);
+  }
+}
