@@ -25,7 +25,9 @@ final class ValueRuleTest {
 
   /** A message with its entries, and the origin's values after it. */
   private record Sent(
-      TableMessage message, Map<Integer, Optional<Integer>> entries, Map<Integer, Integer> values) {}
+      TableMessage message,
+      Map<Integer, Optional<Integer>> entries,
+      Map<Integer, Integer> values) {}
 
   private static PeerId key(int generation) {
     return new PeerId(Integer.toString(generation).repeat(64));
@@ -53,7 +55,12 @@ final class ValueRuleTest {
       int at = 0;
       // The last step delivers the final repeat.
       for (int step = 60; step >= 0; step--) {
-        at = step == 0 ? history.size() - 1 : random.nextInt(4) == 0 ? random.nextInt(history.size()) : (at + 1) % history.size();
+        at =
+            step == 0
+                ? history.size() - 1
+                : random.nextInt(4) == 0
+                    ? random.nextInt(history.size())
+                    : (at + 1) % history.size();
         newest = Math.max(newest, at);
         Sent sent = history.get(at);
         ValueRule.Effect effect = ValueRule.effectOf(table, sent.message());
@@ -107,7 +114,13 @@ final class ValueRuleTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"9, 0, true", "9, 9, false", "9, -1, false", "-1, 0, false", "9007199254740992, 0, false"})
+  @CsvSource({
+    "9, 0, true",
+    "9, 9, false",
+    "9, -1, false",
+    "-1, 0, false",
+    "9007199254740992, 0, false"
+  })
   void aRetiredKeyOrImpossibleMarksHaveNoEffect(long version, long base, boolean isRetired) {
     assertThat(ValueRule.effectOf(Table.unknown(ID), message(0, version, base, isRetired)))
         .isEqualTo(ValueRule.Effect.NONE);
@@ -136,7 +149,8 @@ final class ValueRuleTest {
     int keys = ValueRule.MAX_KEYS;
     assertThat(ValueRule.tableExcess(new Table.Totals(keys, bytes, 0), Long.MAX_VALUE)).isEmpty();
     assertThat(ValueRule.tableExcess(new Table.Totals(keys + 1, 0, 0), Long.MAX_VALUE)).isPresent();
-    assertThat(ValueRule.tableExcess(new Table.Totals(1, bytes + 1, 0), Long.MAX_VALUE)).isPresent();
+    assertThat(ValueRule.tableExcess(new Table.Totals(1, bytes + 1, 0), Long.MAX_VALUE))
+        .isPresent();
     for (var usage :
         List.of(
             new ValueRule.Usage(ValueRule.MAX_ORIGIN_BYTES - 1, 0),

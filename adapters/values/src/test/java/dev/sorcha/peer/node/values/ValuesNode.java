@@ -180,7 +180,8 @@ final class ValuesNode implements AutoCloseable, Neighbours {
   void receive(EnvelopeSigner from, String topic, long version, long base, String json) {
     long number = numbers.merge(from.id().hex() + topic, 1L, Long::sum);
     long epoch = from.id().hashCode() & 0xffffffffL;
-    var header = new EnvelopeHeader(topic, epoch, number, 0, 0, wallMillis, number == 1 ? 0 : wallMillis);
+    var header =
+        new EnvelopeHeader(topic, epoch, number, 0, 0, wallMillis, number == 1 ? 0 : wallMillis);
     var content =
         new MessageContent(
             ByteString.copyFromUtf8(json.replace('\'', '"')),

@@ -93,6 +93,7 @@ final class Damage {
     String unflushed = node.running().isEmpty() ? node.disk.unflushed() : "";
     List<Path> files = List.copyOf(before.keySet());
     change.accept(files);
+    world.tables.check.onLogDamaged(node);
     String newest = before.getOrDefault(files.getLast(), "");
     int same = Arrays.mismatch(newest.toCharArray(), Folders.read(files.getLast()).toCharArray());
     world.ledger.lostTail(
@@ -148,6 +149,7 @@ final class Damage {
     if (file.endsWith("sequence.mark")) {
       node.history.markDamagedAt = world.simulation.nanos();
     }
+    world.tables.check.onDatabaseDamaged(node, file.endsWith(Tables.FILE));
     node.history.rollbacks++;
     node.history.isDatabaseDamaged = true;
   }

@@ -373,6 +373,7 @@ final class Faults {
     node.disk.flushAll();
     node.missesUntil = world.simulation.nanos();
     world.ledger.restored(node, saved.entries());
+    world.tables.check.onReturnedToBackup(node, true);
   }
 
   private void rollBack(Node node, Saved saved) {
@@ -383,6 +384,7 @@ final class Faults {
     node.missesUntil = world.simulation.nanos();
     node.history.truncateAfter(saved.lastSequence());
     world.ledger.restored(node, saved.entries());
+    world.tables.onRolledBack(node);
     world.applications.stream()
         .filter(it -> it.node == node)
         .forEach(it -> it.rollBack(saved.nanos()));

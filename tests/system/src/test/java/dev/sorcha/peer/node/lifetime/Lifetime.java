@@ -92,6 +92,9 @@ final class Lifetime {
             bug,
             Optional.of(topicBug));
     world.priorities.draw(seed);
+    if (Tables.areDrawnBy(seed)) {
+      world.tables.turnOn(seed, Tables.Bug.NONE);
+    }
     world.middlebox = Optional.of(new Middlebox(world, seed));
     return world;
   }
@@ -225,6 +228,7 @@ final class Lifetime {
         workload.submit(world.random.nextInt(1, 6 * world.scenario.ids() / TICKS_PER_ROUND + 2));
       }
       world.messaging.tick();
+      world.tables.tick();
       memberChanges.ifPresent(MemberChanges::tick);
       badDays.ifPresent(BadDays::tick);
       rightsChanges.ifPresent(RightsChanges::tick);
@@ -259,6 +263,7 @@ final class Lifetime {
       faults.recover();
       days.tick();
       world.messaging.tick();
+      world.tables.tick();
       world.simulation.run(TICK);
       applications.forEach(Application::readSometimes);
     }
@@ -291,6 +296,7 @@ final class Lifetime {
     for (int i = 0; i < MAX_LINE_WAITS && world.network.wasBusyWithin(CALM.dividedBy(2)); i++) {
       world.simulation.run(CALM.dividedBy(2));
     }
+    world.tables.audit();
     awaitOutboxes();
     awaitHolesAtHubs();
     // The notice of a gap travels with the next delivery.

@@ -142,6 +142,10 @@ final class Messaging {
   private final SequencedMap<TxId, SignedEnvelope> envelopes = new LinkedHashMap<>();
   private final Map<Node, IndexRecord> indexes = new HashMap<>();
   private final Map<TxId, Tracked> forgeries = new LinkedHashMap<>();
+
+  /** The snapshots and changes of {@link Tables} by their idempotency keys. */
+  private final Map<String, Sent> tableMessages = new HashMap<>();
+
   private final List<TopicApplication> readers = new ArrayList<>();
 
   Messaging(World world, Bug bug) {
@@ -300,7 +304,9 @@ final class Messaging {
       return CompletableFuture.completedFuture(new Report.Accepted(envelope.id(), 1, false));
     }
     Tracked tracked =
-        envelopes.computeIfAbsent(envelope.id(), _ -> track(envelope, parsed)).tracked;
+        envelopes.computeIfAbsent(
+                envelope.id(), _ -> track(run.node, envelope, parsed, signer.id()))
+            .tracked;
     world.ledger.submitted(run.node, tracked);
     return run.submitter
         .submitEnvelope(envelope, "", isUrgent, hasPriority)
@@ -320,21 +326,33 @@ final class Messaging {
     }
   }
 
-  private SignedEnvelope track(Transaction envelope, Envelope parsed) {
+  private SignedEnvelope track(Node origin, Transaction envelope, Envelope parsed, PeerId key) {
+    List<MessageBatch> ofTables =
+        parsed.header().topic().equals(Tables.TOPIC) ? parsed.batches() : List.of();
+    for (MessageBatch batch : ofTables) {
+      if (!tableMessages.containsKey(batch.requestId())) {
+        all.add(
+            new Sent(all.size(), new Series(origin, Tables.TOPIC, origin.history.rollbacks), 0, 0));
+        tableMessages.put(batch.requestId(), all.getLast());
+      }
+    }
     Tracked tracked = world.ledger.track(envelope);
     tracked.topic = Optional.of(parsed.header().topic());
     List<Sent> messages =
         parsed.batches().stream()
-            .flatMap(it -> it.messages().stream())
-            .map(it -> sentOf(it).orElseThrow())
+            .flatMap(batch ->
+                batch.messages().stream().map(it -> sentOf(batch.requestId(), it).orElseThrow()))
             .toList();
     messages.forEach(it -> it.envelopes.add(envelope.id()));
-    return new SignedEnvelope(
-        tracked,
-        parsed.header(),
-        messages,
-        world.simulation.nanos(),
-        envelopes.reversed().values().stream());
+    var signed =
+        new SignedEnvelope(
+            tracked,
+            parsed.header(),
+            messages,
+            world.simulation.nanos(),
+            envelopes.reversed().values().stream());
+    ofTables.forEach(batch -> world.tables.check.onSigned(signed, key, batch));
+    return signed;
   }
 
   Optional<SignedEnvelope> envelopeOf(TxId id) {
@@ -350,11 +368,11 @@ final class Messaging {
     return signed().stream().filter(it -> it.precedes(envelope)).toList();
   }
 
-  Optional<Sent> sentOf(MessageContent content) {
+  Optional<Sent> sentOf(String requestId, MessageContent content) {
     String payload = content.payload().toStringUtf8().stripTrailing();
     return payload.matches("#\\d{6}")
         ? Optional.of(all.get(Integer.parseInt(payload.substring(1))))
-        : Optional.empty();
+        : Optional.ofNullable(tableMessages.get(requestId));
   }
 
   /**
@@ -442,7 +460,8 @@ final class Messaging {
   /** Submits an envelope again with another payload, which makes its signature wrong. */
   private void forge(NodeRun run) {
     byte[] bytes = world.pick(envelopes()).transaction.bytes().clone();
-    bytes[Folders.text(bytes).indexOf("#0")] = '!';
+    String text = Folders.text(bytes);
+    bytes[text.indexOf(text.contains(Tables.TOPIC) ? "values-" : "#0")] = '!';
     bytes[bytes.length - 1] ^= (byte) world.random.nextInt(256);
     Transaction forged = Transaction.owning(bytes);
     Tracked tracked = forgeries.computeIfAbsent(forged.id(), _ -> world.ledger.track(forged));

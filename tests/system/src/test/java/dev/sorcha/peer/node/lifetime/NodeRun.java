@@ -161,6 +161,7 @@ final class NodeRun implements SimulatedStore.Hardware {
       world.simulation.add(
           indexer, Duration.ofMillis(5), () -> world.messaging.afterIndexing(this));
       world.simulation.add(publisher, Duration.ofMillis(1));
+      world.tables.onStarting(this);
     } else {
       // Pruning would wait for the publisher and expiry for the indexer, which never start.
       store.publications().report(Long.MAX_VALUE, 0);
@@ -293,6 +294,7 @@ final class NodeRun implements SimulatedStore.Hardware {
 
   /** Stops in order, like SIGTERM. */
   void stop() {
+    world.tables.onStopping(this);
     topics.close();
     mailbox.put(new Input.Stopping());
     world.simulation.run(Duration.ofMillis(50));
@@ -376,11 +378,13 @@ final class NodeRun implements SimulatedStore.Hardware {
     world.simulation.remove(writer);
     world.simulation.remove(indexer);
     world.simulation.remove(publisher);
+    world.tables.onDied(this);
     world.network.died(this);
   }
 
   /** Frees the files of the dead process, and undoes what its store wrote after a kill. */
   void bury() {
+    world.tables.bury(this);
     closeStore();
     topics.close();
     // The indexer gives its last save up, and closes its file.

@@ -41,6 +41,16 @@ enum Promise {
 
   /** T4: a repeated request creates no second message. */
   RETRY_MAKES_NO_SECOND,
+  /** A complete table has the values that its origin had at that version. */
+  COMPLETE_TABLES_ARE_TRUE,
+  /** An origin keeps an acknowledged write, and stays the owner, unless a fault takes that away. */
+  WRITTEN_VALUES_STAY,
+  /** After a restore or a change of key, an origin publishes nothing until {@code replace}. */
+  ONLY_OWNERS_PUBLISH,
+  /** A table takes each indexed message within seconds, and never goes back. */
+  TABLES_FOLLOW_THEIR_MESSAGES,
+  /** Once all faults have ended, every node gets the newest table of every running origin. */
+  TABLES_SETTLE,
   /** D5: a node that returns gets the backlog of each sender, in its order. */
   BACKLOG_ARRIVES_IN_ORDER,
   /** D6: sequences rise and are never used twice. */

@@ -17,8 +17,9 @@ record ReaderFilter(String patterns, List<String> topics, Optional<Node> origin)
         List.of(
             new ReaderFilter("*", Messaging.TOPICS, origin),
             new ReaderFilter("stock", List.of("stock"), anyOrOne),
-            new ReaderFilter("stock.*", List.of("stock.north"), anyOrOne),
-            new ReaderFilter("orders,stock.*", List.of("orders", "stock.north"), anyOrOne)));
+            new ReaderFilter("stock.*", List.of("stock.north", Tables.TOPIC), anyOrOne),
+            new ReaderFilter(
+                "orders,stock.*", List.of("orders", "stock.north", Tables.TOPIC), anyOrOne)));
   }
 
   boolean selects(Messaging.Series series) {

@@ -176,6 +176,7 @@ final class TopicApplication {
     Messaging.Sent sent =
         messaging
             .sentOf(
+                message.idempotencyKey(),
                 new MessageContent(
                     message.content().payload().readAll(), message.content().headers()))
             .orElse(null);

@@ -43,6 +43,7 @@ final class World {
   final Leaves leaves = new Leaves(this);
   final LeafChecks leafChecks = new LeafChecks(this);
   final RecoveryCheck recoveryCheck = new RecoveryCheck(this);
+  final Tables tables = new Tables(this);
   final boolean hasTopics;
   final Messaging messaging;
 
