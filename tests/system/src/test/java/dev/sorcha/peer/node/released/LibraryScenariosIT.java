@@ -298,7 +298,7 @@ final class LibraryScenariosIT {
     Map<String, byte[]> first = Map.of("__proto__", binary, "tea", text, "milk", text);
     Map<String, byte @Nullable []> changes = new HashMap<>(Map.of("tea", new byte[0]));
     changes.put("milk", null);
-    forAll(reader -> forAll(writer -> reader.watch("tables." + writer, "hub")));
+    forAll(reader -> forAll(writer -> reader.watch("tables." + writer, "first")));
 
     forAll(writer -> writer.replace("tables." + writer, first));
     forAll(reader -> forAll(writer -> reader.awaitTable("tables." + writer, first)));
