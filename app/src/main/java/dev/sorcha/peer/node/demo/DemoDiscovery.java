@@ -41,7 +41,7 @@ record DemoDiscovery(long allKnowHalf, long allKnowAll, long linked, long checke
 
   /** Waits for all four milestones; empty if they take too long. */
   static Optional<DemoDiscovery> await(
-      List<PeerNode> nodes, int links, long startedNanos, Duration timeout)
+      List<PeerNode> nodes, int links, long startedNanos, Duration timeout, StartProgress progress)
       throws InterruptedException {
     int others = nodes.size() - 1;
 
@@ -68,6 +68,11 @@ record DemoDiscovery(long allKnowHalf, long allKnowAll, long linked, long checke
       if (leavesStragglers || milestones.stream().allMatch(milestone -> milestone.millis >= 0)) {
         return Optional.of(
             new DemoDiscovery(half.millis, all.millis, linked.millis, checked.millis));
+      }
+      if (linked.millis < 0) {
+        progress.reached(StartProgress.Step.LINKED, linked.next);
+      } else {
+        progress.reached(StartProgress.Step.CHECKED, checked.next);
       }
       Thread.sleep(PAUSE_MILLIS);
     }

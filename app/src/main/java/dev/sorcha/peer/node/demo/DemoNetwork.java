@@ -107,7 +107,8 @@ public final class DemoNetwork implements AutoCloseable {
 
   /** Starts the nodes of an open network, for measurements. */
   public static DemoNetwork start(int count) throws StartException, IOException {
-    return start(count, false, Optional.empty(), Optional.empty(), Optional.empty());
+    return start(
+        count, false, Optional.empty(), Optional.empty(), Optional.empty(), StartProgress.silent());
   }
 
   /**
@@ -118,9 +119,13 @@ public final class DemoNetwork implements AutoCloseable {
    * @param faults injected into connections between nodes; empty for none
    */
   static DemoNetwork start(
-      int count, Optional<Set<Protocol>> left, Optional<Path> keep, Optional<FaultInjector> faults)
+      int count,
+      Optional<Set<Protocol>> left,
+      Optional<Path> keep,
+      Optional<FaultInjector> faults,
+      StartProgress progress)
       throws StartException, IOException {
-    return start(count, count <= MAX_WATCHED, left, keep, faults);
+    return start(count, count <= MAX_WATCHED, left, keep, faults, progress);
   }
 
   private static DemoNetwork start(
@@ -128,7 +133,8 @@ public final class DemoNetwork implements AutoCloseable {
       boolean watched,
       Optional<Set<Protocol>> left,
       Optional<Path> keep,
-      Optional<FaultInjector> faults)
+      Optional<FaultInjector> faults,
+      StartProgress progress)
       throws StartException, IOException {
     Path directory =
         keep.isPresent()
@@ -144,10 +150,12 @@ public final class DemoNetwork implements AutoCloseable {
       // Every running member would pass each admission on to all the others.
       for (int i = 1; i < count; i++) {
         network.enrol(i);
+        progress.reached(StartProgress.Step.JOINED, i + 1);
       }
       for (int i = 1; i < count; i++) {
         network.startOne(i);
         network.plugIn(i);
+        progress.reached(StartProgress.Step.STARTED, i + 1);
       }
       network.startedNanos = System.nanoTime();
       if (watched) {
@@ -370,8 +378,13 @@ public final class DemoNetwork implements AutoCloseable {
 
   /** Waits until every node knows every other one and has its links; empty if it takes longer. */
   public Optional<DemoDiscovery> awaitDiscovery(Duration timeout) throws InterruptedException {
+    return awaitDiscovery(timeout, StartProgress.silent());
+  }
+
+  Optional<DemoDiscovery> awaitDiscovery(Duration timeout, StartProgress progress)
+      throws InterruptedException {
     return DemoDiscovery.await(
-        nodes, LinkConfig.DEFAULT.linksAmong(nodes.size() - 1), startedNanos, timeout);
+        nodes, LinkConfig.DEFAULT.linksAmong(nodes.size() - 1), startedNanos, timeout, progress);
   }
 
   public static NodeStatus status(PeerNode node) throws InterruptedException {

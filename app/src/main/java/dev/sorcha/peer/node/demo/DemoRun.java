@@ -26,6 +26,9 @@ final class DemoRun {
   /** Time for transactions on their way to arrive after a user ends the demo. */
   private static final Duration TO_STOP = Duration.ofSeconds(2);
 
+  /** A demo of up to this size starts within seconds, and does not report on that. */
+  private static final int MAX_SMALL_NODES = 12;
+
   private static final long DRAWN_NANOS = 500_000_000;
 
   private final DemoSettings settings;
@@ -36,6 +39,7 @@ final class DemoRun {
   private final DemoEvents events = new DemoEvents(began);
   private final FaultInjector faults;
   private final DemoLedger ledger;
+  private final StartProgress progress;
 
   /** When a user ended the demo; 0 for never. */
   private long stoppedNanos;
@@ -52,6 +56,10 @@ final class DemoRun {
     this.keys = keys.orElseGet(DemoKeys::none);
     this.interactive = keys.isPresent();
     this.ledger = new DemoLedger(settings.nodes(), interactive ? DemoControls.MAX_JOINING : 0);
+    this.progress =
+        settings.nodes() > MAX_SMALL_NODES
+            ? new StartProgress(settings.nodes(), System::nanoTime, screen::starting)
+            : StartProgress.silent();
   }
 
   /**
@@ -66,7 +74,7 @@ final class DemoRun {
             + " nodes in this process on 127.0.0.1 (mutual TLS, own keys) ...");
     Optional<FaultInjector> injected = hasFaults() ? Optional.of(faults) : Optional.empty();
     try (DemoNetwork network =
-        DemoNetwork.start(settings.nodes(), settings.left(), settings.keep(), injected)) {
+        DemoNetwork.start(settings.nodes(), settings.left(), settings.keep(), injected, progress)) {
       return run(network);
     }
   }
@@ -77,7 +85,7 @@ final class DemoRun {
 
   private Optional<DemoVerdict> run(DemoNetwork network) throws InterruptedException {
     network.listen(ledger);
-    Optional<DemoDiscovery> discovery = network.awaitDiscovery(TO_COMPLETE);
+    Optional<DemoDiscovery> discovery = network.awaitDiscovery(TO_COMPLETE, progress);
     if (discovery.isEmpty()) {
       screen.complain(
           "after "

@@ -54,6 +54,11 @@ final class DemoScreen {
     }
   }
 
+  /** Prints how far a slow start has got, apart from the lines that programs read. */
+  void starting(String progress) {
+    complain("  " + progress);
+  }
+
   /** Prints a problem to standard error, separate from data and log. */
   void complain(String line) {
     (form == Form.LIVE ? out : System.err).println(line);

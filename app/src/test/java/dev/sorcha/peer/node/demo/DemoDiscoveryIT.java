@@ -35,7 +35,12 @@ final class DemoDiscoveryIT {
                 StartupLog.SILENT)) {
 
       Optional<DemoDiscovery> discovery =
-          DemoDiscovery.await(List.of(first, second), 1, System.nanoTime(), Duration.ofMinutes(1));
+          DemoDiscovery.await(
+              List.of(first, second),
+              1,
+              System.nanoTime(),
+              Duration.ofMinutes(1),
+              StartProgress.silent());
 
       assertThat(discovery).map(DemoDiscovery::checked).contains(-1L);
     }

@@ -45,7 +45,12 @@ final class WeatherIT {
   private DemoNetwork network(TcpModel tcp) throws Exception {
     FaultInjector faults = FaultInjector.realistic(tcp, 1);
     DemoNetwork network =
-        DemoNetwork.start(NODES, Optional.empty(), Optional.of(folder), Optional.of(faults));
+        DemoNetwork.start(
+            NODES,
+            Optional.empty(),
+            Optional.of(folder),
+            Optional.of(faults),
+            StartProgress.silent());
     started = Optional.of(network);
     network.listen(ledger);
     assertThat(network.awaitDiscovery(Duration.ofSeconds(60))).isPresent();
