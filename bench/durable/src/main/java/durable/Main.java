@@ -59,6 +59,12 @@ public final class Main {
               Load.parse(args.get(0)),
               Double.parseDouble(args.get(1)),
               args.size() > 2 ? Double.parseDouble(args.get(2)) : 60);
+      case "counts" ->
+          Counts.print(
+              args.get(0),
+              Load.parse(args.get(1)),
+              args.size() > 2 ? Double.parseDouble(args.get(2)) : 30,
+              args.size() > 3 ? Double.parseDouble(args.get(3)) : 30);
       case "report" -> Report.print(args.isEmpty() ? Trial.RESULTS : Path.of(args.getFirst()));
       default -> {
         System.err.println(
