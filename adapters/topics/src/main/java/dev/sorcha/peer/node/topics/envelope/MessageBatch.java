@@ -5,6 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
 
 /**
  * The messages of one request. They always share an envelope.
@@ -39,26 +42,45 @@ public record MessageBatch(String application, String requestId, List<MessageCon
   }
 
   /**
-   * The first 64 bits of a SHA-256 of the messages, which tell a retry from another use of its key.
+   * Two checksums of the messages, which tell a retry from another use of its key. Only the key's
+   * own application could gain from a collision, so a second pass of SHA-256 would be wasted. The
+   * two polynomials have no common factor, and so act as one of 64 bits.
    */
   public long fingerprint() {
+    CRC32C high = new CRC32C();
+    CRC32 low = new CRC32();
+    forEachPart(part -> {
+      high.update(part.duplicate());
+      low.update(part);
+    });
+    return (high.getValue() << Integer.SIZE) | low.getValue();
+  }
+
+  /** The fingerprint that versions before 0.5.0 have stored: the first 64 bits of a SHA-256. */
+  public long releasedFingerprint() {
     MessageDigest digest = Sha256.newDigest();
+    forEachPart(digest::update);
+    return ByteBuffer.wrap(digest.digest()).getLong();
+  }
+
+  private void forEachPart(Consumer<ByteBuffer> sink) {
     for (MessageContent message : messages) {
-      digest.update(
+      sink.accept(
           ByteBuffer.allocate(2 * Integer.BYTES)
               .putInt(message.payload().size())
               .putInt(message.headers().size())
               .flip());
-      digest.update(message.payload().asReadOnlyByteBuffer());
+      sink.accept(message.payload().asReadOnlyByteBuffer());
       // Neither names nor values have control characters.
       message
           .headers()
           .forEach((name, value) ->
-              digest.update((name + '\n' + value + '\n').getBytes(StandardCharsets.UTF_8)));
+              sink.accept(
+                  ByteBuffer.wrap((name + '\n' + value + '\n').getBytes(StandardCharsets.UTF_8))));
       // Keys that were stored before there were marks must keep their fingerprints.
       MessageMarks marks = message.marks();
       if (!marks.equals(MessageMarks.NONE)) {
-        digest.update(
+        sink.accept(
             ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(marks.expiresAt())
                 .putLong(marks.tableVersion())
@@ -66,6 +88,5 @@ public record MessageBatch(String application, String requestId, List<MessageCon
                 .flip());
       }
     }
-    return ByteBuffer.wrap(digest.digest()).getLong();
   }
 }

@@ -266,6 +266,7 @@ final class TopicWriter {
         if (earlier.isPresent()) {
           return earlier.map(it ->
               it.key().fingerprint() == key.fingerprint()
+                      || it.key().fingerprint() == request.batch().releasedFingerprint()
                   ? new PublishResult.Published(
                       it.envelope(), it.epoch(), it.firstNumber(), it.count(), true)
                   : new PublishResult.IdReused(request.batch().requestId()));

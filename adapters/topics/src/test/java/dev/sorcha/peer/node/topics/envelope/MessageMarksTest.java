@@ -47,7 +47,13 @@ final class MessageMarksTest {
   /** Stored idempotency keys have fingerprints of that version. */
   @Test
   void messageWithoutMarksKeepsTheFingerprintOfVersion040() {
-    assertThat(batch(MessageMarks.NONE).fingerprint()).isEqualTo(0x05ab266c044c4a4aL);
+    assertThat(batch(MessageMarks.NONE).releasedFingerprint()).isEqualTo(0x05ab266c044c4a4aL);
+  }
+
+  /** It is stored, so it must not change. */
+  @Test
+  void fingerprintIsTheCrc32cFollowedByTheCrc32() {
+    assertThat(batch(MessageMarks.NONE).fingerprint()).isEqualTo(0xde55207941384a7dL);
   }
 
   @Test
