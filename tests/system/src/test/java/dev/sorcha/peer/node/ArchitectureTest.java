@@ -301,6 +301,7 @@ final class ArchitectureTest {
                             TableId.class,
                             TableMessage.class,
                             MessageMarks.class))
+                    .or(describe("are arrays", JavaClass::isArray))
                     // Only for a constant.
                     .or(belongToAnyOf(TableJson.class))
                     .and(not(THREADS_AND_PROCESSES))
