@@ -24,7 +24,7 @@ public record CommandRun(int exitCode, ByteArrayOutputStream output, String err)
     return of(Stream.concat(Stream.of(arguments), folder).toArray(String[]::new));
   }
 
-  static CommandRun withInput(String input, String... arguments) {
+  public static CommandRun withInput(String input, String... arguments) {
     return with(input, Map.of(), arguments);
   }
 

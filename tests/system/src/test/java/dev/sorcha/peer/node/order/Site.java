@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
+import dev.sorcha.peer.node.WrongClock;
 import dev.sorcha.peer.node.cli.CommandRun;
 import dev.sorcha.peer.node.config.AddressSettings;
 import dev.sorcha.peer.node.config.NodeSettings;
@@ -24,6 +25,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +95,11 @@ final class Site implements RunningNode, AutoCloseable {
     node = Optional.of(PeerNode.start(settings, StartupLog.SILENT, wire));
   }
 
+  /** Starts the node with a wall clock that is ahead, or behind if the time is negative. */
+  void startWithClockAhead(Duration ahead) throws StartException {
+    node = Optional.of(WrongClock.start(settings, wire, ahead));
+  }
+
   @Override
   public void stop() {
     node.ifPresent(PeerNode::close);
@@ -148,6 +155,20 @@ final class Site implements RunningNode, AutoCloseable {
     return page.path("messages").valueStream().toList();
   }
 
+  /** Returns all messages of a topic that the node still stores. */
+  List<JsonNode> storedMessages(String topic) throws Exception {
+    List<JsonNode> messages = new ArrayList<>();
+    for (long after = 0; ; ) {
+      JsonNode page = get("/messages?limit=1000&topics=%s&after=%d".formatted(topic, after));
+      page.path("messages").forEach(messages::add);
+      long next = page.required(page.has("resumeAfter") ? "resumeAfter" : "next").asLong();
+      if (next <= after) {
+        return messages;
+      }
+      after = next;
+    }
+  }
+
   /** Opens a stream of events, which the caller must close before this site. */
   InputStream stream(String path) throws Exception {
     var response = client().get(path, BodyHandlers.ofInputStream());
@@ -191,7 +212,7 @@ final class Site implements RunningNode, AutoCloseable {
         .until(condition);
   }
 
-  private ApiClient client() throws IOException {
+  ApiClient client() throws IOException {
     return ApiClient.ofNode(fact("api"), dataDir()).withTimeout(TIMEOUT).keepAlive();
   }
 
