@@ -57,6 +57,12 @@ public final class Program implements AutoCloseable {
     return new Program(folder, CHECKOUT.resolve("sorcha-peer").toString());
   }
 
+  /** Returns this checkout's launcher as the last argument of another command. */
+  public static Program under(List<String> command, Path folder) throws IOException {
+    Stream<String> launcher = Stream.of(CHECKOUT.resolve("sorcha-peer").toString());
+    return new Program(folder, Stream.concat(command.stream(), launcher).toArray(String[]::new));
+  }
+
   /** Returns the launcher without the optimising compiler, for nodes that run only for seconds. */
   public static Program shortLived(Path folder) throws IOException {
     String launcher = CHECKOUT.resolve("sorcha-peer").toString();
