@@ -67,8 +67,8 @@ public record Table(
         id, signer, rank, version, isComplete, confirmedAt, snapshotAt, isClaimed, totals);
   }
 
-  Table claimed() {
+  Table withClaim(boolean claims) {
     return new Table(
-        id, signer, generation, version, isComplete, confirmedAt, snapshotAt, true, totals);
+        id, signer, generation, version, isComplete, confirmedAt, snapshotAt, claims, totals);
   }
 }

@@ -185,7 +185,10 @@ final class ValueRows {
   }
 
   void dropClaims() throws SQLException {
-    Sql.update(on, "UPDATE tables SET is_claimed = 0 WHERE is_claimed");
+    // Each row needs a new checksum.
+    for (Table table : select("is_claimed")) {
+      save(table.withClaim(false));
+    }
   }
 
   ValueRule.Usage usage(PeerId origin) throws SQLException {

@@ -341,7 +341,7 @@ final class ValueWriter {
     if (flight.done.isPresent() && content.marks().tableBase() == 0) {
       Table table = follower.table(id);
       file.change(rows -> {
-        rows.save(table.claimed());
+        rows.save(table.withClaim(true));
         return true;
       });
       status.onOwnTableChanged();

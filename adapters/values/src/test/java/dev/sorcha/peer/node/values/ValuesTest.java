@@ -210,6 +210,20 @@ final class ValuesTest {
   }
 
   @Test
+  void theEndOfAllClaimsLeavesTheFileIntact() throws Exception {
+    replace("{'a':'1'}");
+    node.stop();
+    try (Connection on = Database.small(node.file, ValueRows.SCHEMA).openWriter()) {
+      new ValueRows(on).dropClaims();
+    }
+
+    node.restart("*");
+
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'1'}");
+    assertThat(node.values.facts().paused()).containsExactly(TOPIC);
+  }
+
+  @Test
   void aFileThatIsNoDatabaseIsRebuilt() throws Exception {
     node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
     node.stop();

@@ -83,6 +83,7 @@ final class TableCheck {
     /** Damage can show at any later time. */
     boolean isFileDamaged;
 
+    boolean isOtherFileDamaged;
     boolean isLogDamaged;
 
     List<Map<String, String>> valuesAt(long version) {
@@ -197,6 +198,7 @@ final class TableCheck {
   /** A node takes the loss of another database or of a mark for a restore. */
   void onDatabaseDamaged(Node node, boolean isOfTables) {
     ownOf(node).isFileDamaged |= isOfTables;
+    ownOf(node).isOtherFileDamaged |= !isOfTables;
     ownOf(node).claim = null;
   }
 
@@ -229,7 +231,8 @@ final class TableCheck {
   private void onFailure(NodeRun run, String problem) {
     views.remove(run);
     Own own = ownOf(run.node);
-    if (!own.isFileDamaged && !own.isLogDamaged && run.node.history.rollbacks == 0) {
+    boolean mayFailReads = own.isLogDamaged || own.isOtherFileDamaged;
+    if (!own.isFileDamaged && (problem.contains(Tables.FILE) || !mayFailReads)) {
       world.transcript.violated(
           Promise.NODES_WORK, "%s cannot update its tables: %s", run.node, problem);
     }
