@@ -58,20 +58,11 @@ final class TokenAddCommand extends Subcommand {
               + Formats.sanitize(name, 64)
               + "' (expected: 1 to 64 of a-z, 0-9, '.', '_' and '-')");
     }
-    if (folder.tokens().stream().anyMatch(other -> other.name().equals(name))) {
-      throw new CommandFailed(
-          ExitCode.REFUSED,
-          name
-              + " has a token (remove it first with "
-              + folder.hints().in("'sorcha-peer token rm " + name + "'")
-              + ")");
-    }
-    if (folder.tokens().size() == TokenFile.MAX) {
-      throw new CommandFailed(
-          ExitCode.REFUSED, TokenFile.MAX + " tokens exist, which is the limit (remove one)");
-    }
 
-    folder.change(file -> TokenFile.add(file, grant));
+    folder.change(file -> {
+      requireRoom(folder);
+      TokenFile.add(file, grant);
+    });
     console()
         .print(
             output.choose(
@@ -86,5 +77,20 @@ final class TokenAddCommand extends Subcommand {
                     "token",
                     grant.token())));
     return ExitCode.OK;
+  }
+
+  private void requireRoom(TokenFolder folder) throws CommandFailed {
+    if (folder.tokens().stream().anyMatch(other -> other.name().equals(name))) {
+      throw new CommandFailed(
+          ExitCode.REFUSED,
+          name
+              + " has a token (remove it first with "
+              + folder.hints().in("'sorcha-peer token rm " + name + "'")
+              + ")");
+    }
+    if (folder.tokens().size() == TokenFile.MAX) {
+      throw new CommandFailed(
+          ExitCode.REFUSED, TokenFile.MAX + " tokens exist, which is the limit (remove one)");
+    }
   }
 }

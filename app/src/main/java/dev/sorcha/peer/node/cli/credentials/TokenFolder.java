@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.cli.credentials;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
 import dev.sorcha.peer.node.cli.client.CommandHints;
@@ -9,6 +12,7 @@ import dev.sorcha.peer.node.cli.command.PathConverter;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +22,8 @@ import picocli.CommandLine.ScopeType;
 
 /** The option that selects a data folder, and the file of tokens in that folder. */
 final class TokenFolder {
+
+  private static final String LOCK = TokenFile.NAME + ".lock";
 
   @Option(
       scope = ScopeType.INHERIT,
@@ -52,11 +58,15 @@ final class TokenFolder {
 
   /** Changes the file in the folder. */
   interface Change {
-    void write(Path file) throws IOException;
+    void write(Path file) throws IOException, CommandFailed;
   }
 
-  /** Changes the file, unless the node could not read it afterwards. */
+  /**
+   * Changes the file, unless the node could not read it afterwards. Commands take turns, because
+   * each rewrites the whole file, and could otherwise lose a token or bring a removed one back.
+   */
   void change(Change change) throws CommandFailed {
+    var _ = tokens(); // Fails for a missing folder or an invalid file.
     Optional<FolderOwner> other = FolderOwner.other(dataDir);
     if (other.isPresent()) {
       throw new CommandFailed(
@@ -64,10 +74,13 @@ final class TokenFolder {
           "%s belongs to %s, who could not read the file: run the command with 'sudo -u %s'"
               .formatted(dataDir, other.get().owner(), other.get().owner()));
     }
-    try {
-      change.write(file());
-    } catch (IOException failed) {
-      throw new CommandFailed(ExitCode.FAILED, file() + " cannot be written: " + failed);
+    synchronized (TokenFolder.class) { // A process can have only one lock on a file.
+      try (FileChannel turn = FileChannel.open(dataDir.resolve(LOCK), CREATE, WRITE);
+          var _ = turn.lock()) {
+        change.write(file());
+      } catch (IOException failed) {
+        throw new CommandFailed(ExitCode.FAILED, file() + " cannot be written: " + failed);
+      }
     }
   }
 }

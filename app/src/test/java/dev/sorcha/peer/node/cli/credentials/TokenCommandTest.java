@@ -6,7 +6,10 @@ import dev.sorcha.peer.node.cli.CommandRun;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +65,24 @@ final class TokenCommandTest {
     assertThat(run("rm", "billing").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(run("rm", "billing").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
     assertThat(run("list").err()).contains("no application has a token");
+  }
+
+  @Test
+  void commandsAtTheSameTimeKeepEachOthersChanges() throws Exception {
+    run("add", "former");
+    List<Callable<CommandRun>> commands = new ArrayList<>();
+    commands.add(() -> run("rm", "former"));
+    for (String name : List.of("a", "a", "b", "c", "d", "e")) {
+      commands.add(() -> run("add", name));
+    }
+
+    try (var threads = Executors.newCachedThreadPool()) {
+      var _ = threads.invokeAll(commands);
+    }
+
+    assertThat(Files.readAllLines(folder.resolve("api.tokens")))
+        .map(line -> line.substring(0, line.indexOf(' ')))
+        .containsExactlyInAnyOrder("a", "b", "c", "d", "e");
   }
 
   @Test
