@@ -604,7 +604,8 @@ public enum FindingCode {
       "Rejected items have no copy",
       "A subscriber has rejected more of one origin than the node keeps, and has chosen to go on."
           + " The node has only counted those items, so they cannot be retried.",
-      "repair the publisher; 'sorcha-peer subscribers rejected NAME' shows the origins and"
+      "repair the publisher, unless its messages have only expired; 'sorcha-peer subscribers"
+          + " rejected NAME' shows the origins and"
           + " positions. A rewind delivers what the node still stores. Then run 'sorcha-peer"
           + " subscribers discard NAME --all'",
       List.of()),
