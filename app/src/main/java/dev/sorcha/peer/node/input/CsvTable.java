@@ -64,8 +64,8 @@ public final class CsvTable {
     }
     if (fits(text, likely, firstRow)) {
       throw new Refused(
-          "%s or %s could separate its columns; begin the file with a line such as sep=%c"
-              .formatted(nameOf(earliest), nameOf(likely), earliest));
+          "%s or %s could separate its columns; begin the file with the line %s or %s"
+              .formatted(nameOf(earliest), nameOf(likely), declaration(earliest), declaration(likely)));
     }
     return parse(text, earliest, firstRow);
   }
@@ -117,10 +117,12 @@ public final class CsvTable {
       columns.add(next.get(), table);
     }
     if (isUnstated && !hasHeader && beginsWithTitle(table.values())) {
+      String doubt =
+          table.values().size() == 1
+              ? "this may be a header without any rows"
+              : "this looks like a header, because all other values are numbers";
       throw new Refused(
-          first.get().line(),
-          "this looks like a header, because all other values are numbers; add --header to skip"
-              + " it, or --no-header to keep it");
+          first.get().line(), doubt + "; add --header to skip it, or --no-header to keep it");
     }
     return table.values();
   }
@@ -135,7 +137,7 @@ public final class CsvTable {
         values.values().stream().map(it -> new String(it, StandardCharsets.UTF_8)).toList();
     List<String> others = texts.stream().skip(1).filter(it -> !it.isEmpty()).toList();
     return texts.getFirst().codePoints().anyMatch(Character::isLetter)
-        && !others.isEmpty()
+        && (texts.size() == 1 || !others.isEmpty())
         && others.stream().allMatch(NUMBER.asMatchPredicate());
   }
 
@@ -176,6 +178,10 @@ public final class CsvTable {
   /** Removes the apostrophe that {@link #cell} adds. */
   private static String textOf(String cell) {
     return cell.startsWith("'") && FORMULA.matcher(cell).lookingAt() ? cell.substring(1) : cell;
+  }
+
+  private static String declaration(char separator) {
+    return separator == '\t' ? "sep= followed by a tab" : "sep=" + separator;
   }
 
   private static String nameOf(char separator) {

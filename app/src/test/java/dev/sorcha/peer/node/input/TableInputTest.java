@@ -89,6 +89,20 @@ final class TableInputTest {
   }
 
   @Test
+  void exportWithOnlyItsHeaderNeedsADecision() throws Exception {
+    byte[] bytes = "Article,Price\r\n".getBytes(UTF_8);
+
+    assertRefused("Article,Price\r\n,\r\n", "line 1: this may be a header");
+    assertThat(read(bytes, "-", FirstRow.HEADER).values()).isEmpty();
+    assertThat(read(bytes, "-", FirstRow.VALUES).values()).containsOnlyKeys("Article");
+  }
+
+  @Test
+  void ambiguousFileIsOfferedBothSeparators() {
+    assertThatThrownBy(() -> read("Tee, grün;2\nMilch;1,20")).hasMessageEndingWith("sep=, or sep=;");
+  }
+
+  @Test
   void faultOfCsvIsNamedWithItsLine() {
     assertRefused(BOM + " \r\n", "it is empty");
     assertRefused("sep=,\na,\"1\r\n2\"\r\n\r\na,3", "line 5: the key 'a' is already in line 2");

@@ -34,8 +34,8 @@ import picocli.CommandLine.Parameters;
       "CSV has a column of keys and a column of values, in UTF-8 or UTF-16. The first row, or a"
           + " line such as sep=;, shows whether commas, semicolons or tabs separate them. Empty"
           + " rows, empty columns and spaces outside quotes are ignored, as is an apostrophe before"
-          + " =, +, - or @. The first row is skipped if it reads key,value. If it has a word where"
-          + " all other rows have numbers, you must add --header or --no-header."
+          + " =, +, - or @. The first row is skipped if it reads key,value. If its value is a word,"
+          + " and all other rows have numbers or there are none, you must add --header or --no-header."
     })
 final class ValuesReplaceCommand extends NodeCommand {
 
