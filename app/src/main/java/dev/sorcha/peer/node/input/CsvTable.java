@@ -65,7 +65,8 @@ public final class CsvTable {
     if (fits(text, likely, firstRow)) {
       throw new Refused(
           "%s or %s could separate its columns; begin the file with the line %s or %s"
-              .formatted(nameOf(earliest), nameOf(likely), declaration(earliest), declaration(likely)));
+              .formatted(
+                  nameOf(earliest), nameOf(likely), declaration(earliest), declaration(likely)));
     }
     return parse(text, earliest, firstRow);
   }

@@ -91,6 +91,23 @@ final class ValueCommandsIT {
   }
 
   @Test
+  void listedOriginOfAnOpenNetworkNamesItsTable() throws Exception {
+    start();
+    feed("tea,1", "replace prices -").succeeded();
+    String listed = run("list").lines().getLast().split(" +", -1)[1];
+
+    assertThat(run("get prices tea --origin " + listed).succeeded().out()).isEqualTo("1");
+    assertThat(run("list -o csv").out()).contains("prices," + listed + ",");
+    for (String origin : List.of("one", listed.substring(0, 10))) {
+      assertFailed(
+          run("get prices tea --origin " + origin),
+          ExitCode.NOT_FOUND,
+          "neither a full ID nor a certified name that it knows; name an origin that has one: "
+              + listed);
+    }
+  }
+
+  @Test
   void listingsStayTextAndReplaceATableWithoutChangingIt() throws Exception {
     start();
     feed("{\"=a\":\"@b\",\"c\":\"1\\n\\\"2\\\"\"}", "replace prices -").succeeded();

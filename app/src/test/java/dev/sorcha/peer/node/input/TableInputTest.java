@@ -99,7 +99,8 @@ final class TableInputTest {
 
   @Test
   void ambiguousFileIsOfferedBothSeparators() {
-    assertThatThrownBy(() -> read("Tee, grün;2\nMilch;1,20")).hasMessageEndingWith("sep=, or sep=;");
+    assertThatThrownBy(() -> read("Tee, grün;2\nMilch;1,20"))
+        .hasMessageEndingWith("sep=, or sep=;");
   }
 
   @Test

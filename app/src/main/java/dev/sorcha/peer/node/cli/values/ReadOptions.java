@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 final class ReadOptions {
 
   static final String ORIGIN_HELP =
-      "The node that writes the table, by name or ID (default: this node).";
+      "The node that writes the table, by certified name or full ID (default: this node).";
 
   static final String INCOMPLETE_HELP =
       "An incomplete table may lack keys or have outdated ones. Without --allow-incomplete, it is"

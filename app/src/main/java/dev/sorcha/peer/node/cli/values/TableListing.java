@@ -83,14 +83,21 @@ record TableListing(Document<ValueJson.TableList> document) {
         : Optional.empty();
   }
 
+  /** An ID is not shortened, because {@code --origin} needs all of it. */
+  private static String originOf(ValueJson.TableRow row) {
+    return row.origin().name().isEmpty()
+        ? Cells.text(row.origin().id())
+        : MessageText.member(row.origin());
+  }
+
   private static JsonNode csvRow(ValueJson.TableRow row) {
-    return CliJson.object(row).put("origin", MessageText.member(row.origin()));
+    return CliJson.object(row).put("origin", originOf(row));
   }
 
   private static List<String> cells(ValueJson.TableRow row, Instant now) {
     return List.of(
         Cells.text(row.topic()),
-        MessageText.member(row.origin()),
+        originOf(row),
         Long.toString(row.keys()),
         Formats.size(row.bytes()),
         Cells.relative(row.confirmedAt(), now),

@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
           + " line such as sep=;, shows whether commas, semicolons or tabs separate them. Empty"
           + " rows, empty columns and spaces outside quotes are ignored, as is an apostrophe before"
           + " =, +, - or @. The first row is skipped if it reads key,value. If its value is a word,"
-          + " and all other rows have numbers or there are none, you must add --header or --no-header."
+          + " and all other rows have numbers or there are none, you must add --header or"
+          + " --no-header."
     })
 final class ValuesReplaceCommand extends NodeCommand {
 

@@ -173,12 +173,16 @@ public final class ValueTables {
             .map(it -> it.name().isEmpty() ? it.id().hex() : it.name())
             .toList();
     String named = others.stream().limit(MAX_NAMED_ORIGINS).collect(Collectors.joining(", "));
+    boolean isUnknownName = origin.filter(it -> keeper.origin(it).isEmpty()).isPresent();
     return new ApiException(
         ErrorCode.TABLE_UNKNOWN,
-        "this node has no table %s of %s yet; %s"
+        "this node has no table %s of %s%s; %s"
             .formatted(
                 topic,
                 origin.orElse("its own"),
+                isUnknownName
+                    ? ", which is neither a full ID nor a certified name that it knows"
+                    : " yet",
                 others.isEmpty()
                     ? "no origin's table of this topic has reached it"
                     : "name an origin that has one: "
