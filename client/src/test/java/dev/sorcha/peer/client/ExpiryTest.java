@@ -105,7 +105,7 @@ final class ExpiryTest {
                   request.endsWith("/batch")
                       ? "expiresAt: unknown member (expected: text, data, headers)"
                       : "body: invalid at byte 47 (expected: at most 16 headers, with different"
-                            + " names)";
+                          + " names)";
               if (hasBulk || request.endsWith("/batch")) {
                 FakeNode.say(
                     exchange, 400, "{\"code\":\"BAD_PARAMETER\",\"detail\":\"" + detail + "\"}");
