@@ -251,6 +251,24 @@ final class CheckCommandIT {
   }
 
   @Test
+  void damagedFileOfValuesIsFound() throws Exception {
+    node.close();
+    Path values = root.resolve("alder/values.db");
+    try (Connection on = Database.connect(values, false)) {
+      Sql.execute(on, "CREATE TABLE entries (key BLOB)");
+    }
+    assertThat(nodes.run("alder", "check").exitCode()).isZero();
+    byte[] bytes = Files.readAllBytes(values);
+    Arrays.fill(bytes, bytes.length / 2, bytes.length, (byte) 0x55);
+    Files.write(values, bytes);
+
+    CommandRun check = nodes.run("alder", "check");
+
+    assertThat(check.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(check.out()).contains("values.db is damaged", "delete it, and start the node");
+  }
+
+  @Test
   void damagedTopicIndexIsFoundAndItsRemedyRestoresTheMessages() throws Exception {
     String[] read = {"subscribe", "stock", "--after", "0", "--count", "1"};
     nodes.run("alder", "publish", "stock", "five");

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.values;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DiskFiles;
 import dev.sorcha.peer.node.store.disk.FileIdentity;
+import dev.sorcha.peer.node.store.disk.FileNames;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Sql;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.sqlite.SQLiteErrorCode;
  */
 final class ValueFile implements AutoCloseable {
 
-  static final String NAME = "values.db";
+  static final String NAME = FileNames.VALUES;
 
   /** 4 GiB, because the smallest rows take several times their bytes in a snapshot. */
   private static final long MAX_PAGES = 1 << 20;

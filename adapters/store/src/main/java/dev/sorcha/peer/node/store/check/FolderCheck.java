@@ -230,12 +230,17 @@ public final class FolderCheck {
       }
       examineSmall(
           scratch.resolve(FileNames.PEERS),
-          Schema.PEERS,
+          Optional.of(Schema.PEERS),
           "copy it from a backup, or delete it: the node then finds its peers again");
       examineSmall(
           scratch.resolve(EventFile.NAME),
-          Schema.EVENTS,
+          Optional.of(Schema.EVENTS),
           "check the disk, and start the node: it begins a new history of events");
+      examineSmall(
+          scratch.resolve(FileNames.VALUES),
+          Optional.empty(),
+          "delete it, and start the node: it applies its stored messages again, and pauses its own"
+              + " tables of values");
       examineTopicIndex(scratch, others);
       return Files.exists(copy) ? kept(copy) : Optional.empty();
     } finally {
@@ -261,7 +266,7 @@ public final class FolderCheck {
         .ifPresent(damage -> add(new Problem(file, "is damaged: " + damage, remedy)));
   }
 
-  private void examineSmall(Path copy, Schema schema, String remedy) throws IOException {
+  private void examineSmall(Path copy, Optional<Schema> schema, String remedy) throws IOException {
     Path file = dataDir.resolve(String.valueOf(copy.getFileName()));
     if (Files.notExists(file)) {
       return;
@@ -269,7 +274,9 @@ public final class FolderCheck {
     copyDatabase(file, copy);
     try (Connection on = Database.connect(copy, true)) {
       Database.requireIntact(on, file, remedy);
-      schema.check(on, file);
+      if (schema.isPresent()) {
+        schema.get().check(on, file);
+      }
     } catch (StoreException | SQLException e) {
       boolean isDamage = Database.isDamage(e) || Database.isDamage(e.getCause());
       add(new Problem(file, isDamage ? "is damaged" : "cannot be used: " + e.getMessage(), remedy));

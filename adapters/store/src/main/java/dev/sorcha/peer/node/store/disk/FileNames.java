@@ -15,6 +15,9 @@ public final class FileNames {
   /** The index of topics, which the node can rebuild from the log. */
   public static final String TOPICS = "topics.db";
 
+  /** The tables of values, which the node can rebuild from the messages that it still has. */
+  public static final String VALUES = "values.db";
+
   /** The file that the owner of a folder locks. */
   public static final String LOCK = "lock";
 
