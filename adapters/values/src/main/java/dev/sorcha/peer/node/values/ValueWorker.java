@@ -32,7 +32,7 @@ final class ValueWorker implements Worker {
   private final ValueFile file;
   private final ValueWriter writer;
   private final ValueStatus status;
-  private final CompletableFuture<Void> started = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> started = new CompletableFuture<>();
   private @Nullable ValueFollower follower;
   private long retryDelay;
   private long retryAt;
@@ -78,6 +78,10 @@ final class ValueWorker implements Worker {
   private ValueFollower open() throws StoreException, IOException {
     if (follower == null || file.hasFailed()) {
       follower = null;
+      if (started.isDone()) {
+        // The tables go back to their last commit, or to nothing, until the replay ends.
+        started = new CompletableFuture<>();
+      }
       if (file.reopen()) {
         log.warn("{} is damaged; the node rebuilds it from the stored messages", ValueFile.NAME);
       }

@@ -79,8 +79,8 @@ public final class Values implements AutoCloseable {
   }
 
   /**
-   * Completes when the messages that were stored at the start are applied, or that has failed.
-   * Earlier reads may return a table that is older than one before a crash.
+   * Completes when the stored messages are applied after the start or the latest error, or that has
+   * failed. Earlier reads may return a table that is older than one that was read before.
    */
   public CompletableFuture<Void> started() {
     return worker.started().copy();

@@ -69,6 +69,7 @@ final class ValuesNode implements AutoCloseable, Neighbours {
 
   boolean failsReads;
   int openedEnvelopes;
+  Runnable beforeRead = () -> {};
 
   private final TransactionStore store;
   private final Topics topics;
@@ -148,6 +149,7 @@ final class ValuesNode implements AutoCloseable, Neighbours {
     if (failsReads) {
       throw new StoreException("the disk fails");
     }
+    beforeRead.run();
     openedEnvelopes++;
     Envelope envelope = parse(store.find(entry.hash()).orElseThrow());
     MessageContent content = contentOf(envelope);

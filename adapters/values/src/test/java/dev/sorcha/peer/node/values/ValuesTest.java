@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -221,6 +222,23 @@ final class ValuesTest {
 
     assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'1'}");
     assertThat(node.values.facts().paused()).containsExactly(TOPIC);
+  }
+
+  @Test
+  void readersWaitForARebuildSoThatNoTableGoesBackInTime() throws Exception {
+    node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
+    node.receive(OFFICE, TOPIC, 2, 1, "{'a':'2'}");
+    node.stop();
+    Files.writeString(node.file, "x".repeat(8_192));
+    node.restart("*");
+    List<Boolean> mayRead = new ArrayList<>();
+    node.beforeRead = () -> mayRead.add(node.values.started().isDone());
+
+    node.pass(SECOND);
+
+    assertThat(mayRead).containsExactly(false, false);
+    assertThat(node.values.started()).isDone();
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'a':'2'}");
   }
 
   @Test

@@ -239,9 +239,9 @@ public final class ValueTables {
     return keeperOf(table.id().topic()).roleOf(table);
   }
 
-  /** Without this wait, a reader could see a table go back in time after a crash. */
+  /** Without this wait, a reader could see a table go back in time after a crash or damage. */
   private Values started(Values keeper) {
-    await(keeper.started(), "the node is still reading its stored messages after a start");
+    await(keeper.started(), "the node is still reading its stored messages after a start or an error");
     return keeper;
   }
 
