@@ -241,7 +241,9 @@ public final class ValueTables {
 
   /** Without this wait, a reader could see a table go back in time after a crash or damage. */
   private Values started(Values keeper) {
-    await(keeper.started(), "the node is still reading its stored messages after a start or an error");
+    await(
+        keeper.started(),
+        "the node is still reading its stored messages after a start or an error");
     return keeper;
   }
 
