@@ -15,11 +15,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +67,7 @@ final class Tables {
   final TableCheck check;
   private final Map<NodeRun, Service> services = new LinkedHashMap<>();
   private final Map<NodeRun, Open> open = new HashMap<>();
+  private final Set<NodeRun> stopping = new HashSet<>();
 
   /** The last request of each node, if it has failed. */
   private final Map<Node, TableCheck.Request> failed = new HashMap<>();
@@ -156,11 +159,14 @@ final class Tables {
         failed.remove(run.node);
       }
     }
-    check.observe(run, of);
+    if (!stopping.contains(run)) {
+      check.observe(run, of);
+    }
   }
 
   /** Asks the worker for its last time slice. */
   void onStopping(NodeRun run) {
+    stopping.add(run);
     Optional.ofNullable(services.get(run)).ifPresent(it -> it.values().close());
   }
 
@@ -176,6 +182,7 @@ final class Tables {
           var _ = it.worker().step();
         });
     open.remove(run);
+    stopping.remove(run);
   }
 
   void onRolledBack(Node node) {
