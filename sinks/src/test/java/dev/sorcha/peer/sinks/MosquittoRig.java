@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mosquitto, and bridges between it and the first node of a network. */
+/** Mosquitto, and bridges between it and a node, by default the first of a network. */
 final class MosquittoRig implements AutoCloseable {
 
   final Mosquitto broker;
@@ -23,9 +23,13 @@ final class MosquittoRig implements AutoCloseable {
    * @param lines further settings of the broker
    */
   MosquittoRig(Path root, TestNetwork network, String lines) throws IOException {
+    this(root, network.node(0), lines);
+  }
+
+  MosquittoRig(Path root, TestNode node, String lines) throws IOException {
     assumeTrue(Mosquitto.isInstalled(), "Mosquitto is not installed");
     this.root = root;
-    this.node = network.node(0);
+    this.node = node;
     this.broker = new Mosquitto(root.resolve("broker"), lines);
   }
 
