@@ -46,6 +46,9 @@ final class MqttImporter implements Runnable {
   /** At the stop, the time for which it reads what the broker had already sent. */
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(5);
 
+  /** How often a route asks whether the node still owns its table. */
+  private static final Duration TABLE_CHECKS = Duration.ofSeconds(5);
+
   /** A route whose settings are valid. */
   record Route(
       String clientId, List<MqttTopicFilter> filters, String topic, Duration linger, Mode mode) {}
@@ -148,11 +151,16 @@ final class MqttImporter implements Runnable {
   }
 
   private void transfer(MqttSession session) throws IOException, InterruptedException {
+    long nextCheck = System.nanoTime();
     while (!backoff.isStopped()) {
       List<MqttArrival> batch = backlog.awaitBatch(route.linger());
       boolean catchesUp = batch.size() == backlog.size();
       publish(batch, session::acknowledge);
       session.requireUsable();
+      if (route.mode() == Mode.TABLE && System.nanoTime() - nextCheck >= 0) {
+        checkTable(session);
+        nextCheck = System.nanoTime() + TABLE_CHECKS.toNanos();
+      }
       if (route.mode() == Mode.TABLE && catchesUp) {
         // Not earlier, or each attempt at a node that refuses would add them all to the queue.
         session.askForRetainedOnce();
@@ -165,6 +173,22 @@ final class MqttImporter implements Runnable {
       }
       reportWindow();
       report.summarizeIfDue();
+    }
+  }
+
+  /**
+   * A restore sets the table back, so the route must fetch the retained messages again, even if no
+   * device has published meanwhile. The pause fails this check, which leads to a new connection.
+   */
+  private void checkTable(MqttSession session) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    Optional<PeerException> refusal = await(table.check());
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+    if (System.nanoTime() - start >= TABLE_CHECKS.toNanos()) {
+      // The node was away, and a script may have ended a pause between two attempts.
+      session.forgetRetained();
     }
   }
 

@@ -135,6 +135,11 @@ final class MqttSession implements AutoCloseable {
     }
   }
 
+  /** Lets {@link #askForRetainedOnce} ask once more. */
+  void forgetRetained() {
+    hasAskedForRetained = false;
+  }
+
   /** Each filter has its own request, because a request has only one subscription identifier. */
   private void subscribe(MqttTopicFilter filter, Mqtt5RetainHandling replay) {
     var _ =

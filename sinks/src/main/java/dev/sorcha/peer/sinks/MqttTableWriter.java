@@ -59,6 +59,11 @@ final class MqttTableWriter {
     return gathered.getLast().receipt();
   }
 
+  /** Changes nothing, but fails as a write would if the table is missing or paused. */
+  CompletableFuture<?> check() {
+    return table.updateBytes(Map.of()).toCompletableFuture();
+  }
+
   void flush() {
     List<Change> batch = List.copyOf(gathered);
     gathered.clear();

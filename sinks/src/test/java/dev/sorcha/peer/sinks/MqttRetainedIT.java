@@ -153,6 +153,28 @@ final class MqttRetainedIT {
   }
 
   @Test
+  void idleRouteNoticesAPauseAndFetchesTheRetainedMessagesAgainAfterIt() throws Exception {
+    try (MosquittoRig rig = new MosquittoRig(root, network, "")) {
+      Values state = table("state");
+      get(state.replace(Map.of()));
+      rig.broker.publish("pump", List.of("new"), "-r");
+      Program bridge = rig.bridge(IMPORT);
+      awaitTable(state, Map.of("pump", "new"));
+
+      // The loss of this file pauses the table, as a restore does.
+      network.node(0).peer().close();
+      for (String suffix : List.of("", "-wal", "-shm")) {
+        Files.deleteIfExists(rig.node.dataFolder().resolve("values.db" + suffix));
+      }
+      network.restart(0);
+      bridge.awaitText("NOT_OWNER", 1);
+      get(state.replace(Map.of("pump", "from the backup")));
+
+      awaitTable(state, Map.of("pump", "new"));
+    }
+  }
+
+  @Test
   void fullTableSkipsOnlyTheMessagesThatDoNotFit() throws Exception {
     try (MosquittoRig rig = new MosquittoRig(root, network, "")) {
       Values state = table("state");
